@@ -12,6 +12,13 @@ public record NodeId(Id128 value) implements Comparable<NodeId> {
     return new NodeId(Id128.parse(text));
   }
 
+  /// Eight digits that name the node for people. They are the last ones, because the first ones are
+  /// a time, which nodes that were made together share.
+  public String brief() {
+    String digits = toString();
+    return digits.substring(digits.length() - 8);
+  }
+
   @Override
   public int compareTo(NodeId other) {
     return value.compareTo(other.value);

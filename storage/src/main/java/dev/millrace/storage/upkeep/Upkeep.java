@@ -1,5 +1,6 @@
 package dev.millrace.storage.upkeep;
 
+import dev.millrace.net.Periodic;
 import dev.millrace.volumes.ChunkStore;
 import java.time.Duration;
 import java.util.List;

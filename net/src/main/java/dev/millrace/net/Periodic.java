@@ -1,4 +1,4 @@
-package dev.millrace.storage.upkeep;
+package dev.millrace.net;
 
 import dev.millrace.base.Waits;
 import java.time.Duration;
@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 
 /// A thread that does one thing again and again, with a pause after each time. A failure is logged,
 /// and the next time comes as ever.
-public final class Periodic implements AutoCloseable {
+public final class Periodic implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(Periodic.class);
 
   private final Thread thread;

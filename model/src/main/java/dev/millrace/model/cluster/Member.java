@@ -1,0 +1,50 @@
+package dev.millrace.model.cluster;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.model.NodeId;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/// A node of a cluster, as the cluster map has it.
+///
+/// @param curveKey its long-lived public key, 32 bytes
+/// @param labels `zone`, `rack` and `machine` make its failure domain; others are for people
+/// @param generation one more at each start of the node
+public record Member(
+    NodeId id,
+    Bytes curveKey,
+    Set<Role> roles,
+    Map<String, String> labels,
+    Addresses addresses,
+    int generation,
+    Standing standing,
+    Liveness liveness) {
+  public Member {
+    roles = Set.copyOf(roles);
+    labels = Map.copyOf(labels);
+  }
+
+  public boolean has(Role role) {
+    return roles.contains(role);
+  }
+
+  public String machine() {
+    return labels.getOrDefault("machine", id.toString());
+  }
+
+  /// Its failure domain, `zone/rack/machine`. Nodes of one domain fail together.
+  public String domain() {
+    return labels.getOrDefault("zone", "")
+        + "/"
+        + labels.getOrDefault("rack", "")
+        + "/"
+        + machine();
+  }
+
+  /// Its state in one word. Silence is named before a drain.
+  public String state() {
+    boolean leaving = liveness == Liveness.OPEN && standing != Standing.SERVING;
+    return (leaving ? standing.name() : liveness.name()).toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,20 @@
+package dev.millrace.model.cluster;
+
+import java.time.Duration;
+
+/// What the leading master knows of a node now.
+///
+/// @param pid of its process on its machine; 0 when not known
+/// @param version of Millrace; empty when not known
+/// @param format the highest feature format that it knows; 0 when not known
+/// @param usage its last report, a few seconds old at most while it is open
+public record NodeStatus(
+    Member member, long pid, String version, int format, Contact contact, NodeUsage usage) {
+  /// The last sign of life.
+  ///
+  /// @param age counted from the start of this leader's term at most
+  /// @param byPulse false when UDP does not get through, and only the control connection is heard
+  /// @param roundTrip zero when not known
+  /// @param busy requests that were under way at the node
+  public record Contact(Duration age, boolean byPulse, Duration roundTrip, int busy) {}
+}

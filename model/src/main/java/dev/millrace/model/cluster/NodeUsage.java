@@ -1,0 +1,31 @@
+package dev.millrace.model.cluster;
+
+import dev.millrace.model.DiskInfo;
+import java.util.List;
+
+/// What a node has and holds, by its own report.
+///
+/// @param slots tasks that it runs at the same time
+/// @param damagedChunks found by reading or scrubbing, and not repaired yet
+public record NodeUsage(
+    List<DiskInfo> disks,
+    int slots,
+    long volumes,
+    long chunks,
+    long storedBytes,
+    long damagedChunks) {
+  /// Of a node that has not reported yet.
+  public static final NodeUsage UNKNOWN = new NodeUsage(List.of(), 0, 0, 0, 0, 0);
+
+  public NodeUsage {
+    disks = List.copyOf(disks);
+  }
+
+  /// The room for writes on all disks, above their head-room.
+  public long freeBytes() {
+    return disks.stream()
+        .filter(DiskInfo::writable)
+        .mapToLong(disk -> Math.max(0, disk.freeBytes() - disk.headRoomBytes()))
+        .sum();
+  }
+}

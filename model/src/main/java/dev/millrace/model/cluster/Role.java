@@ -1,0 +1,41 @@
+package dev.millrace.model.cluster;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.util.Locale;
+
+/// What a node does. One process holds any set of roles.
+public enum Role {
+  /// Votes in the catalog's Raft group, or is about to.
+  MASTER,
+  /// Holds volumes.
+  STORAGE,
+  /// Serves the API.
+  GATEWAY,
+  /// May place the tasks of jobs.
+  BALANCER,
+  /// May run the tasks of jobs.
+  WORKER;
+
+  /// Reads what [#toString] writes.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT for anything else
+  public static Role parse(String text) {
+    for (Role role : values()) {
+      if (role.toString().equals(text)) {
+        return role;
+      }
+    }
+    throw new MillraceException(
+        ErrorCode.INVALID_ARGUMENT,
+        "role '"
+            + Text.printable(text)
+            + "': no such role: choose from master, storage, gateway, balancer, worker");
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,18 @@
+package dev.millrace.net;
+
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClusterMap;
+
+/// What this node knows of its cluster. It may be out of date. Thread-safe; no call blocks.
+public interface ClusterView {
+  NodeId self();
+
+  /// The newest map that this node has. After a start, that is the one that it kept in its home.
+  ClusterMap map();
+
+  /// The leading master's time since 1970, from its last echo and this node's monotonic clock.
+  long leaderMillis();
+
+  /// Tells the listener after each new map. The listener must not block.
+  Registration onChange(Runnable listener);
+}

@@ -1,0 +1,101 @@
+package dev.millrace.net.peer;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.ClusterView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the leading master by trying the masters in turn. It begins with the one that answered
+/// last, or with the map's leader when the map is newer. Thread-safe.
+public final class LeaderSearch {
+  /// The longest wait for one of several masters in the first round. A leader that is stopped or
+  /// cut off is replaced in this time. It doubles after each time-out, so that a slow call still
+  /// ends.
+  private static final Duration FIRST_PATIENCE = Duration.ofSeconds(3);
+
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  /// A call that may be made at several masters, and several times.
+  @FunctionalInterface
+  public interface Attempt<A> {
+    A at(NodeId master, Duration atMost);
+  }
+
+  private record Found(NodeId master, long mapEpoch) {}
+
+  private final ClusterView view;
+  private final Clock clock = Clock.system();
+  private volatile @Nullable Found found;
+
+  public LeaderSearch(ClusterView view) {
+    this.view = view;
+  }
+
+  /// Makes a call at the leading master.
+  ///
+  /// @throws MillraceException what the leader threw; UNAVAILABLE when no master took the call in
+  ///   time; TIMEOUT when one may have taken it
+  public <A> A call(Duration within, Attempt<A> attempt) {
+    long endNanos = clock.nanoTime() + within.toNanos();
+    long patienceNanos = FIRST_PATIENCE.toNanos();
+    Map<NodeId, MillraceException> failures = new TreeMap<>();
+    boolean inDoubt = false;
+    while (clock.nanoTime() - endNanos < 0) {
+      ClusterMap map = view.map();
+      for (NodeId master : inOrder(map)) {
+        long leftNanos = endNanos - clock.nanoTime();
+        if (leftNanos <= 0) {
+          break;
+        }
+        try {
+          A answer = attempt.at(master, Duration.ofNanos(Math.min(leftNanos, patienceNanos)));
+          found = new Found(master, map.epoch());
+          return answer;
+        } catch (MillraceException e) {
+          if (e.code() == ErrorCode.TIMEOUT) {
+            inDoubt = true;
+            patienceNanos = Math.min(2 * patienceNanos, within.toNanos());
+          } else if (e.code() != ErrorCode.NOT_LEADER && e.code() != ErrorCode.UNAVAILABLE) {
+            throw e;
+          }
+          failures.put(master, e);
+        }
+      }
+      rest();
+    }
+    throw new MillraceException(
+        inDoubt ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE,
+        "cluster: no master leads: " + failures);
+  }
+
+  private List<NodeId> inOrder(ClusterMap map) {
+    Found last = found;
+    Optional<NodeId> first =
+        last != null && last.mapEpoch() == map.epoch() ? Optional.of(last.master()) : map.leader();
+    return Stream.concat(first.stream(), map.with(Role.MASTER).stream().map(Member::id))
+        .distinct()
+        .toList();
+  }
+
+  private static void rest() {
+    try {
+      // Nothing tells when a leader is elected.
+      Thread.sleep(PAUSE);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new MillraceException(
+          ErrorCode.INTERRUPTED, "cluster: interrupted while waiting for a leader: try again", e);
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package dev.millrace.net.peer;
+
+import dev.millrace.base.Check;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.Registration;
+import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.peer.Service;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The procedures that this node answers at the moment. Every call passes the table of [Service]
+/// here, whatever carried it. Thread-safe.
+public final class Procedures {
+  /// Answers calls, each on a thread of its own. What it throws is the answer, too.
+  @FunctionalInterface
+  public interface Handler<Q, A> {
+    /// Answers one call.
+    ///
+    /// @param caller proven by its key
+    A answer(NodeId caller, Q request);
+  }
+
+  private record Served<Q, A>(Procedure<Q, A> procedure, Handler<Q, A> handler) {
+    byte[] answer(NodeId caller, byte[] request) {
+      return procedure.answer().write(handler.answer(caller, procedure.request().read(request)));
+    }
+  }
+
+  private final ClusterView view;
+  private final Map<String, Served<?, ?>> served = new ConcurrentHashMap<>();
+
+  public Procedures(ClusterView view) {
+    this.view = view;
+  }
+
+  /// Answers a procedure until the registration is closed. A duty of the leading master serves its
+  /// procedures for its term only: at other times their callers get NOT_LEADER.
+  public <Q, A> Registration serve(Procedure<Q, A> procedure, Handler<Q, A> handler) {
+    Served<Q, A> entry = new Served<>(procedure, handler);
+    Check.that(served.putIfAbsent(procedure.path(), entry) == null, "%s twice", procedure.path());
+    return () -> served.remove(procedure.path(), entry);
+  }
+
+  /// Answers a call that came to a port.
+  ///
+  /// @param path as [Procedure#path]
+  /// @throws MillraceException what the handler threw; ACCESS_DENIED; NOT_LEADER or UNAVAILABLE
+  ///   when this node does not serve the procedure now
+  public byte[] answer(NodeId caller, Service.Port port, String path, byte[] request) {
+    Service service = admit(caller, port, path);
+    Served<?, ?> entry = served.get(path);
+    if (entry == null) {
+      throw new MillraceException(
+          service.atLeader() ? ErrorCode.NOT_LEADER : ErrorCode.UNAVAILABLE,
+          "node "
+              + view.self().brief()
+              + ": it does not serve '"
+              + Text.printable(path)
+              + "' now: try again in a moment");
+    }
+    return entry.answer(caller, request);
+  }
+
+  /// The service that a path begins with, if the caller may use it on this port.
+  ///
+  /// @throws MillraceException ACCESS_DENIED
+  public Service admit(NodeId caller, Service.Port port, String path) {
+    Optional<Member> member = view.map().member(caller);
+    for (Service service : Service.values()) {
+      if (service.port() == port
+          && path.startsWith(service.name().toLowerCase(Locale.ROOT) + "/")
+          && member.isPresent()
+          && service.admits(member.get().roles())) {
+        return service;
+      }
+    }
+    throw new MillraceException(
+        ErrorCode.ACCESS_DENIED,
+        "node " + caller.brief() + ": its roles do not allow this call: see 'millrace nodes'");
+  }
+}

@@ -1,0 +1,68 @@
+package dev.millrace.wire.peer;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import java.util.function.Function;
+
+/// The bytes of a request or of an answer.
+///
+/// @param <T> the value
+public final class Codec<T> {
+  /// For a request or an answer without content.
+  public static final Codec<Done> NOTHING = new Codec<>(_ -> new byte[0], _ -> Done.DONE);
+
+  /// For content that is bytes already.
+  public static final Codec<Bytes> BYTES = new Codec<>(Bytes::toArray, Bytes::copyOf);
+
+  private final Function<T, byte[]> writer;
+  private final Function<byte[], T> reader;
+
+  public Codec(Function<T, byte[]> writer, Function<byte[], T> reader) {
+    this.writer = writer;
+    this.reader = reader;
+  }
+
+  /// A value as a message of Protocol Buffers.
+  public static <T, M extends MessageLite> Codec<T> of(
+      Parser<M> parser, Function<T, M> toMessage, Function<M, T> toValue) {
+    return new Codec<>(
+        value -> toMessage.apply(value).toByteArray(),
+        bytes -> {
+          try {
+            return toValue.apply(parser.parseFrom(bytes));
+          } catch (InvalidProtocolBufferException e) {
+            throw damaged(e);
+          }
+        });
+  }
+
+  public byte[] write(T value) {
+    return writer.apply(value);
+  }
+
+  /// Reads what [#write] wrote.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT when the bytes are not such a value
+  public T read(byte[] bytes) {
+    try {
+      return reader.apply(bytes);
+    } catch (MillraceException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      // The constructors of values check them, and take a wrong one for a bug of their caller.
+      throw damaged(e);
+    }
+  }
+
+  private static MillraceException damaged(Exception cause) {
+    return new MillraceException(
+        ErrorCode.INVALID_ARGUMENT,
+        "message: damaged (" + cause.getMessage() + "): compare the versions of the two nodes",
+        cause);
+  }
+}

@@ -1,0 +1,60 @@
+package dev.millrace.wire.peer;
+
+import dev.millrace.model.cluster.Role;
+import java.util.Set;
+
+/// The table of what nodes offer each other: on which port, at which node, and to which roles.
+/// Everything that is not in this table is refused.
+public enum Service {
+  /// Commands and queries of the catalog.
+  CATALOG(Port.DATA, false),
+  /// What masters ask each other: terms, read indexes, a seat among the voters, the authorities.
+  MASTERS(Port.DATA, false),
+  /// The master keys and the API's token.
+  KEYS(Port.DATA, false),
+  /// What every member tells and asks the leading master: reports, the map, its own keys.
+  MEMBERS(Port.DATA, true),
+  /// Leases of volumes and tokens for chunks, for nodes that read and write files.
+  LEASES(Port.DATA, true),
+  /// Orders of the leading master to a node, of at most 64 KiB each way.
+  ORDERS(Port.CONTROL, false),
+  /// Calls of the leading master to a node that are too large or too long for [#ORDERS].
+  BULK_ORDERS(Port.DATA, false),
+  /// Requests to the API that a gateway passes on to the node that can answer them.
+  API(Port.DATA, false);
+
+  /// What carries the calls of a service.
+  public enum Port {
+    /// ZeroMQ with CURVE.
+    CONTROL,
+    /// HTTP with mutual TLS.
+    DATA
+  }
+
+  private final Port port;
+  private final boolean atLeader;
+
+  Service(Port port, boolean atLeader) {
+    this.port = port;
+    this.atLeader = atLeader;
+  }
+
+  public Port port() {
+    return port;
+  }
+
+  /// Whether only the leading master offers it.
+  public boolean atLeader() {
+    return atLeader;
+  }
+
+  /// Whether a member with these roles may call it.
+  public boolean admits(Set<Role> roles) {
+    return switch (this) {
+      case MEMBERS -> true;
+      case CATALOG, KEYS, LEASES, API ->
+          roles.contains(Role.MASTER) || roles.contains(Role.GATEWAY);
+      case MASTERS, ORDERS, BULK_ORDERS -> roles.contains(Role.MASTER);
+    };
+  }
+}
