@@ -32,7 +32,7 @@ public final class HttpServer implements AutoCloseable {
   private static final int POOL_STEP_BYTES = (int) (4 * ByteUnits.KIB);
   private static final long POOL_MEMORY_BYTES = 16 * ByteUnits.MIB;
   private static final int BUCKET_ENTRIES = 64;
-  private static final int BACKLOG = 256;
+  private static final int BACKLOG = 4096;
 
   private final Server server;
   private final Listener connector;
@@ -77,6 +77,11 @@ public final class HttpServer implements AutoCloseable {
             .tls()
             .map(context -> new Listener(server, Tls.detector(context, factory), factory))
             .orElseGet(() -> new Listener(server, factory));
+    if (config.tls().isPresent()) {
+      SilentConnections silent = new SilentConnections();
+      connector.addBean(silent);
+      http.addCustomizer(silent);
+    }
     connector.setHost(config.bind());
     connector.setPort(config.port());
     connector.setAcceptQueueSize(BACKLOG);

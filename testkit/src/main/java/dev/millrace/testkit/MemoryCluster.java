@@ -20,6 +20,7 @@ import dev.millrace.net.peer.Peers;
 import dev.millrace.net.peer.Procedures;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.peer.Procedure;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
 /// The map of a cluster and the calls between its members, in memory. Calls pass their codecs and
 /// the table of services. Thread-safe.
 public final class MemoryCluster {
-  private static final ClusterId ID = new ClusterId(new Id128(1, 1));
+  static final ClusterId ID = new ClusterId(new Id128(1, 1));
 
   private final Clock clock;
   private final Map<NodeId, Node> nodes = new ConcurrentHashMap<>();
@@ -135,7 +136,9 @@ public final class MemoryCluster {
       if (other == null
           || (!node.equals(self) && (cutOff.contains(node) || cutOff.contains(self)))) {
         throw new MillraceException(
-            ErrorCode.UNAVAILABLE, "node " + node.brief() + ": not reachable: check the network");
+            ErrorCode.UNAVAILABLE,
+            "node " + node.brief() + ": not reachable: check the network",
+            new IOException("cut off"));
       }
       byte[] sent = procedure.request().write(request);
       return procedure

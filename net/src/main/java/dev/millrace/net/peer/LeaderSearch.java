@@ -8,7 +8,9 @@ import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.ClusterView;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +56,8 @@ public final class LeaderSearch {
     while (clock.nanoTime() - endNanos < 0) {
       ClusterMap map = view.map();
       for (NodeId master : inOrder(map)) {
-        long leftNanos = endNanos - clock.nanoTime();
+        long startNanos = clock.nanoTime();
+        long leftNanos = endNanos - startNanos;
         if (leftNanos <= 0) {
           break;
         }
@@ -65,18 +68,48 @@ public final class LeaderSearch {
         } catch (MillraceException e) {
           if (e.code() == ErrorCode.TIMEOUT) {
             inDoubt = true;
-            patienceNanos = Math.min(2 * patienceNanos, within.toNanos());
+            patienceNanos =
+                Math.min(patienceNanos + clock.nanoTime() - startNanos, within.toNanos());
           } else if (e.code() != ErrorCode.NOT_LEADER && e.code() != ErrorCode.UNAVAILABLE) {
-            throw e;
+            throw inDoubt ? stillInDoubt(e) : e;
           }
-          failures.put(master, e);
+          // An attempt that the end of the time cut short says nothing against its master.
+          boolean cutShort = clock.nanoTime() - endNanos >= 0;
+          failures.merge(master, e, (before, now) -> cutShort ? before : now);
         }
       }
       rest();
     }
     throw new MillraceException(
-        inDoubt ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE,
-        "cluster: no master leads: " + failures);
+        inDoubt ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE, explain(failures));
+  }
+
+  /// Only a refusal of the request itself also holds for an earlier attempt whose answer was lost.
+  private static MillraceException stillInDoubt(MillraceException failure) {
+    return failure.code().kind() == ErrorCode.Kind.USER || failure.code() == ErrorCode.INTERRUPTED
+        ? failure
+        : new MillraceException(ErrorCode.TIMEOUT, String.valueOf(failure.getMessage()), failure);
+  }
+
+  private String explain(Map<NodeId, MillraceException> failures) {
+    List<Member> masters = view.map().with(Role.MASTER);
+    List<String> missing = new ArrayList<>();
+    String said = "cluster: the masters have not elected a leader yet: try again in a moment";
+    for (Member master : masters) {
+      MillraceException failure = failures.get(master.id());
+      if (failure == null || failure.getCause() instanceof IOException) {
+        missing.add(master.id().brief() + " at " + master.addresses().host());
+      } else if (failure.code() != ErrorCode.NOT_LEADER) {
+        said = String.valueOf(failure.getMessage());
+      }
+    }
+    if (2 * missing.size() < masters.size()) {
+      return said;
+    }
+    return "cluster: no majority of its masters answers (missing: "
+        + String.join(", ", missing)
+        + "): start them or check the network; if they are gone for good, see"
+        + " 'millrace masters recover'";
   }
 
   private List<NodeId> inOrder(ClusterMap map) {

@@ -1,5 +1,6 @@
 package dev.millrace.net.peer;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -8,6 +9,9 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.Registration;
+import dev.millrace.wire.message.Message;
+import dev.millrace.wire.message.MessageType;
+import dev.millrace.wire.peer.ControlCall;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
 import java.util.Locale;
@@ -66,6 +70,13 @@ public final class Procedures {
               + "' now: try again in a moment");
     }
     return entry.answer(caller, request);
+  }
+
+  /// Answers a [MessageType#CALL] that came to the control port.
+  public Message answer(NodeId caller, Message message) {
+    ControlCall call = ControlCall.read(message);
+    byte[] answer = answer(caller, Service.Port.CONTROL, call.path(), call.request().toArray());
+    return Message.of(MessageType.DONE, Bytes.copyOf(answer));
   }
 
   /// The service that a path begins with, if the caller may use it on this port.

@@ -6,6 +6,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ClusterId;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClusterMap;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.cert.X509Certificate;
@@ -57,6 +58,12 @@ public record Identity(ClusterId cluster, NodeId node, Bytes curveKey) {
     } catch (IllegalArgumentException e) {
       throw notOfANode(certificate, e);
     }
+  }
+
+  /// Whether the map has this node with this key.
+  public boolean isIn(ClusterMap map) {
+    return cluster.equals(map.cluster())
+        && map.member(node).filter(member -> member.curveKey().equals(curveKey)).isPresent();
   }
 
   private static String only(X500Name subject, ASN1ObjectIdentifier attribute) {

@@ -26,7 +26,12 @@ public final class Failure {
 
   /// What an [MessageType#ERROR] says; a body that is damaged makes it a [ErrorCode#BUG].
   public static MillraceException read(Message error) {
-    ByteBuffer body = ByteBuffer.wrap(error.body().toArray()).order(ByteOrder.LITTLE_ENDIAN);
+    return read(error.body().toArray());
+  }
+
+  /// The same for the body alone, which is also that of a failure on the data port.
+  public static MillraceException read(byte[] bytes) {
+    ByteBuffer body = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     if (body.remaining() < Integer.BYTES) {
       return new MillraceException(ErrorCode.BUG, "answer: an error without a reason");
     }

@@ -18,6 +18,9 @@ public enum MessageType {
   READY(10, Header.GENERIC_BYTES),
   OPEN(11, Header.GENERIC_BYTES),
 
+  /// Calls a procedure. Answered by [#DONE], with the answer as its body.
+  CALL(16, Header.GENERIC_BYTES),
+
   WORKER_REQUEST(32, Header.WORKER_REQUEST_BYTES),
   WORKER_STATUS(33, Header.WORKER_STATUS_BYTES),
   FILE_REQUEST(34, Header.FILE_REQUEST_BYTES),

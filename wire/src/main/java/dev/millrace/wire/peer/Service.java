@@ -10,8 +10,8 @@ public enum Service {
   CATALOG(Port.DATA, false),
   /// What masters ask each other: terms, read indexes, a seat among the voters, the authorities.
   MASTERS(Port.DATA, false),
-  /// The master keys and the API's token.
-  KEYS(Port.DATA, false),
+  /// The master keys.
+  KEYS(Port.DATA, true),
   /// What every member tells and asks the leading master: reports, the map, its own keys.
   MEMBERS(Port.DATA, true),
   /// Leases of volumes and tokens for chunks, for nodes that read and write files.

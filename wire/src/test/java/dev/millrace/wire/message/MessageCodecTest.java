@@ -45,6 +45,7 @@ final class MessageCodecTest {
     GOLDEN.put(MessageType.WELCOME, generic("09", "20"));
     GOLDEN.put(MessageType.READY, generic("0a", "20"));
     GOLDEN.put(MessageType.OPEN, generic("0b", "20"));
+    GOLDEN.put(MessageType.CALL, generic("10", "20"));
     GOLDEN.put(
         MessageType.WORKER_REQUEST,
         generic("20", "40") + ID_HEX + "07000000000000000900000000000000");
@@ -63,7 +64,7 @@ final class MessageCodecTest {
       case WORKER_STATUS -> new Header.WorkerStatus(new JobId(ID), 0xf0);
       case FILE_REQUEST -> new Header.FileRequest(new VersionId(ID));
       case FILE_RESPONSE -> new Header.FileResponse(new VersionId(ID), 1L << 32);
-      case ERROR, DONE, ALIVE, HELLO, WELCOME, READY, OPEN -> new Header.Plain(type);
+      case ERROR, DONE, ALIVE, HELLO, WELCOME, READY, OPEN, CALL -> new Header.Plain(type);
     };
   }
 

@@ -1,0 +1,85 @@
+package dev.millrace.net.peer;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.http.client.Links;
+import dev.millrace.model.Endpoint;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.trust.OwnKey;
+import dev.millrace.net.trust.PeerTrust;
+import java.security.cert.X509Certificate;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLContext;
+
+/// The connections under mutual TLS to the data ports of other members. A connection is made only
+/// when the other end proves to be the node that was asked for. Thread-safe.
+public final class DataLinks implements AutoCloseable {
+  /// Connections are kept for one start of a node at one address.
+  private record Pool(Endpoint address, int generation, Links links) {
+    boolean reaches(Member member) {
+      return generation == member.generation() && address.equals(member.addresses().data());
+    }
+  }
+
+  private final ClusterView view;
+  private final OwnKey key;
+  private final X509Certificate root;
+  private final Clock clock;
+  private final Map<NodeId, SSLContext> contexts = new ConcurrentHashMap<>();
+  private final Map<NodeId, Pool> pools = new ConcurrentHashMap<>();
+  private volatile boolean closed;
+
+  /// @param root the cluster's root authority
+  public DataLinks(ClusterView view, OwnKey key, X509Certificate root, Clock clock) {
+    this.view = view;
+    this.key = key;
+    this.root = root;
+    this.clock = clock;
+  }
+
+  /// The context for connections to one node. It is kept, so that sessions are resumed.
+  public SSLContext context(NodeId node) {
+    return contexts.computeIfAbsent(
+        node, _ -> key.context(new PeerTrust(root, clock, other -> other.node().equals(node))));
+  }
+
+  /// The context of this node's own data port, which takes the members of the map.
+  public SSLContext serverContext() {
+    return key.context(new PeerTrust(root, clock, other -> other.isIn(view.map())));
+  }
+
+  Links to(Member member) {
+    if (closed) {
+      throw new MillraceException(
+          ErrorCode.INTERRUPTED, "node: it is stopping: try again at another one");
+    }
+    return pools
+        .compute(
+            member.id(),
+            (node, known) -> {
+              if (known != null && known.reaches(member)) {
+                return known;
+              }
+              if (known != null) {
+                known.links().close();
+              }
+              Endpoint address = member.addresses().data();
+              return new Pool(
+                  address,
+                  member.generation(),
+                  new Links(address.host(), address.port(), context(node)));
+            })
+        .links();
+  }
+
+  /// Ends all connections. Calls that are under way fail.
+  @Override
+  public void close() {
+    closed = true;
+    pools.values().forEach(pool -> pool.links().close());
+  }
+}

@@ -1,0 +1,134 @@
+package dev.millrace.net.peer;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.http.Exchange;
+import dev.millrace.http.HttpConfig;
+import dev.millrace.http.HttpHandler;
+import dev.millrace.http.HttpLimits;
+import dev.millrace.http.HttpServer;
+import dev.millrace.http.Response;
+import dev.millrace.model.NodeId;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.trust.Identity;
+import dev.millrace.wire.catalog.CallCodec;
+import dev.millrace.wire.message.Failure;
+import dev.millrace.wire.peer.Service;
+import java.time.Duration;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+
+/// A node's data port. Thread-safe.
+///
+/// | path | who may use it | answered by |
+/// |---|---|---|
+/// | `/chunks/…` | the holder of a token | the storage role |
+/// | `/calls/SERVICE/NAME` | a member that the [Service] admits | [Procedures] |
+/// | `/api/…` | a member that [Service#API] admits | the node's API |
+///
+/// A member is known by its certificate. It is looked up in the map at each request, so a removed
+/// node is also refused on a connection that it already has.
+public final class DataPort implements AutoCloseable {
+  static final String CALLS = "/calls/";
+
+  private static final String BYTES = "application/octet-stream";
+
+  /// Peers send at once what they announce. Chunks have a lower limit of requests of their own, so
+  /// that calls still get through when the disks are slow.
+  private static final HttpLimits LIMITS =
+      new HttpLimits(
+          HttpLimits.standard().headerBytes(),
+          4096,
+          2048,
+          Duration.ofSeconds(60),
+          Duration.ofSeconds(10),
+          64 * ByteUnits.KIB,
+          Duration.ofSeconds(10),
+          HttpLimits.standard().stop());
+
+  private static final HttpHandler NOT_SERVED =
+      _ -> {
+        throw new MillraceException(
+            ErrorCode.UNAVAILABLE, "node: it does not serve this now: try again in a moment");
+      };
+
+  private final ClusterView view;
+  private final Procedures procedures;
+  private final HttpServer server;
+  private volatile HttpHandler chunks = NOT_SERVED;
+  private volatile HttpHandler api = NOT_SERVED;
+
+  /// Binds the port, and answers calls from now on.
+  ///
+  /// @param port 0 for any free one
+  /// @throws MillraceException UNAVAILABLE when the address can't be bound
+  public DataPort(String bind, int port, SSLContext tls, ClusterView view, Procedures procedures) {
+    this.view = view;
+    this.procedures = procedures;
+    this.server =
+        HttpServer.start(
+            new HttpConfig(bind, port, false, Optional.empty(), Optional.of(tls), LIMITS),
+            this::handle,
+            (status, code, message) ->
+                Response.of(
+                    status,
+                    BYTES,
+                    Failure.message(new MillraceException(code, message)).body().toArray()),
+            (_, _, _, _) -> {});
+  }
+
+  public int port() {
+    return server.port();
+  }
+
+  /// Passes requests for chunks to a handler, which checks their tokens.
+  public void serveChunks(HttpHandler handler) {
+    chunks = handler;
+  }
+
+  /// Passes requests for the API to a handler, after their callers were checked.
+  public void serveApi(HttpHandler handler) {
+    api = handler;
+  }
+
+  private void handle(Exchange exchange) {
+    String path = exchange.path();
+    if (path.startsWith("/chunks/")) {
+      chunks.handle(exchange);
+      return;
+    }
+    NodeId caller = member(exchange);
+    if (path.startsWith("/api/")) {
+      procedures.admit(caller, Service.Port.DATA, "api/");
+      api.handle(exchange);
+    } else if (path.startsWith(CALLS) && exchange.method().equals("POST")) {
+      String procedure = path.substring(CALLS.length());
+      procedures.admit(caller, Service.Port.DATA, procedure); // before its body takes memory
+      byte[] request = exchange.body(CallCodec.CALL_BYTES);
+      exchange.respond(
+          Response.of(
+              200, BYTES, procedures.answer(caller, Service.Port.DATA, procedure, request)));
+    } else {
+      throw new MillraceException(
+          ErrorCode.UNSUPPORTED, "request: not a call of the data port: see docs/protocol.md");
+    }
+  }
+
+  private NodeId member(Exchange exchange) {
+    return exchange
+        .peerCertificate()
+        .map(Identity::of)
+        .filter(identity -> identity.isIn(view.map()))
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.UNAUTHENTICATED,
+                "request: not from a member of this cluster: join it with 'millrace up --join'"))
+        .node();
+  }
+
+  @Override
+  public void close() {
+    server.close();
+  }
+}

@@ -1,0 +1,114 @@
+package dev.millrace.net.peer;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.http.client.Answer;
+import dev.millrace.http.client.Call;
+import dev.millrace.http.client.Link;
+import dev.millrace.http.client.Links;
+import dev.millrace.http.client.TimeLimit;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.wire.catalog.CallCodec;
+import dev.millrace.wire.message.Failure;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+
+/// One call to the data port of a member: `POST /calls/SERVICE/NAME`. Not thread-safe.
+///
+/// When the member is not reached or does not answer, the cause of the failure is an `IOException`.
+final class HttpCall {
+  private final Member member;
+  private final Call head;
+  private final byte[] request;
+  private final long endNanos;
+  private boolean sent;
+
+  HttpCall(Member member, String path, byte[] request, Duration within) {
+    this.member = member;
+    this.head =
+        new Call(
+            "POST",
+            DataPort.CALLS + path,
+            Map.of("Content-Length", Integer.toString(request.length)));
+    this.request = request;
+    this.endNanos = Clock.system().nanoTime() + within.toNanos();
+  }
+
+  /// Fails as [Peers#call].
+  byte[] over(Links links) {
+    try {
+      Link idle = links.takeIdle(true);
+      if (idle != null) {
+        try {
+          return exchange(links, idle);
+        } catch (IOException e) {
+          if (idle.heard() || !left().isPositive()) {
+            throw e;
+          }
+          // The member may have closed the connection while it was idle.
+        }
+      }
+      return exchange(links, links.connect(left()));
+    } catch (IOException e) {
+      throw unanswered(e);
+    } catch (MillraceException e) {
+      // The pool was replaced, or the member stops. This thread itself may go on.
+      if (e.code() == ErrorCode.INTERRUPTED) {
+        throw unanswered(new IOException("it is stopping or has started again", e));
+      }
+      throw e;
+    }
+  }
+
+  private Duration left() {
+    return Duration.ofNanos(Math.max(0, endNanos - Clock.system().nanoTime()));
+  }
+
+  private byte[] exchange(Links links, Link link) throws IOException {
+    boolean sentBefore = sent;
+    boolean keep = false;
+    TimeLimit limit = link.limit(left());
+    try {
+      sent = true;
+      link.send(head, "Host: millrace\r\n", request, request.length);
+      Answer answer = link.receive(head.method());
+      byte[] body = answer.body().readNBytes(CallCodec.ANSWER_BYTES);
+      if (answer.body().read() >= 0) {
+        throw new IOException("its answer is too long");
+      }
+      keep = answer.keepsConnection();
+      if (!answer.failed()) {
+        return body;
+      }
+      MillraceException failure = Failure.read(body);
+      if (sentBefore && failure.code().kind() != ErrorCode.Kind.USER) {
+        // This refusal says nothing of what the first request has done.
+        throw new MillraceException(
+            ErrorCode.TIMEOUT, String.valueOf(failure.getMessage()), failure);
+      }
+      throw failure;
+    } finally {
+      limit.close();
+      if (keep && !limit.passed()) {
+        links.giveBack(link);
+      } else {
+        links.discard(link);
+      }
+    }
+  }
+
+  private MillraceException unanswered(IOException cause) {
+    String what = "node " + member.id().brief() + " at " + member.addresses().data();
+    if (Thread.currentThread().isInterrupted()) {
+      return new MillraceException(
+          ErrorCode.INTERRUPTED, what + ": interrupted while waiting for it: try again", cause);
+    }
+    String why = left().isPositive() ? cause.getMessage() : "the time is over";
+    return new MillraceException(
+        sent ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE,
+        what + ": it does not answer (" + why + "): see 'millrace nodes'",
+        cause);
+  }
+}

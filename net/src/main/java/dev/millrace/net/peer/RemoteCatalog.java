@@ -1,0 +1,159 @@
+package dev.millrace.net.peer;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.CommandId;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.CatalogMaster;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.CommandSender;
+import dev.millrace.net.Registration;
+import dev.millrace.wire.catalog.CallCodec;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.peer.Service;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The catalog of a cluster, for any node that may use it. Each call goes to the leading master,
+/// and to the next one when the leader changes. Thread-safe.
+public final class RemoteCatalog implements Catalog {
+  /// Requests and answers have the form of [CallCodec].
+  private static final Codec<byte[]> RAW = new Codec<>(bytes -> bytes, bytes -> bytes);
+
+  private static final Procedure<byte[], byte[]> CALL =
+      new Procedure<>(Service.CATALOG, "call", RAW, RAW);
+
+  /// For a query with all its attempts, and for one attempt of a command at its master. A command
+  /// line that started a moment before has its failure within 15 s.
+  private static final Duration PATIENCE = Duration.ofSeconds(12);
+
+  private final ClusterView view;
+  private final Peers peers;
+  private final Masters masters;
+  private final CommandSender sender;
+  private volatile @Nullable CatalogMaster own;
+
+  public RemoteCatalog(ClusterView view, Peers peers, IdSource ids) {
+    this.view = view;
+    this.peers = peers;
+    this.masters = new Masters();
+    this.sender = new CommandSender(masters, Clock.system(), ids);
+  }
+
+  /// Offers this node's master to the other nodes. Calls of this node reach it without bytes.
+  public Registration serve(CatalogMaster master, Procedures procedures) {
+    own = master;
+    return Registration.of(
+        () -> own = null, procedures.serve(CALL, (_, call) -> answer(master, call)));
+  }
+
+  /// Only a refusal by the catalog's rules is an answer. Any other failure is that of the call.
+  private static byte[] answer(CatalogMaster master, byte[] bytes) {
+    CallCodec.Call call = CallCodec.readCall(bytes);
+    try {
+      return switch (call) {
+        case CallCodec.Call.Execution(CommandId id, CatalogCommand<?> command) ->
+            execution(master, id, command);
+        case CallCodec.Call.Question(CatalogQuery<?> query) -> question(master, query);
+      };
+    } catch (MillraceException e) {
+      if (e.code().kind() != ErrorCode.Kind.USER) {
+        throw e;
+      }
+      return CallCodec.answer(e);
+    }
+  }
+
+  private static <R> byte[] execution(
+      CatalogMaster master, CommandId id, CatalogCommand<R> command) {
+    return CallCodec.answer(command, master.execute(id, command, PATIENCE));
+  }
+
+  private static <R> byte[] question(CatalogMaster master, CatalogQuery<R> query) {
+    return CallCodec.answer(query, master.query(query));
+  }
+
+  @Override
+  public <R> R execute(CatalogCommand<R> command) {
+    return sender.execute(command);
+  }
+
+  @Override
+  public <R> R query(CatalogQuery<R> query) {
+    return masters.query(query);
+  }
+
+  @Override
+  public void close() {
+    sender.close();
+  }
+
+  /// All masters as one.
+  private final class Masters implements CatalogMaster {
+    private final LeaderSearch forCommands = new LeaderSearch(view);
+
+    /// Followers answer queries too, so an answer does not show who leads.
+    private final LeaderSearch forQueries = new LeaderSearch(view);
+
+    @Override
+    public <R> R execute(CommandId id, CatalogCommand<R> command, Duration atMost) {
+      return forCommands.call(
+          atMost,
+          (master, within) -> {
+            CatalogMaster here = here(master);
+            return here != null
+                ? here.execute(id, command, within)
+                : CallCodec.readAnswer(command, send(master, CallCodec.call(id, command), within));
+          });
+    }
+
+    @Override
+    public <R> R query(CatalogQuery<R> query) {
+      try {
+        return forQueries.call(
+            PATIENCE,
+            (master, within) -> {
+              CatalogMaster here = here(master);
+              return here != null
+                  ? here.query(query)
+                  : CallCodec.readAnswer(query, send(master, CallCodec.call(query), within));
+            });
+      } catch (MillraceException e) {
+        // A query changes nothing, so nothing is in doubt.
+        throw e.code() == ErrorCode.TIMEOUT ? unavailable(e) : e;
+      }
+    }
+
+    private @Nullable CatalogMaster here(NodeId master) {
+      return master.equals(view.self()) ? own : null;
+    }
+
+    private byte[] send(NodeId master, byte[] call, Duration within) {
+      try {
+        return peers.call(master, CALL, call, within);
+      } catch (MillraceException e) {
+        // A master with an old map may refuse the caller. That is not the command's outcome.
+        throw e.code().kind() == ErrorCode.Kind.USER ? unavailable(e) : e;
+      }
+    }
+
+    private static MillraceException unavailable(MillraceException why) {
+      return new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(why.getMessage()), why);
+    }
+
+    @Override
+    public Optional<NodeId> leader() {
+      return view.map().leader();
+    }
+
+    @Override
+    public void close() {}
+  }
+}

@@ -1,0 +1,185 @@
+package dev.millrace.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.http.Response;
+import dev.millrace.http.client.Call;
+import dev.millrace.http.client.Link;
+import dev.millrace.http.client.Links;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.peer.LeaderSearch;
+import dev.millrace.testkit.LoopbackCluster.Node;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.peer.Service;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+final class DataPortTest {
+  private static final Duration LONG = Duration.ofMinutes(1);
+  private static final Bytes WORD = Bytes.copyOf(new byte[] {1, 2, 3});
+  private static final Procedure<Bytes, Bytes> ECHO = echo(Service.MEMBERS);
+
+  private final LoopbackCluster cluster = new LoopbackCluster();
+  private final Node server = cluster.start(1, Role.MASTER);
+  private final Node storage = cluster.start(2, Role.STORAGE);
+
+  private static Procedure<Bytes, Bytes> echo(Service service) {
+    return new Procedure<>(service, "echo", Codec.BYTES, Codec.BYTES);
+  }
+
+  @BeforeEach
+  void serveAll() {
+    for (Service service : Service.values()) {
+      server.procedures().serve(echo(service), (_, request) -> request);
+    }
+    server.port().serveApi(exchange -> exchange.respond(Response.empty()));
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void eachRoleGetsWhatTheTableGivesItOnThisPortAndNoMore() throws IOException {
+    int number = 10;
+    for (Role role : Role.values()) {
+      SSLContext tls = cluster.start(number++, role).links().context(server.id());
+      try (Links links = new Links("127.0.0.1", server.port().port(), tls)) {
+        for (Service service : Service.values()) {
+          boolean allowed = service.port() == Service.Port.DATA && service.admits(Set.of(role));
+          assertThat(post(links, "/calls/" + echo(service).path()))
+              .as("%s calls %s", role, service)
+              .isEqualTo(allowed ? 200 : 403);
+        }
+        assertThat(post(links, "/api/v1/nodes"))
+            .isEqualTo(Service.API.admits(Set.of(role)) ? 204 : 403);
+        assertThat(post(links, "/calls/unknown/echo")).isEqualTo(403);
+      }
+    }
+  }
+
+  @Test
+  void storageNodesAndWorkersGetNeitherKeysNorTheCatalog() {
+    assertThat(
+            Stream.of(Service.values())
+                .filter(service -> service.admits(Set.of(Role.STORAGE, Role.WORKER))))
+        .containsExactly(Service.MEMBERS);
+  }
+
+  @Test
+  void nothingIsAnsweredWithoutACertificate() throws IOException {
+    try (Links plain = new Links("127.0.0.1", server.port().port(), Optional.empty())) {
+      for (Service service : Service.values()) {
+        assertThat(post(plain, "/calls/" + echo(service).path())).isEqualTo(401);
+      }
+      assertThat(post(plain, "/api/v1/nodes")).isEqualTo(401);
+    }
+  }
+
+  private static int post(Links links, String path) throws IOException {
+    try (Link link = links.connect()) {
+      link.send(
+          new Call("POST", path, Map.of("Content-Length", "0")), "Host: x\r\n", new byte[0], 0);
+      return link.receive("POST").status();
+    }
+  }
+
+  @Test
+  void aRemovedNodeIsRefusedOnTheConnectionThatItHas() {
+    assertThat(storage.peers().call(server.id(), ECHO, WORD, LONG)).isEqualTo(WORD);
+    cluster.members().remove(storage.id());
+    assertThat(failure(() -> storage.peers().call(server.id(), ECHO, WORD, LONG)).code())
+        .isEqualTo(ErrorCode.UNAUTHENTICATED);
+  }
+
+  @Test
+  void anotherMemberAtTheAddressIsNotTakenForTheOneThatWasCalled() {
+    Member moved = MemoryCluster.member(3, Role.MASTER);
+    cluster.listens(moved, server.port().port());
+    assertThat(failure(() -> storage.peers().call(moved.id(), ECHO, WORD, LONG)).code())
+        .isEqualTo(ErrorCode.UNAVAILABLE);
+  }
+
+  @Test
+  void theLeaderIsFoundPastADeadMasterAndAFollower() {
+    Node dead = cluster.start(3, Role.MASTER);
+    dead.port().close();
+    cluster.members().lead(dead.id());
+    Procedure<Bytes, Bytes> duty =
+        new Procedure<>(Service.MEMBERS, "duty", Codec.BYTES, Codec.BYTES);
+    cluster.start(4, Role.MASTER).procedures().serve(duty, (_, request) -> request);
+    assertThat(storage.peers().callLeader(duty, WORD, LONG)).isEqualTo(WORD);
+  }
+
+  @Test
+  void missingMastersAreNamed() {
+    server.port().close();
+    MillraceException failure =
+        failure(() -> storage.peers().callLeader(ECHO, WORD, Duration.ofMillis(200)));
+    assertThat(failure.code()).isEqualTo(ErrorCode.UNAVAILABLE);
+    assertThat(failure).hasMessageContaining("missing: " + server.id().brief() + " at 127.0.0.1");
+  }
+
+  @Test
+  void aCallStaysInDoubtWhenTheNextMasterFailsItForItsOwnReason() {
+    Iterator<ErrorCode> answers = List.of(ErrorCode.TIMEOUT, ErrorCode.NO_SUCH_SESSION).iterator();
+    MillraceException failure =
+        failure(() ->
+            new LeaderSearch(storage.view())
+                .call(
+                    LONG,
+                    (_, _) -> {
+                      throw new MillraceException(answers.next(), "failed");
+                    }));
+    assertThat(failure.code()).isEqualTo(ErrorCode.TIMEOUT);
+    assertThat(answers).isExhausted();
+  }
+
+  @Test
+  void tenThousandSilentConnectionsLockNoOneOut() throws IOException {
+    List<Socket> silent = new ArrayList<>();
+    try {
+      for (int i = 0; i < 10_000; i++) {
+        silent.add(new Socket());
+        silent
+            .getLast()
+            .connect(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port().port()),
+                20_000);
+      }
+      assertThat(storage.peers().call(server.id(), ECHO, WORD, LONG)).isEqualTo(WORD);
+      assertThat(silent.getFirst().getInputStream().read())
+          .as("the oldest is closed")
+          .isEqualTo(-1);
+    } finally {
+      for (Socket socket : silent) {
+        socket.close();
+      }
+    }
+  }
+
+  private static MillraceException failure(Runnable call) {
+    return assertThatExceptionOfType(MillraceException.class).isThrownBy(call::run).actual();
+  }
+}
