@@ -133,7 +133,10 @@ public final class EmbeddedNode implements Millrace {
             diskSet,
             disks,
             new NodeAdmin.Tasks(
-                upkeep.scrubber(), raft::verify, new KeyRotationTask(catalog, keys), sandbox),
+                upkeep.scrubber(),
+                raft::verify,
+                new KeyRotationTask(catalog, keys, keys::addKey),
+                sandbox),
             slots);
   }
 

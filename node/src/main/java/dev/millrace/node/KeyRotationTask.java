@@ -13,6 +13,7 @@ import dev.millrace.wire.seal.MasterKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 
 /// Wraps every data key with a new master key, page by page. When it is interrupted, some keys are
 /// still wrapped with the old master key, which stays in the ring. The next rotation wraps them,
@@ -20,14 +21,17 @@ import java.util.Optional;
 final class KeyRotationTask {
   private final Catalog catalog;
   private final MasterKeys keys;
+  private final IntSupplier newKey;
 
-  KeyRotationTask(Catalog catalog, MasterKeys keys) {
+  /// @param newKey makes a new key the current one, and returns its number
+  KeyRotationTask(Catalog catalog, MasterKeys keys, IntSupplier newKey) {
+    this.newKey = newKey;
     this.catalog = catalog;
     this.keys = keys;
   }
 
   KeyRotation run() {
-    int number = keys.addKey();
+    int number = newKey.getAsInt();
     long rewrapped = 0;
     Optional<ObjectRef> after = Optional.empty();
     while (true) {

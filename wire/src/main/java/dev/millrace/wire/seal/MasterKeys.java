@@ -6,17 +6,20 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.WrappedKey;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /// The ring of master keys. It wraps data keys with the newest master key, and unwraps them with
 /// any. It is stored outside the catalog, in a file with mode 0600 or in an environment variable.
@@ -35,11 +38,17 @@ public final class MasterKeys {
   private static final int KEY_WRAP_BYTES = DataKey.BYTES + 8;
   private static final int WRAPPED_BYTES = 1 + MasterKey.CHECK_BYTES + KEY_WRAP_BYTES;
 
+  private static final String NEXT_FOLLOWS = "next\n";
+
   private final Optional<Path> file;
   private final SecureRandom random;
 
   /// The map is replaced as a whole and never changed.
   private volatile NavigableMap<Integer, MasterKey> keys;
+
+  /// The key that a rotation is distributing. It opens what other nodes have sealed with it, and
+  /// seals nothing here yet. It has a file of its own, beside that of the ring.
+  private volatile @Nullable MasterKey next;
 
   private MasterKeys(
       Optional<Path> file, SecureRandom random, NavigableMap<Integer, MasterKey> keys) {
@@ -68,7 +77,24 @@ public final class MasterKeys {
   /// @throws MillraceException KEY_MISSING when the file is missing or empty, CONFIGURATION when
   ///   other users can read it or it is damaged
   public static MasterKeys load(Path file, SecureRandom random) {
-    return new MasterKeys(Optional.of(file), random, MasterKeyFile.read(file));
+    MasterKeys ring = new MasterKeys(Optional.of(file), random, MasterKeyFile.read(file));
+    if (Files.exists(nextFile(file))) {
+      ring.next = MasterKeyFile.read(nextFile(file)).get(ring.current() + 1);
+    }
+    return ring;
+  }
+
+  private static Path nextFile(Path file) {
+    return file.resolveSibling(file.getFileName() + ".next");
+  }
+
+  /// Creates the file of a node that gets its keys from another node. It is durable on return.
+  ///
+  /// @param exported what [#export] gave there
+  public static MasterKeys receive(Path file, Bytes exported, SecureRandom random) {
+    MasterKeys ring = new MasterKeys(Optional.of(file), random, new TreeMap<>());
+    ring.adopt(exported);
+    return ring;
   }
 
   /// Reads the ring from an environment variable: the lines of a key file, separated by `,`.
@@ -86,23 +112,91 @@ public final class MasterKeys {
     return keys.lastKey();
   }
 
-  /// Adds a new key, which becomes the current one. The key is durable on return.
+  /// Makes the prepared key the current one, or a new key when none is prepared. The key is durable
+  /// on return.
   ///
   /// @return its number
   /// @throws MillraceException CONFIGURATION when the ring came from the environment
   public synchronized int addKey() {
-    Path target =
-        file.orElseThrow(() ->
-            new MillraceException(
-                ErrorCode.CONFIGURATION,
-                "master keys: they come from an environment variable, which Millrace can't"
-                    + " change: add a key to the variable and start again"));
+    MasterKey prepared = next;
+    MasterKey key = prepared != null ? prepared : fresh(current() + 1, random);
     NavigableMap<Integer, MasterKey> more = new TreeMap<>(keys);
-    int number = more.lastKey() + 1;
-    more.put(number, fresh(number, random));
-    MasterKeyFile.write(target, more.values());
+    more.put(key.number(), key);
+    replace(more);
+    return key.number();
+  }
+
+  /// Makes the next key, unless there is one, and does not use it yet. So all nodes can get it
+  /// before anything is sealed with it. The key is durable on return.
+  ///
+  /// @throws MillraceException CONFIGURATION when the ring came from the environment
+  public synchronized void prepareKey() {
+    if (next == null) {
+      prepare(fresh(current() + 1, random));
+    }
+  }
+
+  /// The keys and the prepared key **in the clear**, for [#adopt] at another node.
+  public synchronized Bytes export() {
+    MasterKey prepared = next;
+    String text =
+        MasterKeyText.format(keys.values())
+            + (prepared == null ? "" : NEXT_FOLLOWS + MasterKeyText.format(List.of(prepared)));
+    return Bytes.copyOf(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /// Adds the keys of another node, and takes its prepared key in place of this ring's. No key that
+  /// is in use is dropped. The keys are durable on return.
+  ///
+  /// @throws MillraceException KEY_WRONG when the rings have different keys with one number
+  public synchronized void adopt(Bytes exported) {
+    String where = "master keys of the cluster";
+    String[] parts = new String(exported.toArray(), StandardCharsets.UTF_8).split(NEXT_FOLLOWS, 2);
+    NavigableMap<Integer, MasterKey> all = MasterKeyText.parse(parts[0], where);
+    for (MasterKey own : keys.values()) {
+      MasterKey other = all.put(own.number(), own);
+      if (other != null && !other.check().equals(own.check())) {
+        throw new MillraceException(
+            ErrorCode.KEY_WRONG,
+            "master key "
+                + own.number()
+                + ": it differs from the cluster's: copy the key file of a master to this home");
+      }
+    }
+    if (all.size() > keys.size()) {
+      replace(all);
+    }
+    MasterKey prepared =
+        parts.length == 1 ? null : MasterKeyText.parse(parts[1], where).get(current() + 1);
+    if (prepared != null) {
+      prepare(prepared);
+    }
+  }
+
+  private void prepare(MasterKey key) {
+    MasterKeyFile.write(nextFile(changeableFile()), List.of(key));
+    next = key;
+  }
+
+  private void replace(NavigableMap<Integer, MasterKey> more) {
+    MasterKeyFile.write(changeableFile(), more.values());
     keys = more;
-    return number;
+    next = null;
+  }
+
+  private Path changeableFile() {
+    return file.orElseThrow(() ->
+        new MillraceException(
+            ErrorCode.CONFIGURATION,
+            "master keys: they come from an environment variable, which Millrace can't"
+                + " change: add a key to the variable and start again"));
+  }
+
+  /// The token of a cluster's API: 32 bytes of HKDF-SHA256 of the current key, with the info
+  /// `millrace api token v1`. So all gateways have the same one, and a rotation replaces it.
+  public Bytes apiToken() {
+    return Bytes.copyOf(
+        Primitives.derive(currentKey().raw(), "millrace api token v1").getEncoded());
   }
 
   /// The check value of the current key, by which a home recognises its key file. Not secret.
@@ -176,7 +270,11 @@ public final class MasterKeys {
   }
 
   private MasterKey find(int number, Bytes check) {
+    MasterKey prepared = next; // read first: it is cleared after it has entered the ring
     MasterKey master = keys.get(number);
+    if (master == null && prepared != null && prepared.number() == number) {
+      master = prepared;
+    }
     if (master == null) {
       throw new MillraceException(
           ErrorCode.KEY_MISSING,
@@ -200,8 +298,7 @@ public final class MasterKeys {
     return new MasterKey(number, value);
   }
 
-  private static MillraceException damaged(
-      int number, @org.jspecify.annotations.Nullable Throwable cause) {
+  private static MillraceException damaged(int number, @Nullable Throwable cause) {
     return new MillraceException(
         ErrorCode.CORRUPT_DATA,
         "data key under master key " + number + ": damaged: restore the catalog from its backup",
