@@ -3,13 +3,14 @@ package dev.millrace.cli;
 import dev.millrace.cli.local.Stop;
 import dev.millrace.client.Millrace;
 import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.cluster.Role;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// Gives the command line access to a node. All failures are `MillraceException`.
@@ -45,11 +46,34 @@ public interface NodeAccess {
 
   /// How to run a node.
   ///
-  /// @param apiPort replaces the configured port of the HTTP API
   /// @param settings replace those in `millrace.toml`, by key
-  record UpRequest(Path home, OptionalInt apiPort, Map<String, String> settings) {
+  record UpRequest(Path home, Map<String, String> settings, Enlistment enlistment) {
     public UpRequest {
       settings = Map.copyOf(settings);
+    }
+  }
+
+  /// How a home becomes a part of a cluster. A home that is one already starts as what it is.
+  ///
+  /// @param found whether it becomes the first node of a new cluster
+  /// @param token with which it joins a cluster
+  /// @param roles empty for all that it may have
+  /// @param labels added to those that it has
+  record Enlistment(
+      boolean found, Optional<String> token, Set<Role> roles, Map<String, String> labels) {
+    /// Of a plain `millrace up`.
+    public static final Enlistment NONE =
+        new Enlistment(false, Optional.empty(), Set.of(), Map.of());
+
+    public Enlistment {
+      roles = Set.copyOf(roles);
+      labels = Map.copyOf(labels);
+    }
+
+    /// Leaves the token out: it is a secret.
+    @Override
+    public String toString() {
+      return "Enlistment[" + roles + ", " + labels + "]";
     }
   }
 

@@ -1,9 +1,13 @@
 package dev.millrace.cli;
 
 import dev.millrace.base.Text;
+import dev.millrace.model.cluster.Role;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.OptionalInt;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Runs the node until stopped.
 final class UpCommand implements Command {
@@ -14,35 +18,62 @@ final class UpCommand implements Command {
     syntax
         .value("PORT", "Port of the HTTP API; 0 for any free port", "--port")
         .values("KEY=VALUE", "Override a setting of millrace.toml", "--set")
-        .example("millrace up --port 9001");
+        .flag("Make this home the first node of a cluster, with its files", "--cluster")
+        .value("TOKEN", "Join a cluster; 'millrace token' makes the token", "--join")
+        .value("ADDRESS", "Address of this machine at which other nodes reach it", "--listen")
+        .value("ROLES", "Take only these of the token's roles, separated by commas", "--roles")
+        .values(
+            "KEY=VALUE",
+            "Label of the node; zone, rack and machine say what fails together",
+            "--label")
+        .example("millrace up --port 9001")
+        .example("millrace up --cluster --listen 10.0.0.1 --label machine=alpha");
   }
 
   @Override
   public void run(Arguments arguments, Session session) {
-    OptionalInt port = arguments.value("--port").map(UpCommand::port).orElseGet(OptionalInt::empty);
-    Map<String, String> settings = new LinkedHashMap<>();
-    for (String setting : arguments.values("--set")) {
-      int equals = setting.indexOf('=');
-      if (equals < 1) {
-        throw new UsageException(
-            "setting '" + Text.printable(setting) + "' needs a value: write --set KEY=VALUE");
-      }
-      settings.put(setting.substring(0, equals), setting.substring(equals + 1));
-    }
-    session.status(
-        session
-            .access()
-            .up(
-                new NodeAccess.UpRequest(session.home(), port, settings),
-                session.waiting(),
-                session.terminal()));
+    Map<String, String> settings = pairs(arguments, "--set", "setting");
+    arguments
+        .value("--port")
+        .ifPresent(text -> settings.put("api.port", Integer.toString(port(text))));
+    arguments.value("--listen").ifPresent(address -> settings.put("cluster.listen", address));
+    var request = new NodeAccess.UpRequest(session.home(), settings, enlistment(arguments));
+    session.status(session.access().up(request, session.waiting(), session.terminal()));
   }
 
-  private static OptionalInt port(String text) {
+  private static NodeAccess.Enlistment enlistment(Arguments arguments) {
+    boolean found = arguments.flag("--cluster");
+    Optional<String> token = arguments.value("--join");
+    if (found && token.isPresent()) {
+      throw new UsageException(
+          "--cluster and --join exclude each other: use --cluster on the first machine only");
+    }
+    Set<Role> roles =
+        arguments.value("--roles").stream()
+            .flatMap(list -> Stream.of(list.split(",", -1)))
+            .map(Role::parse)
+            .collect(Collectors.toSet());
+    return new NodeAccess.Enlistment(found, token, roles, pairs(arguments, "--label", "label"));
+  }
+
+  private static Map<String, String> pairs(Arguments arguments, String option, String noun) {
+    Map<String, String> pairs = new LinkedHashMap<>();
+    for (String pair : arguments.values(option)) {
+      int equals = pair.indexOf('=');
+      if (equals < 1) {
+        throw new UsageException(
+            noun + " '" + Text.printable(pair) + "' needs a value: write " + option + " KEY=VALUE");
+      }
+      pairs.put(pair.substring(0, equals), pair.substring(equals + 1));
+    }
+    return pairs;
+  }
+
+  private static int port(String text) {
     try {
       int port = Integer.parseInt(text);
       if (port >= 0 && port <= LAST_PORT) {
-        return OptionalInt.of(port);
+        return port;
       }
     } catch (NumberFormatException e) {
       throw noPort(text);

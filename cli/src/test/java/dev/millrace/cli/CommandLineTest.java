@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -374,7 +373,9 @@ final class CommandLineTest {
     assertThat(shell.serverCalls)
         .containsExactly(
             new NodeAccess.UpRequest(
-                folder.resolve("home"), OptionalInt.of(0), Map.of("a", "b", "c", "d=e")),
+                folder.resolve("home"),
+                Map.of("api.port", "0", "a", "b", "c", "d=e"),
+                NodeAccess.Enlistment.NONE),
             Optional.of(Instant.parse("2026-01-02T03:04:05Z")),
             false);
     assertThat(shell.opened).isZero();

@@ -36,7 +36,7 @@ final class UpService {
   int run(UpRequest request, Terminal terminal) {
     LogSetup.toStandardError();
     NodeConfig config = node.config();
-    int port = request.apiPort().orElse(config.apiPort());
+    int port = config.apiPort();
     BearerToken token = BearerToken.readOrCreate(RunningNode.tokenFile(node.home().folder()));
     warnWhenWide(config.apiHost());
     CountDownLatch asked = new CountDownLatch(1);

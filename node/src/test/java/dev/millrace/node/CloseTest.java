@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
+import dev.millrace.cli.NodeAccess;
 import dev.millrace.cli.NodeAccess.UpRequest;
 import dev.millrace.cli.NodeAccess.Waiting;
 import dev.millrace.cli.Terminal;
@@ -26,7 +27,6 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -75,7 +75,7 @@ final class CloseTest {
         new FutureTask<>(() ->
             new HomeAccess()
                 .up(
-                    new UpRequest(home, OptionalInt.of(0), Map.of()),
+                    new UpRequest(home, Map.of("api.port", "0"), NodeAccess.Enlistment.NONE),
                     Waiting.none(),
                     terminal(temp, interrupt)));
     Thread.ofPlatform().start(up);

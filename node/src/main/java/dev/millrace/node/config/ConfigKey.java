@@ -7,7 +7,13 @@ import java.util.Optional;
 
 /// The keys of `millrace.toml`. The reference page `docs/configuration.md` is made from this list.
 enum ConfigKey {
-  API_HOST("api.host", Unit.TEXT, "127.0.0.1", 0, 0, "The address that `millrace up` binds to."),
+  API_HOST(
+      "api.host",
+      Unit.TEXT,
+      "127.0.0.1",
+      0,
+      0,
+      "The address of the HTTP API. In a cluster the default is `cluster.listen`."),
   API_PORT(
       "api.port", Unit.COUNT, "9001", 0, 65_535, "The port of the HTTP API; 0 for any free port."),
   DISKS(
@@ -67,7 +73,80 @@ enum ConfigKey {
       "10",
       1,
       86_400,
-      "The interval at which the catalog's log is copied into volumes while it changes.");
+      "The interval at which the catalog's log is copied into volumes while it changes."),
+  LISTEN(
+      "cluster.listen",
+      Unit.TEXT,
+      "auto",
+      0,
+      0,
+      "The address that a node of a cluster binds to; `auto` for the one by which this machine"
+          + " reaches the masters. Later starts keep it, and the ports."),
+  ADVERTISE(
+      "cluster.advertise",
+      Unit.TEXT,
+      "auto",
+      0,
+      0,
+      "The address or name by which other machines reach this node; `auto` for `cluster.listen`."),
+  CONTROL_PORT(
+      "cluster.control-port",
+      Unit.COUNT,
+      "7300",
+      0,
+      65_535,
+      "The port for joining and for orders; 0 for any free port."),
+  DATA_PORT(
+      "cluster.data-port",
+      Unit.COUNT,
+      "7301",
+      0,
+      65_535,
+      "The port for chunks and calls; 0 for any free port."),
+  RAFT_PORT(
+      "cluster.raft-port",
+      Unit.COUNT,
+      "7302",
+      0,
+      65_535,
+      "The port on which masters replicate the catalog; 0 for any free port."),
+  DATA_TLS(
+      "cluster.data-tls",
+      Unit.TEXT,
+      "auto",
+      0,
+      0,
+      "Whether sealed chunks also travel under TLS: `on`, `off`, or `auto` for on at a public"
+          + " address. Set it alike on all nodes."),
+  ELECTION_TIMEOUT(
+      "cluster.election-timeout",
+      Unit.MILLISECONDS,
+      "500",
+      100,
+      10_000,
+      "A master that hears no leader for one to two times this long stands for election."),
+  LOST_AFTER(
+      "cluster.lost-after",
+      Unit.SECONDS,
+      "10",
+      2,
+      3600,
+      "A node that is silent for this long is lost. The leading master's value counts."),
+  REPAIR_AFTER(
+      "cluster.repair-after",
+      Unit.SECONDS,
+      "600",
+      0,
+      604_800,
+      "The copies of a node that is lost for this long are made again on other nodes."
+          + " The leading master's value counts."),
+  REPAIR_RATE(
+      "repair.rate",
+      Unit.BYTES,
+      "50000000",
+      0,
+      ByteUnits.TIB,
+      "How much repairs and drains may copy to one node per second; 0 for no limit.");
 
   /// The type and unit of a value.
   enum Unit {
@@ -76,6 +155,7 @@ enum ConfigKey {
     BYTES,
     DAYS,
     SECONDS,
+    MILLISECONDS,
     PATHS;
 
     String display() {
@@ -92,6 +172,7 @@ enum ConfigKey {
       return switch (this) {
         case BYTES -> "a size, such as 64MiB";
         case DAYS -> "a whole number of days";
+        case MILLISECONDS -> "a whole number of milliseconds";
         case SECONDS -> "a whole number of seconds";
         case COUNT, TEXT, PATHS -> "a whole number";
       };

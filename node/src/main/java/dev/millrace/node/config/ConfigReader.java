@@ -20,6 +20,8 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 
 /// Reads `millrace.toml`. An unknown key, a wrong type or a value out of range is a failure, so the
 /// node does not start. The message names the key and its expected value.
@@ -55,7 +57,7 @@ public final class ConfigReader {
         key,
         switch (key.unit()) {
           case TEXT, BYTES -> TextNode.valueOf(text);
-          case COUNT, DAYS, SECONDS -> number(text);
+          case COUNT, DAYS, SECONDS, MILLISECONDS -> number(text);
           case PATHS -> {
             ArrayNode entries = JsonNodeFactory.instance.arrayNode();
             Arrays.stream(text.split(",", -1)).map(String::strip).forEach(entries::add);
@@ -121,7 +123,40 @@ public final class ConfigReader {
         Duration.ofDays(number(ConfigKey.SCRUB_EVERY)),
         number(ConfigKey.SCRUB_RATE),
         Duration.ofDays(number(ConfigKey.KEEP_RESULTS)),
-        Duration.ofSeconds(number(ConfigKey.BACKUP_EVERY)));
+        Duration.ofSeconds(number(ConfigKey.BACKUP_EVERY)),
+        cluster());
+  }
+
+  private ClusterConfig cluster() {
+    return new ClusterConfig(
+        new ClusterConfig.Listen(
+            textIfSet(ConfigKey.LISTEN),
+            textIfSet(ConfigKey.ADVERTISE),
+            textIfSet(ConfigKey.API_HOST),
+            portIfSet(ConfigKey.CONTROL_PORT),
+            portIfSet(ConfigKey.DATA_PORT),
+            portIfSet(ConfigKey.RAFT_PORT),
+            portIfSet(ConfigKey.API_PORT)),
+        Duration.ofMillis(number(ConfigKey.ELECTION_TIMEOUT)),
+        Duration.ofSeconds(number(ConfigKey.LOST_AFTER)),
+        Duration.ofSeconds(number(ConfigKey.REPAIR_AFTER)),
+        number(ConfigKey.REPAIR_RATE),
+        switch (text(ConfigKey.DATA_TLS)) {
+          case "on" -> Optional.of(true);
+          case "off" -> Optional.of(false);
+          case "auto" -> Optional.empty();
+          default ->
+              throw wrong(
+                  ConfigKey.DATA_TLS.path() + " has an unknown value", "write on, off or auto");
+        });
+  }
+
+  private Optional<String> textIfSet(ConfigKey key) {
+    return values.containsKey(key) ? Optional.of(text(key)) : Optional.empty();
+  }
+
+  private OptionalInt portIfSet(ConfigKey key) {
+    return values.containsKey(key) ? OptionalInt.of((int) number(key)) : OptionalInt.empty();
   }
 
   private String text(ConfigKey key) {

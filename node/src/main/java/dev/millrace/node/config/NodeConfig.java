@@ -27,7 +27,8 @@ public record NodeConfig(
     Duration scrubEvery,
     long scrubBytesPerSecond,
     Duration keepResults,
-    Duration backupEvery) {
+    Duration backupEvery,
+    ClusterConfig cluster) {
   public NodeConfig {
     disks = List.copyOf(disks);
   }

@@ -71,7 +71,7 @@ public final class HomeFiles {
   }
 
   /// The failure for an I/O error with a file of the home.
-  static MillraceException failure(String what, Path file, IOException e) {
+  public static MillraceException failure(String what, Path file, IOException e) {
     String reason = reason(e);
     String lower = reason.toLowerCase(Locale.ROOT);
     if (e instanceof AccessDeniedException || lower.contains("permission denied")) {

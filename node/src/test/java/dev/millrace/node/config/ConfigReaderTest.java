@@ -61,7 +61,8 @@ final class ConfigReaderTest {
                 Duration.ofDays(3),
                 64 * ByteUnits.MIB,
                 Duration.ofDays(30),
-                Duration.ofSeconds(60)));
+                Duration.ofSeconds(60),
+                ConfigReader.read(file).cluster()));
   }
 
   @ParameterizedTest

@@ -1,0 +1,168 @@
+package dev.millrace.node.cluster;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.cluster.Addresses;
+import dev.millrace.node.config.ClusterConfig.Listen;
+import dev.millrace.node.home.HomeFiles;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/// Where a node of a cluster listens. A file in its home keeps the choice, so that a plain
+/// `millrace up` starts the node where it was. The file has one line:
+///
+/// ```
+/// LISTEN ADVERTISE CONTROL-PORT DATA-PORT RAFT-PORT API-PORT
+/// ```
+///
+/// @param bind the address of the ports for other nodes
+/// @param apiBind the address of the API
+/// @param addresses what the other nodes are told
+public record Listeners(String bind, String apiBind, Addresses addresses) {
+  private static final String AUTO = "auto";
+  private static final String FIRST_START = "auto auto 7300 7301 7302 9001";
+
+  /// Free ports are chosen below those that Linux gives to outgoing connections, so that they are
+  /// still free at the next start.
+  private static final int FIRST_FREE_PORT = 10_000;
+
+  private static final int LAST_FREE_PORT = 32_000;
+  private static final int TRIES = 100;
+
+  /// Chooses the addresses by the settings and by the last start, and checks that they are free.
+  ///
+  /// @param master the host of any master; absent for the first node of a cluster
+  /// @throws MillraceException CONFIGURATION
+  public static Listeners choose(
+      Path file, Listen wanted, Optional<String> master, RandomGenerator random) {
+    String line = read(file);
+    String[] last = line.split(" ", -1);
+    String listen = wanted.bind().orElse(last[0]);
+    String advertise = wanted.advertise().orElse(last[1]);
+    String bind = listen.equals(AUTO) ? master.map(Listeners::towards).orElse("127.0.0.1") : listen;
+    String host = advertise.equals(AUTO) ? bind : advertise;
+    if (resolve(host).isAnyLocalAddress()) {
+      throw wrong(
+          host,
+          "other machines can't reach a node by it: name an address of this machine with --listen, or set cluster.advertise");
+    }
+    if (!isFree(bind, 0)) {
+      throw wrong(
+          bind, "not an address of this machine: name one with --listen ('ip address' lists them)");
+    }
+    String apiBind = wanted.apiBind().orElse(bind);
+    Ports ports = new Ports(new HashSet<>(), Files.exists(file), random);
+    Addresses addresses =
+        new Addresses(
+            host,
+            ports.take(bind, "cluster.control-port", wanted.controlPort(), last[2]),
+            ports.take(bind, "cluster.data-port", wanted.dataPort(), last[3]),
+            ports.take(bind, "cluster.raft-port", wanted.raftPort(), last[4]),
+            ports.take(apiBind, "api.port", wanted.apiPort(), last[5]));
+    String chosen =
+        "%s %s %d %d %d %d"
+            .formatted(
+                listen,
+                advertise,
+                addresses.controlPort(),
+                addresses.dataPort(),
+                addresses.raftPort(),
+                addresses.apiPort());
+    if (!chosen.equals(line)) {
+      HomeFiles.writeAtomically(file, chosen + "\n");
+    }
+    return new Listeners(bind, apiBind, addresses);
+  }
+
+  /// Whether the address may be reachable from the Internet.
+  public boolean isPublic() {
+    InetAddress address = resolve(addresses.host());
+    byte[] bytes = address.getAddress();
+    boolean uniqueLocal = bytes.length == 16 && (bytes[0] & 0xfe) == 0xfc; // RFC 4193
+    return !(address.isLoopbackAddress()
+        || address.isSiteLocalAddress()
+        || address.isLinkLocalAddress()
+        || uniqueLocal);
+  }
+
+  private record Ports(Set<Integer> taken, boolean remembered, RandomGenerator random) {
+    int take(String bind, String key, OptionalInt wanted, String lastText) {
+      int last = Integer.parseInt(lastText);
+      boolean any = wanted.orElse(last) == 0;
+      for (int i = 0; i < (any ? TRIES : 1); i++) {
+        int port =
+            !any
+                ? wanted.orElse(last)
+                : i == 0 && remembered ? last : random.nextInt(FIRST_FREE_PORT, LAST_FREE_PORT);
+        if (isFree(bind, port) && taken.add(port)) {
+          return port;
+        }
+      }
+      throw wrong(
+          bind + ":" + wanted.orElse(last),
+          "it is in use: stop the program that uses it, or choose a free port with --set "
+              + key
+              + "=0");
+    }
+  }
+
+  private static boolean isFree(String bind, int port) {
+    try (ServerSocket socket = new ServerSocket(port, 1, resolve(bind))) {
+      return socket.isBound();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /// This machine's address on the route to a host. Connecting a UDP socket sends nothing.
+  private static String towards(String host) {
+    try (DatagramSocket socket = new DatagramSocket()) {
+      socket.connect(new InetSocketAddress(resolve(host), 1));
+      return socket.getLocalAddress().getHostAddress();
+    } catch (IOException e) {
+      throw wrong(host, "this machine has no route to that master: check its network");
+    }
+  }
+
+  private static InetAddress resolve(String host) {
+    try {
+      return InetAddress.getByName(host);
+    } catch (UnknownHostException e) {
+      throw wrong(host, "no such host: write an address without a port, such as 10.0.0.1");
+    }
+  }
+
+  private static String read(Path file) {
+    try {
+      String line = Files.readString(file).strip();
+      if (!line.matches("\\S+ \\S+( ([1-5]?\\d{1,4}|6[0-5]\\d{3})){4}")) {
+        throw new MillraceException(
+            ErrorCode.CONFIGURATION,
+            "file " + file + ": it is damaged: remove it, and start with --listen");
+      }
+      return line;
+    } catch (NoSuchFileException e) {
+      return FIRST_START;
+    } catch (IOException e) {
+      throw HomeFiles.failure("read", file, e);
+    }
+  }
+
+  private static MillraceException wrong(String address, String why) {
+    return new MillraceException(
+        ErrorCode.CONFIGURATION, "address '" + Text.printable(address) + "': " + why);
+  }
+}
