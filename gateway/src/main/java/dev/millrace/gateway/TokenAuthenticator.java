@@ -5,18 +5,19 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.http.Authenticator;
 import dev.millrace.http.Exchange;
+import java.util.function.Supplier;
 
 /// Lets those pass who show the node's token.
 final class TokenAuthenticator implements Authenticator {
-  private final BearerToken token;
+  private final Supplier<BearerToken> token;
 
-  TokenAuthenticator(BearerToken token) {
+  TokenAuthenticator(Supplier<BearerToken> token) {
     this.token = token;
   }
 
   @Override
   public void authenticate(Exchange exchange) {
-    boolean shown = exchange.header("Authorization").map(token::shownBy).orElse(false);
+    boolean shown = exchange.header("Authorization").map(token.get()::shownBy).orElse(false);
     if (!shown) {
       throw new MillraceException(
           ErrorCode.UNAUTHENTICATED,

@@ -62,7 +62,7 @@ class AnswersTest {
     Optional<Path> socket = Optional.of(temp.resolve("socket"));
     server =
         ApiServer.start(
-            new ApiConfig("127.0.0.1", 0, socket, token, List.of(), HttpLimits.standard()),
+            new ApiConfig("127.0.0.1", 0, socket, () -> token, List.of(), HttpLimits.standard()),
             fake,
             Optional::empty);
     URI node = URI.create("http://127.0.0.1:" + server.port());

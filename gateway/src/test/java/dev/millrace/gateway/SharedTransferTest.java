@@ -66,7 +66,7 @@ class SharedTransferTest {
     Optional<Path> socket = Optional.of(temp.resolve("socket"));
     server =
         ApiServer.start(
-            new ApiConfig("127.0.0.1", 0, socket, token, List.of(), HttpLimits.standard()),
+            new ApiConfig("127.0.0.1", 0, socket, () -> token, List.of(), HttpLimits.standard()),
             fake,
             Optional::empty);
     remote = new RemoteMillrace(URI.create("http://127.0.0.1:" + server.port()), socket, token);

@@ -1,6 +1,7 @@
 package dev.millrace.node;
 
 import dev.millrace.balancer.Balancer;
+import dev.millrace.balancer.ResumeRule;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
@@ -24,18 +25,12 @@ import dev.millrace.node.home.Home;
 import dev.millrace.node.home.HomeTime;
 import dev.millrace.node.log.LogSetup;
 import dev.millrace.node.recovery.CatalogCopier;
-import dev.millrace.program.Instructions;
-import dev.millrace.sandbox.BubblewrapSandbox;
 import dev.millrace.storage.LocalStorageNodes;
 import dev.millrace.storage.StorageNode;
 import dev.millrace.storage.StorageVolumes;
 import dev.millrace.storage.upkeep.SoleWriter;
 import dev.millrace.volumes.Disks;
 import dev.millrace.wire.seal.MasterKeys;
-import dev.millrace.worker.LocalWorker;
-import dev.millrace.worker.executable.LocalPrograms;
-import dev.millrace.worker.executable.ShippedFiles;
-import dev.millrace.worker.plugin.Plugins;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.NoSuchFileException;
@@ -67,6 +62,7 @@ public final class EmbeddedNode implements Millrace {
 
   private EmbeddedNode(
       Home home, Map<String, String> settings, Resume resume, Clock clock, Closing closing) {
+    home.requireAlone();
     this.home = home;
     this.closing = closing;
     LogSetup.toFile(home.folder());
@@ -108,17 +104,9 @@ public final class EmbeddedNode implements Millrace {
             config,
             clock);
     closing.add(() -> upkeep.lastRound(new SoleWriter()));
-    Plugins plugins = closing.add(Plugins.load(home.plugins(), Instructions.load()));
-    JobsUnderWay underWay =
-        new JobsUnderWay(home.folder().resolve("plugin-jobs"), plugins.versions());
-    int slots = config.slots() > 0 ? config.slots() : Runtime.getRuntime().availableProcessors();
-    BubblewrapSandbox sandbox = closing.add(new BubblewrapSandbox(home.sandbox(), clock));
-    sandbox.removeRemains();
-    ShippedFiles shipped = new ShippedFiles(catalog, content, home.folder().resolve("programs"));
-    LocalPrograms programs = new LocalPrograms(plugins.instructions(), sandbox, shipped);
-    LocalWorker worker =
-        closing.add(new LocalWorker(catalog, content, programs, home.node(), slots, ids, clock));
-    Balancer balancer = closing.add(new Balancer(catalog, content, worker, programs, ids, clock));
+    Compute compute = closing.add(new Compute(home, config, ids, clock));
+    ResumeRule underWay = compute.resumeRule();
+    Balancer balancer = compute.start(catalog, content, closing);
     if (resume == Resume.AT_ONCE) {
       balancer.resumeAll(underWay);
     } else {
@@ -136,8 +124,8 @@ public final class EmbeddedNode implements Millrace {
                 upkeep.scrubber(),
                 raft::verify,
                 new KeyRotationTask(catalog, keys, keys::addKey),
-                sandbox),
-            slots);
+                compute.sandbox()),
+            compute.slots());
   }
 
   /// A home whose volumes hold chunks must have a catalog. Continuing without it would show an

@@ -41,6 +41,7 @@ final class RecoverySession implements AutoCloseable {
     SecureRandom random = new SecureRandom();
     IdSource ids = new IdSource(clock, random);
     closing.add(home);
+    home.requireAlone();
     this.time = new HomeTime(home, clock);
     this.kept =
         (Files.exists(home.catalog())

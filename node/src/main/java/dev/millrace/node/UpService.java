@@ -46,7 +46,7 @@ final class UpService {
                     config.apiHost(),
                     port,
                     Optional.of(RunningNode.socket(node.home().folder())),
-                    token,
+                    () -> token,
                     List.of(),
                     HttpLimits.standard()),
                 node,

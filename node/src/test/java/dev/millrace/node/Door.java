@@ -33,7 +33,12 @@ enum Door {
           closing.add(
               ApiServer.start(
                   new ApiConfig(
-                      "127.0.0.1", 0, Optional.empty(), token, List.of(), HttpLimits.standard()),
+                      "127.0.0.1",
+                      0,
+                      Optional.empty(),
+                      () -> token,
+                      List.of(),
+                      HttpLimits.standard()),
                   node,
                   Optional::empty));
       RemoteMillrace remote =

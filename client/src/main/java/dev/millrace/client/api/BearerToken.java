@@ -2,6 +2,8 @@ package dev.millrace.client.api;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import java.io.IOException;
@@ -37,6 +39,12 @@ public final class BearerToken {
     return new BearerToken(HexFormat.of().formatHex(bytes));
   }
 
+  /// The token with these 32 bytes.
+  public static BearerToken of(Bytes bytes) {
+    Check.that(bytes.length() == BYTES, "a token of %d bytes", bytes.length());
+    return new BearerToken(HexFormat.of().formatHex(bytes.toArray()));
+  }
+
   /// Reads the token in `file`.
   ///
   /// @throws MillraceException NO_SUCH_FILE, ACCESS_DENIED, or CONFIGURATION when the file holds
@@ -58,6 +66,14 @@ public final class BearerToken {
       return there.get();
     }
     BearerToken token = random();
+    token.write(file);
+    return token;
+  }
+
+  /// Puts this token into `file`, whole or not at all, with mode 0600.
+  ///
+  /// @throws MillraceException IO_ERROR
+  public void write(Path file) {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     try {
       Files.deleteIfExists(fresh);
@@ -66,14 +82,13 @@ public final class BearerToken {
               fresh,
               Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
               PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-        ByteBuffer line = ByteBuffer.wrap((token.text + "\n").getBytes(US_ASCII));
+        ByteBuffer line = ByteBuffer.wrap((text + "\n").getBytes(US_ASCII));
         while (line.hasRemaining()) {
           channel.write(line);
         }
         channel.force(true);
       }
       Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-      return token;
     } catch (IOException e) {
       throw new MillraceException(
           ErrorCode.IO_ERROR,

@@ -22,6 +22,8 @@ import java.util.function.BooleanSupplier;
 /// socket          the API for commands on this machine, while a node runs
 /// token           the API's bearer token, mode 0600
 /// keys/master     master keys, mode 0600
+/// cluster/        in a cluster: this node's identity, addresses and last map
+/// gateways        in a cluster: the addresses of the API, one in each line
 /// catalog/        Raft log, snapshots, RocksDB
 /// disk/           the first disk: volumes
 /// plugins/        jars of instructions, optional
@@ -32,14 +34,20 @@ import java.util.function.BooleanSupplier;
 /// tidied          see HomeTime
 /// ```
 public final class Home implements AutoCloseable {
-  /// The format of the whole folder. A home with a later format is refused.
-  static final int FORMAT = 1;
+  /// The format of a home that is not a part of a cluster.
+  private static final int ALONE = 1;
+
+  /// The format of a home in a cluster. Earlier versions refuse it, as this one refuses later ones.
+  private static final int IN_CLUSTER = 2;
 
   private final Path folder;
   private final NodeId node;
   private final HomeLock lock;
 
-  private Home(Path folder, NodeId node, HomeLock lock) {
+  private volatile boolean inCluster;
+
+  private Home(Path folder, NodeId node, boolean inCluster, HomeLock lock) {
+    this.inCluster = inCluster;
     this.folder = folder;
     this.node = node;
     this.lock = lock;
@@ -75,7 +83,7 @@ public final class Home implements AutoCloseable {
   private static Home locked(Path folder, HomeLock lock, IdSource ids) {
     try {
       HomeRights.check(folder);
-      Home home = new Home(folder, identity(folder, ids), lock);
+      Home home = read(folder, lock, ids);
       RunningNode.forgetDead(folder);
       return home;
     } catch (RuntimeException e) {
@@ -84,10 +92,11 @@ public final class Home implements AutoCloseable {
     }
   }
 
-  private static NodeId identity(Path folder, IdSource ids) {
+  private static Home read(Path folder, HomeLock lock, IdSource ids) {
     Path file = folder.resolve("home");
     try {
-      return parse(file, Files.readString(file));
+      String text = Files.readString(file);
+      return new Home(folder, parse(file, text), text.startsWith(firstLine(IN_CLUSTER)), lock);
     } catch (NoSuchFileException e) {
       if (Files.exists(folder.resolve("catalog"))) {
         throw new MillraceException(
@@ -95,12 +104,20 @@ public final class Home implements AutoCloseable {
             "home " + folder + ": it has a catalog but no file 'home': restore that file",
             e);
       }
-      NodeId node = new NodeId(ids.timeOrdered());
-      HomeFiles.writeAtomically(file, "millrace home " + FORMAT + "\nnode " + node + "\n");
-      return node;
+      Home home = new Home(folder, new NodeId(ids.timeOrdered()), false, lock);
+      home.write(ALONE);
+      return home;
     } catch (IOException e) {
       throw HomeFiles.failure("read", file, e);
     }
+  }
+
+  private static String firstLine(int format) {
+    return "millrace home " + format + "\n";
+  }
+
+  private void write(int format) {
+    HomeFiles.writeAtomically(folder.resolve("home"), firstLine(format) + "node " + node + "\n");
   }
 
   private static NodeId parse(Path file, String text) {
@@ -111,15 +128,16 @@ public final class Home implements AutoCloseable {
           ErrorCode.HOME_VERSION,
           "home file " + file + ": not a Millrace home: choose another MILLRACE_HOME");
     }
-    if (!format[2].equals(Integer.toString(FORMAT))) {
+    if (!format[2].equals(Integer.toString(ALONE))
+        && !format[2].equals(Integer.toString(IN_CLUSTER))) {
       throw new MillraceException(
           ErrorCode.HOME_VERSION,
           "home "
               + file.getParent()
               + ": its format is "
               + Text.printable(format[2])
-              + " and this Millrace reads "
-              + FORMAT
+              + " and this Millrace reads formats up to "
+              + IN_CLUSTER
               + ": use the version of Millrace that created it, or a newer one");
     }
     if (lines.length < 2 || !lines[1].startsWith("node ")) {
@@ -143,6 +161,37 @@ public final class Home implements AutoCloseable {
 
   public NodeId node() {
     return node;
+  }
+
+  /// Whether the home is a part of a cluster.
+  public boolean inCluster() {
+    return inCluster;
+  }
+
+  /// Makes the home a part of a cluster, durably and for good.
+  public void enterCluster() {
+    write(IN_CLUSTER);
+    inCluster = true;
+  }
+
+  /// Refuses to use a cluster's home by itself. That would delete its record of voters, and the
+  /// chunks of other nodes' writers.
+  ///
+  /// @throws MillraceException HOME_VERSION
+  public void requireAlone() {
+    if (inCluster) {
+      throw new MillraceException(
+          ErrorCode.HOME_VERSION,
+          "home "
+              + folder
+              + ": it is a part of a cluster, and can't be opened by itself:"
+              + " start its node with 'millrace up'");
+    }
+  }
+
+  /// The folder of what the node knows of its cluster.
+  public Path cluster() {
+    return folder.resolve("cluster");
   }
 
   public Path catalog() {

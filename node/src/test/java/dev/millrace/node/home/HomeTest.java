@@ -46,11 +46,11 @@ final class HomeTest {
   @Test
   void aHomeOfAnotherFormatIsRefusedAndLeftAlone() throws IOException {
     Path file = temp.resolve("home");
-    String later = "millrace home 2\nnode 00000000000000000000000000000001\n";
+    String later = "millrace home 3\nnode 00000000000000000000000000000001\n";
     Files.writeString(file, later);
     assertThatThrownBy(() -> Home.open(temp, ids))
         .isInstanceOf(MillraceException.class)
-        .hasMessageContaining("format is 2 and this Millrace reads 1")
+        .hasMessageContaining("format is 3 and this Millrace reads formats up to 2")
         .extracting(e -> ((MillraceException) e).code())
         .isEqualTo(ErrorCode.HOME_VERSION);
     assertThat(file).hasContent(later);

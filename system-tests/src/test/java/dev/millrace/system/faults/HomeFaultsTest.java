@@ -33,8 +33,9 @@ final class HomeFaultsTest {
     assertThat(cli.run("mb", "lab").status()).isZero();
     Path identity = cli.home().resolve("home");
     String text = Files.readString(identity);
-    Files.writeString(identity, text.replace("home 1", "home 2"));
-    assertThat(cli.run("ls").errorLine()).contains("format is 2 and this Millrace reads 1");
+    Files.writeString(identity, text.replace("home 1", "home 3"));
+    assertThat(cli.run("ls").errorLine())
+        .contains("format is 3 and this Millrace reads formats up to 2");
     Files.writeString(identity, text);
     assertThat(cli.run("ls").out()).contains("lab");
   }

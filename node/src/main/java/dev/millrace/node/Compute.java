@@ -1,0 +1,68 @@
+package dev.millrace.node;
+
+import dev.millrace.balancer.Balancer;
+import dev.millrace.balancer.ResumeRule;
+import dev.millrace.base.Clock;
+import dev.millrace.base.IdSource;
+import dev.millrace.content.ContentStore;
+import dev.millrace.net.Catalog;
+import dev.millrace.node.config.NodeConfig;
+import dev.millrace.node.home.Home;
+import dev.millrace.program.Instructions;
+import dev.millrace.sandbox.BubblewrapSandbox;
+import dev.millrace.sandbox.Sandbox;
+import dev.millrace.worker.LocalWorker;
+import dev.millrace.worker.executable.LocalPrograms;
+import dev.millrace.worker.executable.ShippedFiles;
+import dev.millrace.worker.plugin.Plugins;
+
+/// What a node needs to run jobs: its plug-ins, its sandbox and its slots.
+final class Compute implements AutoCloseable {
+  private final Home home;
+  private final IdSource ids;
+  private final Clock clock;
+  private final int slots;
+  private final Plugins plugins;
+  private final BubblewrapSandbox sandbox;
+
+  Compute(Home home, NodeConfig config, IdSource ids, Clock clock) {
+    this.home = home;
+    this.ids = ids;
+    this.clock = clock;
+    this.slots = config.slots() > 0 ? config.slots() : Runtime.getRuntime().availableProcessors();
+    this.sandbox = new BubblewrapSandbox(home.sandbox(), clock);
+    sandbox.removeRemains();
+    this.plugins = Plugins.load(home.plugins(), Instructions.load());
+  }
+
+  int slots() {
+    return slots;
+  }
+
+  Sandbox sandbox() {
+    return sandbox;
+  }
+
+  /// Starts a balancer with a worker of this node. It has not resumed any job yet.
+  ///
+  /// @param closing stops both
+  Balancer start(Catalog catalog, ContentStore content, Closing closing) {
+    ShippedFiles shipped = new ShippedFiles(catalog, content, home.folder().resolve("programs"));
+    LocalPrograms programs = new LocalPrograms(plugins.instructions(), sandbox, shipped);
+    LocalWorker worker =
+        closing.add(new LocalWorker(catalog, content, programs, home.node(), slots, ids, clock));
+    return closing.add(new Balancer(catalog, content, worker, programs, ids, clock));
+  }
+
+  /// Decides which jobs of an earlier balancer continue.
+  ResumeRule resumeRule() {
+    return new JobsUnderWay(home.folder().resolve("plugin-jobs"), plugins.versions());
+  }
+
+  @Override
+  public void close() {
+    try (plugins) {
+      sandbox.close();
+    }
+  }
+}

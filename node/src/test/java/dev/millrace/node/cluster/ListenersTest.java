@@ -1,0 +1,66 @@
+package dev.millrace.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.model.cluster.Addresses;
+import dev.millrace.node.config.ClusterConfig.Listen;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ListenersTest {
+  @TempDir Path temp;
+
+  private Listeners choose(Optional<String> bind, OptionalInt ports) {
+    Listen listen =
+        new Listen(bind, Optional.empty(), Optional.empty(), ports, ports, ports, ports);
+    return Listeners.choose(
+        temp.resolve("listen"), listen, Optional.of("127.0.0.1"), new SecureRandom());
+  }
+
+  @Test
+  void aStartWithoutSettingsListensWhereTheLastOneDid() {
+    Listeners first = choose(Optional.of("127.0.0.7"), OptionalInt.of(0));
+    assertThat(first.addresses().host()).isEqualTo("127.0.0.7");
+    assertThat(choose(Optional.empty(), OptionalInt.empty())).isEqualTo(first);
+    assertThat(choose(Optional.empty(), OptionalInt.of(0))).isEqualTo(first);
+  }
+
+  @Test
+  void aPortInUseIsReplacedOnlyWhenAnyPortWillDo() throws IOException {
+    Addresses first = choose(Optional.empty(), OptionalInt.of(0)).addresses();
+    try (ServerSocket other =
+        new ServerSocket(first.dataPort(), 1, InetAddress.getLoopbackAddress())) {
+      assertThatThrownBy(() -> choose(Optional.empty(), OptionalInt.empty()))
+          .hasMessageContaining("in use")
+          .hasMessageContaining("cluster.data-port");
+      Addresses second = choose(Optional.empty(), OptionalInt.of(0)).addresses();
+      assertThat(second.dataPort()).isNotEqualTo(other.getLocalPort());
+      assertThat(second.raftPort()).isEqualTo(first.raftPort());
+    }
+  }
+
+  @Test
+  void anAddressThatOthersCannotUseIsRefusedAndNotKept() {
+    assertThatThrownBy(() -> choose(Optional.of("0.0.0.0"), OptionalInt.of(0)))
+        .hasMessageContaining("cluster.advertise");
+    assertThatThrownBy(() -> choose(Optional.of("203.0.113.9"), OptionalInt.of(0)))
+        .hasMessageContaining("not an address of this machine");
+    assertThat(temp).isEmptyDirectory();
+  }
+
+  @Test
+  void aDamagedFileIsNamed() throws IOException {
+    Files.writeString(temp.resolve("listen"), "auto auto 1 2\n");
+    assertThatThrownBy(() -> choose(Optional.empty(), OptionalInt.empty()))
+        .hasMessageContaining("listen: it is damaged");
+  }
+}
