@@ -92,11 +92,11 @@ record TakenOver(List<TaskResult> results, List<Piece> rest, long inputBytes) {
               result.node()));
       keptBytes += PIECE_BYTES + result.state().length();
       long end = result.inputOffset() + result.inputBytes();
-      int behind = end == layout.totalBytes() ? layout.inputs() : layout.inputAt(end);
-      if (behind == layout.inputs() || layout.start(behind) == end) {
-        groups.add(new AnswerParts.Group(behind - firstInput, pieces));
+      int after = end == layout.totalBytes() ? layout.inputs() : layout.inputAt(end);
+      if (after == layout.inputs() || layout.start(after) == end) {
+        groups.add(new AnswerParts.Group(after - firstInput, pieces));
         pieces = new ArrayList<>();
-        firstInput = behind;
+        firstInput = after;
       }
     }
     return keptBytes > KEPT_BYTES

@@ -196,9 +196,9 @@ public final class PieceCutter {
     if (before - at >= Math.max(1, wanted / 2)) {
       return before;
     }
-    long behind = before + layout.sizeBytes(input);
-    if (behind - at <= Math.min(mostBytes, wanted + wanted / 2)) {
-      return behind;
+    long after = before + layout.sizeBytes(input);
+    if (after - at <= Math.min(mostBytes, wanted + wanted / 2)) {
+      return after;
     }
     return 0;
   }
