@@ -39,9 +39,11 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.cluster.Lease;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Pages;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -129,6 +131,21 @@ public abstract class AbstractCatalogTest {
               assertThat(failure.code()).isEqualTo(code);
               assertThat(failure.getMessage()).isNotBlank();
             });
+  }
+
+  @Test
+  void aLeaseIsReplacedOnlyByAGreaterEpoch() {
+    Lease held = new Lease("a", 2, Optional.of("first"), Duration.ofSeconds(5));
+    Lease free = new Lease("b", 2, Optional.empty(), Duration.ZERO);
+    for (Lease lease :
+        List.of(
+            held,
+            new Lease("a", 2, Optional.of("late"), held.length()),
+            new Lease("b", 1, held.holder(), held.length()),
+            free)) {
+      catalog.execute(new CatalogCommand.SetLease(lease));
+    }
+    assertThat(catalog.query(new CatalogQuery.ListLeases())).containsExactly(held, free);
   }
 
   @Test

@@ -18,6 +18,7 @@ import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.cluster.Lease;
 import dev.millrace.net.Catalog;
 import dev.millrace.wire.catalog.RowCodec;
 import java.util.ArrayDeque;
@@ -55,6 +56,9 @@ public final class MemoryCatalog implements Catalog {
 
   @GuardedBy("this")
   private int repliesToLose;
+
+  @GuardedBy("this")
+  private final TreeMap<String, Lease> leases = new TreeMap<>();
 
   @GuardedBy("this")
   private ErrorCode lostReply = ErrorCode.TIMEOUT;
@@ -168,6 +172,10 @@ public final class MemoryCatalog implements Catalog {
       }
       case CatalogCommand.CondemnChunks c -> counts.condemn(c.chunks());
       case CatalogCommand.RewrapKeys c -> objects.rewrap(c.rows());
+      case CatalogCommand.SetLease(Lease lease) -> {
+        leases.merge(lease.name(), lease, (old, _) -> old.epoch() < lease.epoch() ? lease : old);
+        yield Done.DONE;
+      }
       case CatalogCommand.AcceptJob c -> jobs.accept(c, now);
       case CatalogCommand.RecordTasks c -> jobs.record(c);
       case CatalogCommand.PublishJob c -> jobs.publish(c, now);
@@ -222,6 +230,7 @@ public final class MemoryCatalog implements Catalog {
         }
         yield Set.copyOf(known);
       }
+      case CatalogQuery.ListLeases _ -> List.copyOf(leases.values());
       case CatalogQuery.GetJob q -> jobs.get(q.id());
       case CatalogQuery.ListJobs q -> jobs.list(q);
       case CatalogQuery.GetTasks q -> jobs.tasks(q);

@@ -11,6 +11,8 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.cluster.Lease;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -89,6 +91,7 @@ public final class RandomCalls {
             random.nextBoolean()),
         new CatalogCommand.RetryJob(nouns.jobId()),
         new CatalogCommand.ForgetJob(nouns.jobId()),
+        new CatalogCommand.SetLease(lease()),
         new CatalogCommand.ImportVersion(
             nouns.bucketName(), nouns.key(), nouns.versionId(), nouns.natural(), nouns.stored()),
         new CatalogCommand.Touch(nouns.maybe(nouns::text)));
@@ -132,6 +135,7 @@ public final class RandomCalls {
         new CatalogQuery.ListVolumes(nouns.maybe(nouns::volumeId)),
         new CatalogQuery.ListGarbage(nouns.maybe(nouns::chunk), limit()),
         new CatalogQuery.KnownChunks(nouns.some(4, nouns::chunk)),
+        new CatalogQuery.ListLeases(),
         new CatalogQuery.GetJob(nouns.jobId()),
         new CatalogQuery.ListJobs(nouns.maybe(nouns::jobId), limit()),
         new CatalogQuery.GetTasks(nouns.jobId(), nouns.maybe(nouns::taskId)),
@@ -171,6 +175,7 @@ public final class RandomCalls {
           case CatalogCommand.ForgetChunks _ -> Done.DONE;
           case CatalogCommand.CondemnChunks _ -> new HashSet<>(nouns.some(4, nouns::chunk));
           case CatalogCommand.RewrapKeys _ -> nouns.smallNatural();
+          case CatalogCommand.SetLease _ -> Done.DONE;
           case CatalogCommand.AcceptJob _ -> jobs.job();
           case CatalogCommand.ReuseResult _ -> nouns.maybe(jobs::job);
           case CatalogCommand.RecordTasks _ -> Done.DONE;
@@ -201,6 +206,7 @@ public final class RandomCalls {
           case CatalogQuery.ListVolumes _ -> page(nouns::volume);
           case CatalogQuery.ListGarbage _ -> List.copyOf(nouns.some(4, nouns::chunk));
           case CatalogQuery.KnownChunks _ -> new HashSet<>(nouns.some(4, nouns::chunk));
+          case CatalogQuery.ListLeases _ -> List.of(lease(), lease());
           case CatalogQuery.GetJob _ -> jobs.job();
           case CatalogQuery.ListJobs _ -> page(() -> jobs.job().withoutInputs());
           case CatalogQuery.GetTasks _ -> page(nouns::taskResult);
@@ -213,5 +219,13 @@ public final class RandomCalls {
           case CatalogQuery.VersionsToRewrap _ -> page(nouns::storedVersion);
           case CatalogQuery.CountSessions _ -> nouns.smallNatural();
         };
+  }
+
+  private Lease lease() {
+    return new Lease(
+        nouns.text(),
+        nouns.natural(),
+        nouns.maybe(nouns::text),
+        Duration.ofMillis(nouns.smallNatural()));
   }
 }

@@ -226,6 +226,7 @@ final class FreeSpace {
       case CatalogCommand.CondemnChunks c -> true;
       case CatalogCommand.SealVolume c -> true;
       case CatalogCommand.EndJob c -> true;
+      case CatalogCommand.SetLease c -> true;
       case CatalogCommand.ForgetJob c -> true;
       case CatalogCommand.RetryJob c -> false;
       case CatalogCommand.Touch c -> true;

@@ -11,6 +11,7 @@ import dev.millrace.model.Sha256;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.Volume;
+import dev.millrace.model.cluster.Lease;
 import java.util.List;
 
 /// What a command decided: a fact that [Replay] writes into the tables. A record and the tables
@@ -40,6 +41,8 @@ sealed interface CatalogRecord {
 
   /// Chunks that a writer gave up: garbage, unless something names them.
   record ChunksOffered(List<ChunkId> chunks) implements CatalogRecord {}
+
+  record LeaseSet(Lease lease) implements CatalogRecord {}
 
   /// A new or changed job.
   record JobSet(Job job) implements CatalogRecord {}

@@ -65,6 +65,7 @@ final class Decider {
       case CatalogCommand.ForgetChunks forget -> forgetChunks(forget);
       case CatalogCommand.CondemnChunks condemn -> condemn(condemn);
       case CatalogCommand.RewrapKeys rewrap -> rewrap(rewrap);
+      case CatalogCommand.SetLease set -> LeaseRows.decide(rows.view(), set.lease(), records);
       case CatalogCommand.AcceptJob accept -> jobs().accept(accept);
       case CatalogCommand.RecordTasks tasks -> jobs().recordTasks(tasks);
       case CatalogCommand.PublishJob publish -> jobs().publish(publish);

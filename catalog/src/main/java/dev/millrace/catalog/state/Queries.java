@@ -47,6 +47,7 @@ public final class Queries {
           case CatalogQuery.ListVolumes list -> volumes(list);
           case CatalogQuery.ListGarbage list -> garbage(list);
           case CatalogQuery.KnownChunks known -> known(known.chunks());
+          case CatalogQuery.ListLeases _ -> LeaseRows.all(rows.view());
           case CatalogQuery.GetJob get -> rows.requireJob(get.id());
           case CatalogQuery.ListJobs list -> jobs(list);
           case CatalogQuery.GetTasks get -> tasks(get);

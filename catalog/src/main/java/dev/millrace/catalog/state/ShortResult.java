@@ -70,6 +70,7 @@ record ShortResult(long number, long millis) {
           CatalogCommand.SealVolume _,
           CatalogCommand.ForgetChunks _,
           CatalogCommand.RecordTasks _,
+          CatalogCommand.SetLease _,
           CatalogCommand.ForgetJob _,
           CatalogCommand.Touch _ ->
           Done.DONE;

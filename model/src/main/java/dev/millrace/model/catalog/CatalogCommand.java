@@ -26,6 +26,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.WrappedKey;
+import dev.millrace.model.cluster.Lease;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +43,10 @@ public sealed interface CatalogCommand<R> {
 
   /// Creates a bucket. BUCKET_EXISTS when the name is taken.
   record CreateBucket(BucketName name, StoragePolicy policy) implements CatalogCommand<Bucket> {}
+
+  /// Records who holds a lease. Does nothing when the catalog has it with this epoch or a greater
+  /// one.
+  record SetLease(Lease lease) implements CatalogCommand<Done> {}
 
   /// Removes an empty bucket. NO_SUCH_BUCKET; BUCKET_NOT_EMPTY while it has any version, delete
   /// marker or upload.

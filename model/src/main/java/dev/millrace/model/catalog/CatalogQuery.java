@@ -19,6 +19,7 @@ import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
+import dev.millrace.model.cluster.Lease;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -133,6 +134,9 @@ public sealed interface CatalogQuery<R> {
       checkPage(limit);
     }
   }
+
+  /// All leases, by name. There is about one for each machine.
+  record ListLeases() implements CatalogQuery<List<Lease>> {}
 
   /// How many sessions of commands were opened so far; see [CommandId].
   record CountSessions() implements CatalogQuery<Integer> {}

@@ -72,6 +72,7 @@ public final class AnswerCodec {
               CatalogCommand.SealVolume _,
               CatalogCommand.ForgetChunks _,
               CatalogCommand.RecordTasks _,
+              CatalogCommand.SetLease _,
               CatalogCommand.ForgetJob _,
               CatalogCommand.Touch _ ->
               AnswerForm.DONE;
@@ -90,6 +91,7 @@ public final class AnswerCodec {
           case CatalogQuery.ListVolumes _ -> AnswerForm.VOLUMES;
           case CatalogQuery.ListGarbage _ -> AnswerForm.CHUNKS;
           case CatalogQuery.KnownChunks _ -> AnswerForm.CHUNK_SET;
+          case CatalogQuery.ListLeases _ -> LeaseCodec.listForm();
           case CatalogQuery.GetJob _ -> AnswerForm.JOB;
           case CatalogQuery.ListJobs _ -> AnswerForm.JOBS;
           case CatalogQuery.GetTasks _ -> AnswerForm.TASKS;

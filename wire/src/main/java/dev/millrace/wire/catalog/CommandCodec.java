@@ -88,6 +88,7 @@ public final class CommandCodec {
       case CatalogCommand.ForgetChunks forget -> message.setForgetChunks(message(forget));
       case CatalogCommand.CondemnChunks condemn -> message.setCondemnChunks(message(condemn));
       case CatalogCommand.RewrapKeys rewrap -> message.setRewrapKeys(message(rewrap));
+      case CatalogCommand.SetLease set -> message.setSetLease(LeaseCodec.field(set.lease()));
       case CatalogCommand.AcceptJob accept -> {
         Command.AcceptJob.Builder job =
             Command.AcceptJob.newBuilder()
@@ -276,6 +277,8 @@ public final class CommandCodec {
                           NounCodec.read(row.getExpected()),
                           NounCodec.read(row.getReplacement())))
                   .toList());
+      case SET_LEASE ->
+          new CatalogCommand.SetLease(LeaseCodec.read(message.getSetLease().toByteArray()));
       case ACCEPT_JOB -> accept(message.getAcceptJob());
       case RECORD_TASKS ->
           new CatalogCommand.RecordTasks(

@@ -46,6 +46,8 @@ public final class QueryCodec {
       }
       case CatalogQuery.KnownChunks known ->
           message.setKnownChunks(CallNouns.chunks(known.chunks()));
+      case CatalogQuery.ListLeases _ ->
+          message.setListLeases(Query.ListLeases.getDefaultInstance());
       case CatalogQuery.GetJob get ->
           message.setGetJob(Query.GetJob.newBuilder().setId(id(get.id())));
       case CatalogQuery.ListJobs list -> {
@@ -123,6 +125,7 @@ public final class QueryCodec {
                   : Optional.empty());
       case LIST_GARBAGE -> garbage(message.getListGarbage());
       case KNOWN_CHUNKS -> new CatalogQuery.KnownChunks(CallNouns.chunks(message.getKnownChunks()));
+      case LIST_LEASES -> new CatalogQuery.ListLeases();
       case GET_JOB -> new CatalogQuery.GetJob(job(message.getGetJob().getId()));
       case LIST_JOBS ->
           new CatalogQuery.ListJobs(

@@ -1,0 +1,41 @@
+package dev.millrace.catalog.state;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.cluster.Lease;
+import dev.millrace.wire.catalog.LeaseCodec;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The leases: rows of [Table#META] with the key `lease/NAME`.
+final class LeaseRows {
+  private LeaseRows() {}
+
+  static Done decide(CatalogView view, Lease lease, List<CatalogRecord> records) {
+    byte[] row = view.get(Table.META, key(lease.name()));
+    if (row == null || LeaseCodec.read(row).epoch() < lease.epoch()) {
+      records.add(new CatalogRecord.LeaseSet(lease));
+    }
+    return Done.DONE;
+  }
+
+  static void put(Overlay tables, Lease lease) {
+    tables.put(Table.META, key(lease.name()), LeaseCodec.write(lease));
+  }
+
+  static List<Lease> all(CatalogView view) {
+    byte[] prefix = key("");
+    List<Lease> leases = new ArrayList<>();
+    try (CatalogView.RowCursor rows = view.rows(Table.META)) {
+      for (rows.seek(prefix); rows.valid() && Keys.startsWith(rows.key(), prefix); rows.next()) {
+        leases.add(LeaseCodec.read(rows.value()));
+      }
+    }
+    return List.copyOf(leases);
+  }
+
+  private static byte[] key(String name) {
+    return ("lease/" + name).getBytes(UTF_8);
+  }
+}

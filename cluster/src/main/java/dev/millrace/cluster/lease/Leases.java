@@ -1,0 +1,80 @@
+package dev.millrace.cluster.lease;
+
+import dev.millrace.base.Clock;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.cluster.Lease;
+import dev.millrace.net.Catalog;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The leases during one term. A change of holder goes through the log, and a renewal stays in
+/// memory. Not thread-safe. The caller confirms the term after a request has arrived and before it
+/// answers, so that a deposed leader renews nothing.
+///
+/// An earlier leader may have renewed a lease just before this term began. So each lease counts as
+/// renewed when it is read from the catalog.
+final class Leases {
+  private static final Logger LOG = LoggerFactory.getLogger(Leases.class);
+
+  /// @param recorded false when the command that records the lease failed. It may still be
+  ///   executed, so its epoch is used up, and the next grant goes through the log
+  private record Held(Lease lease, long renewedNanos, boolean recorded) {}
+
+  private final Catalog catalog;
+  private final Clock clock;
+  private final Map<String, Held> held = new HashMap<>();
+
+  Leases(Catalog catalog, Clock clock) {
+    this.catalog = catalog;
+    this.clock = clock;
+    catalog.query(new CatalogQuery.ListLeases()).forEach(lease -> note(lease, true));
+  }
+
+  Optional<Lease> find(String name) {
+    return Optional.ofNullable(held.get(name)).map(Held::lease);
+  }
+
+  /// Whether the lease has a holder who renewed it in time.
+  boolean inForce(String name) {
+    Held now = held.get(name);
+    return now != null
+        && now.lease().holder().isPresent()
+        && clock.nanoTime() - now.renewedNanos() < now.lease().length().toNanos();
+  }
+
+  /// Renews the lease for its holder, or grants it with a new epoch when it is not in force.
+  ///
+  /// @return absent when it is in force for another holder
+  Optional<Lease> acquire(String name, String holder, Duration length) {
+    Held now = held.get(name);
+    if (now != null && inForce(name)) {
+      if (!now.lease().isHeldBy(holder)) {
+        return Optional.empty();
+      }
+      if (now.recorded()) {
+        note(now.lease(), true);
+        return Optional.of(now.lease());
+      }
+    }
+    return Optional.of(assign(name, Optional.of(holder), length));
+  }
+
+  /// Changes the holder at once. The present one must be done with its duty.
+  Lease assign(String name, Optional<String> holder, Duration length) {
+    Lease lease = new Lease(name, find(name).map(Lease::epoch).orElse(0L) + 1, holder, length);
+    note(lease, false);
+    catalog.execute(new CatalogCommand.SetLease(lease));
+    note(lease, true);
+    LOG.info("event=lease-set name={} epoch={} holder={}", name, lease.epoch(), holder.orElse("-"));
+    return lease;
+  }
+
+  private void note(Lease lease, boolean recorded) {
+    held.put(lease.name(), new Held(lease, clock.nanoTime(), recorded));
+  }
+}

@@ -1,0 +1,190 @@
+package dev.millrace.cluster.lease;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.cluster.Lease;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.MonitorStatus;
+import dev.millrace.model.cluster.MonitorStatus.State;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.cluster.ProcessTable;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.Registration;
+import dev.millrace.net.Term;
+import dev.millrace.net.peer.Procedures;
+import dev.millrace.wire.monitor.MonitorCalls;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Answers the monitors during one term. Each machine has one lease, which tells the state of its
+/// monitor. Thread-safe.
+///
+/// ```
+/// running     the monitor holds it, and renews it with each report
+/// silent      it has lapsed; the first sibling that asks gets it
+/// restarting  a sibling holds it, until the monitor reports or the lease lapses
+/// stopped     the monitor gave it back
+/// ```
+public final class MonitorDesk implements Registration {
+  /// A monitor that has not reported for this long is silent.
+  static final Duration SILENCE = Duration.ofSeconds(5);
+
+  /// A restart that has not led to a report after this time may be tried again.
+  static final Duration RESTART = Duration.ofSeconds(30);
+
+  private final Term term;
+  private final ClusterView view;
+  private final Registration served;
+
+  @GuardedBy("this")
+  private final Leases leases;
+
+  @GuardedBy("this")
+  private final Map<String, ProcessTable> tables = new HashMap<>();
+
+  /// Reads the leases, and begins to answer.
+  public MonitorDesk(Term term, ClusterView view, Procedures procedures, Clock clock) {
+    this.term = term;
+    this.view = view;
+    this.leases = new Leases(term.catalog(), clock);
+    this.served =
+        Registration.of(
+            procedures.serve(
+                MonitorCalls.REPORT, (caller, report) -> report(confirmed(caller), report)),
+            procedures.serve(
+                MonitorCalls.RESTART, (caller, machine) -> restart(confirmed(caller), machine)),
+            procedures.serve(MonitorCalls.LEAVE, (caller, _) -> leave(confirmed(caller))));
+  }
+
+  /// The caller's machine, once the term is known to last.
+  private String confirmed(NodeId caller) {
+    term.confirm();
+    return view.map()
+        .member(caller)
+        .map(Member::machine)
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.ACCESS_DENIED,
+                "node " + caller.brief() + ": it was removed: see 'millrace nodes'"));
+  }
+
+  private synchronized List<MonitorStatus> report(String machine, MonitorCalls.Report report) {
+    String name = leaseOf(machine);
+    long presented = report.startedUnder();
+    // The monitor holds the lease already when the answer to its first report was lost.
+    if (presented != 0
+        && leases
+            .find(name)
+            .filter(lease -> lease.epoch() == presented || lease.isHeldBy(machine))
+            .isEmpty()) {
+      throw new MillraceException(
+          ErrorCode.STALE_EPOCH,
+          "monitor of "
+              + machine
+              + ": it was started under lease "
+              + presented
+              + ", which has been replaced: see 'millrace monitors'");
+    }
+    if (leases.acquire(name, machine, SILENCE).isEmpty()) {
+      leases.assign(name, Optional.of(machine), SILENCE);
+    }
+    tables.put(machine, report.table());
+    return monitors().stream().filter(other -> !other.machine().equals(machine)).toList();
+  }
+
+  private synchronized Lease restart(String sibling, String machine) {
+    String name = leaseOf(machine);
+    return leases
+        .find(name)
+        .filter(lease -> lease.holder().isPresent() && !sibling.equals(machine))
+        .flatMap(_ -> leases.acquire(name, sibling, RESTART))
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.PRECONDITION_FAILED,
+                "monitor of "
+                    + Text.printable(machine)
+                    + ": it is not silent, or another sibling restarts it: see 'millrace monitors'"));
+  }
+
+  private synchronized Done leave(String machine) {
+    leases.assign(leaseOf(machine), Optional.empty(), Duration.ZERO);
+    tables.remove(machine);
+    return Done.DONE;
+  }
+
+  /// The monitors of the machines that have a node in the map, by name.
+  public synchronized List<MonitorStatus> monitors() {
+    Map<String, MonitorStatus> monitors = new TreeMap<>();
+    for (Member member : view.map().members()) {
+      String machine = member.machine();
+      Optional<Lease> lease = leases.find(leaseOf(machine));
+      if (lease.isPresent()) {
+        monitors.putIfAbsent(
+            machine,
+            new MonitorStatus(
+                machine,
+                member.addresses().host(),
+                state(machine, lease.get()),
+                tables.getOrDefault(machine, ProcessTable.UNKNOWN)));
+      }
+    }
+    return List.copyOf(monitors.values());
+  }
+
+  @GuardedBy("this")
+  private State state(String machine, Lease lease) {
+    if (lease.holder().isEmpty()) {
+      return State.STOPPED;
+    }
+    if (!leases.inForce(lease.name())) {
+      return State.SILENT;
+    }
+    return lease.isHeldBy(machine) ? State.RUNNING : State.RESTARTING;
+  }
+
+  /// Crash loops, and monitors that do not report. A missing monitor endangers no file, so it is
+  /// only a reminder.
+  public List<Problem> problems() {
+    List<Problem> problems = new ArrayList<>();
+    for (MonitorStatus monitor : monitors()) {
+      switch (monitor.state()) {
+        case SILENT, RESTARTING ->
+            problems.add(
+                new Problem(
+                    "the monitor of " + monitor.machine() + " is silent",
+                    "run 'millrace monitor' on " + monitor.host(),
+                    true));
+        case RUNNING ->
+            monitor.table().processes().stream()
+                .filter(node -> node.state() == ProcessTable.State.LOOPING)
+                .forEach(node ->
+                    problems.add(
+                        new Problem(
+                            "node " + node.home() + " on " + monitor.machine() + ": " + node.note(),
+                            "read logs/output.log in that home",
+                            false)));
+        case STOPPED -> {}
+      }
+    }
+    return problems;
+  }
+
+  private static String leaseOf(String machine) {
+    return "monitor/" + machine;
+  }
+
+  @Override
+  public void close() {
+    served.close();
+  }
+}

@@ -1,0 +1,16 @@
+package dev.millrace.model.cluster;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/// The right of one holder to do a duty. The catalog has who holds it. Only the leading master
+/// knows when it was last renewed.
+///
+/// @param epoch greater at each change of the holder
+/// @param holder absent when it was given back
+/// @param length it lapses this long after the last renewal
+public record Lease(String name, long epoch, Optional<String> holder, Duration length) {
+  public boolean isHeldBy(String candidate) {
+    return holder.equals(Optional.of(candidate));
+  }
+}
