@@ -1,6 +1,6 @@
 package dev.millrace.cli;
 
-import dev.millrace.base.Text;
+import dev.millrace.base.MillraceException;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Shapes;
 import dev.millrace.model.Bucket;
@@ -8,15 +8,9 @@ import dev.millrace.model.StoragePolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Creates buckets.
 final class MakeBucketCommand implements Command {
-  private static final Pattern POLICY =
-      Pattern.compile("(?:replicated\\(([1-8])\\)|erasure\\((\\d{1,2}),(\\d)\\))");
-  private static final int MOST_DATA = 16;
-  private static final int MOST_PARITY = 4;
 
   @Override
   public void define(Syntax syntax) {
@@ -54,22 +48,10 @@ final class MakeBucketCommand implements Command {
   }
 
   private static StoragePolicy policy(String text) {
-    Matcher matcher = POLICY.matcher(text.replace(" ", ""));
-    if (matcher.matches()) {
-      if (matcher.group(1) != null) {
-        return new StoragePolicy.Replicated(Integer.parseInt(matcher.group(1)));
-      }
-      int data = Integer.parseInt(matcher.group(2));
-      int parity = Integer.parseInt(matcher.group(3));
-      if (data >= 1 && data <= MOST_DATA && parity >= 1 && parity <= MOST_PARITY) {
-        return new StoragePolicy.Erasure(data, parity);
-      }
+    try {
+      return StoragePolicy.parse(text);
+    } catch (MillraceException e) {
+      throw new UsageException(String.valueOf(e.getMessage()));
     }
-    throw new UsageException(
-        "policy '"
-            + Text.printable(text)
-            + "': not a storage policy: write replicated(1) to replicated(8), or"
-            + " erasure(DATA,PARITY) with 1 to"
-            + " 16 and 1 to 4");
   }
 }

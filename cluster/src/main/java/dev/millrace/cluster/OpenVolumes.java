@@ -36,7 +36,6 @@ public final class OpenVolumes implements VolumeLeases {
   /// However many disks there are: each open volume costs its members a file or two.
   private static final int MAX_SPREAD = 16;
 
-  private static final int MAX_DEFAULT_COPIES = 3;
   private static final long LEASE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   /// For how long a count of the disks holds. Writers ask for every chunk, and disks change seldom.
@@ -62,11 +61,14 @@ public final class OpenVolumes implements VolumeLeases {
 
   @Override
   public StoragePolicy defaultPolicy() {
-    return new StoragePolicy.Replicated(Math.clamp(nodes.size(), 1, MAX_DEFAULT_COPIES));
+    return new StoragePolicy.Replicated(StoragePolicy.AUTO.target(nodes.size()));
   }
 
   @Override
   public VolumeLease open(StoragePolicy policy, Set<NodeId> avoid) {
+    if (policy instanceof StoragePolicy.Auto) {
+      return open(defaultPolicy(), avoid);
+    }
     long now = Clock.system().nanoTime();
     int wanted = Math.clamp(disks(now) / policy.members(), 1, MAX_SPREAD);
     Volume volume = shelf(policy).next(wanted, avoid);

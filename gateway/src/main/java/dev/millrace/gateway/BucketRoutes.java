@@ -10,6 +10,7 @@ import dev.millrace.http.Response;
 import dev.millrace.http.Route;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ListRequest;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +55,8 @@ final class BucketRoutes {
     BucketName name = bucket(path);
     Json.respond(
         exchange,
-        ListJson.of(files.createBucket(name, exchange.query().parsed("policy", ListJson::policy))));
+        ListJson.of(
+            files.createBucket(name, exchange.query().parsed("policy", StoragePolicy::parse))));
   }
 
   private void delete(Exchange exchange, Map<String, String> path) {

@@ -3,4 +3,16 @@ package dev.millrace.model;
 /// A bucket.
 ///
 /// @param id its number, which is never reused
-public record Bucket(long id, BucketName name, StoragePolicy policy, long createdMillis) {}
+/// @param fullWrites whether a write is refused when it can't have all the copies of the policy
+public record Bucket(
+    long id, BucketName name, StoragePolicy policy, long createdMillis, boolean fullWrites) {
+  /// A bucket that takes writes with fewer copies while nodes are missing.
+  public Bucket(long id, BucketName name, StoragePolicy policy, long createdMillis) {
+    this(id, name, policy, createdMillis, false);
+  }
+
+  /// The same bucket with another policy.
+  public Bucket with(StoragePolicy nextPolicy, boolean nextFullWrites) {
+    return new Bucket(id, name, nextPolicy, createdMillis, nextFullWrites);
+  }
+}

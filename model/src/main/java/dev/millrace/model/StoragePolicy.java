@@ -1,11 +1,73 @@
 package dev.millrace.model;
 
 import dev.millrace.base.Check;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// How the bytes of a bucket are stored redundantly.
 public sealed interface StoragePolicy {
-  /// How many nodes hold a part of it.
+  /// The default policy of a cluster.
+  StoragePolicy AUTO = new Auto();
+
+  /// How many nodes hold a part of it, where there are enough of them.
   int members();
+
+  /// How many members a volume should have, in a cluster with so many failure domains.
+  int target(int domains);
+
+  /// With how few members a write is still acknowledged while nodes are missing.
+  int minimum(int domains);
+
+  /// Reads `auto`, `replicated(2)` or `erasure(4,2)`. Spaces are ignored.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT for anything else
+  static StoragePolicy parse(String text) {
+    Matcher matcher =
+        Pattern.compile("auto|replicated\\(([1-8])\\)|erasure\\(([1-9]|1[0-6]),([1-4])\\)")
+            .matcher(text.replace(" ", ""));
+    if (!matcher.matches()) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "policy '"
+              + Text.printable(text)
+              + "': not a storage policy: write replicated(1) to replicated(8), auto, or"
+              + " erasure(DATA,PARITY) with 1 to 16 and 1 to 4");
+    }
+    if (matcher.group(1) != null) {
+      return new Replicated(Integer.parseInt(matcher.group(1)));
+    }
+    return matcher.group(2) == null
+        ? AUTO
+        : new Erasure(Integer.parseInt(matcher.group(2)), Integer.parseInt(matcher.group(3)));
+  }
+
+  /// As many copies as there are failure domains, three at most.
+  record Auto() implements StoragePolicy {
+    private static final int MOST_COPIES = 3;
+
+    @Override
+    public int members() {
+      return MOST_COPIES;
+    }
+
+    @Override
+    public int target(int domains) {
+      return Math.clamp(domains, 1, MOST_COPIES);
+    }
+
+    @Override
+    public int minimum(int domains) {
+      return new Replicated(target(domains)).minimum(domains);
+    }
+
+    @Override
+    public String toString() {
+      return "auto";
+    }
+  }
 
   /// `copies` whole copies, each on a different node.
   record Replicated(int copies) implements StoragePolicy {
@@ -16,6 +78,16 @@ public sealed interface StoragePolicy {
     @Override
     public int members() {
       return copies;
+    }
+
+    @Override
+    public int target(int domains) {
+      return copies;
+    }
+
+    @Override
+    public int minimum(int domains) {
+      return Math.max(1, copies <= 3 ? copies - 1 : copies - 2);
     }
 
     @Override
@@ -33,6 +105,16 @@ public sealed interface StoragePolicy {
     @Override
     public int members() {
       return data + parity;
+    }
+
+    @Override
+    public int target(int domains) {
+      return members();
+    }
+
+    @Override
+    public int minimum(int domains) {
+      return data + 1;
     }
 
     @Override

@@ -6,14 +6,19 @@ import java.util.List;
 /// A row of the volume map.
 ///
 /// @param members the nodes that hold it; all of them hold the same chunks
-/// @param epoch grows whenever the members change, and members refuse a write with an older epoch.
-///   It begins at 1. It is 0 for a volume from the time before epochs were counted
+/// @param epoch grows whenever a cluster changes the row, and members refuse a write with an older
+///   epoch. It begins at 1. It is 0 for a volume from the time before epochs were counted
 public record Volume(
     VolumeId id, StoragePolicy policy, List<NodeId> members, State state, long epoch) {
-  /// Open volumes accept writes. Sealed volumes are only read, repaired and compacted.
+  /// Only an open volume takes writes.
   public enum State {
     OPEN,
-    SEALED
+    /// A member is missing or failing, or the members change. It may be opened again.
+    CLOSED,
+    /// It is full.
+    SEALED,
+    /// No member is left. A commit that names one of its chunks is refused.
+    LOST
   }
 
   public Volume {
@@ -24,5 +29,10 @@ public record Volume(
   /// The same volume, sealed.
   public Volume sealed() {
     return new Volume(id, policy, members, State.SEALED, epoch);
+  }
+
+  /// The row that follows this one, in the next epoch.
+  public Volume next(State nextState, List<NodeId> nextMembers) {
+    return new Volume(id, policy, nextMembers, nextState, epoch + 1);
   }
 }

@@ -162,6 +162,16 @@ public final class MemoryCatalog implements Catalog {
         volumes.put(volume.id(), volume);
         yield volume;
       }
+      case CatalogCommand.SetBucketPolicy c -> objects.setPolicy(c);
+      case CatalogCommand.ChangeVolume(Volume next) -> {
+        Volume row = volumes.get(next.id());
+        if (row == null || row.epoch() + 1 != next.epoch()) {
+          throw MemoryObjects.failure(ErrorCode.PRECONDITION_FAILED, "a volume: it was changed");
+        }
+        volumes.put(next.id(), next);
+        counts.lost(next.id(), next.state() == Volume.State.LOST);
+        yield Done.DONE;
+      }
       case CatalogCommand.SealVolume c -> {
         volumes.computeIfPresent(c.id(), (_, volume) -> volume.sealed());
         yield Done.DONE;
@@ -220,6 +230,7 @@ public final class MemoryCatalog implements Catalog {
                   .filter(volume -> q.after().isEmpty() || follows(volume.id(), q.after().get())),
               Limits.PAGE_ENTRIES,
               volume -> RowCodec.message(volume).getSerializedSize());
+      case CatalogQuery.ListChunks q -> counts.named(q.volume(), q.after());
       case CatalogQuery.ListGarbage q -> counts.garbage(q.after(), q.limit());
       case CatalogQuery.KnownChunks q -> {
         Set<ChunkId> known = new HashSet<>();

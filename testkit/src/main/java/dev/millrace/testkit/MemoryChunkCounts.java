@@ -1,10 +1,12 @@
 package dev.millrace.testkit;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
 import dev.millrace.model.Extent;
 import dev.millrace.model.Manifest;
+import dev.millrace.model.VolumeId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,9 +21,13 @@ final class MemoryChunkCounts {
   private final Map<ChunkId, Integer> counts = new HashMap<>();
   private final TreeSet<ChunkId> garbage = new TreeSet<>();
   private final Set<ChunkId> condemned = new HashSet<>();
+  private final Set<Long> lostVolumes = new HashSet<>();
 
   void add(Manifest manifest) {
-    if (manifest.extents().stream().map(Extent::chunk).anyMatch(condemned::contains)) {
+    if (manifest.extents().stream()
+        .map(Extent::chunk)
+        .anyMatch(
+            chunk -> condemned.contains(chunk) || lostVolumes.contains(chunk.volumeNumber()))) {
       throw MemoryObjects.failure(ErrorCode.PRECONDITION_FAILED, "a chunk: it was abandoned");
     }
     for (Extent extent : manifest.extents()) {
@@ -86,5 +92,22 @@ final class MemoryChunkCounts {
     Set<ChunkId> known = new HashSet<>(counts.keySet());
     known.addAll(garbage);
     return known;
+  }
+
+  void lost(VolumeId volume, boolean lost) {
+    if (lost) {
+      lostVolumes.add(volume.value());
+    } else {
+      lostVolumes.remove(volume.value());
+    }
+  }
+
+  List<ChunkId> named(VolumeId volume, Optional<ChunkId> after) {
+    return counts.keySet().stream()
+        .filter(chunk -> chunk.volumeNumber() == volume.value())
+        .filter(chunk -> after.isEmpty() || chunk.compareTo(after.get()) > 0)
+        .sorted()
+        .limit(Limits.PAGE_ENTRIES)
+        .toList();
   }
 }

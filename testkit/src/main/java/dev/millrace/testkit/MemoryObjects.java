@@ -50,6 +50,13 @@ final class MemoryObjects {
     return bucket;
   }
 
+  Bucket setPolicy(CatalogCommand.SetBucketPolicy command) {
+    Shelf shelf = shelf(command.name());
+    Bucket bucket = shelf.bucket().with(command.policy(), command.fullWrites());
+    shelves.put(command.name(), new Shelf(bucket, shelf.keys()));
+    return bucket;
+  }
+
   Done deleteBucket(BucketName name) {
     if (!shelf(name).keys().isEmpty()) {
       throw failure(ErrorCode.BUCKET_NOT_EMPTY, "bucket '" + name + "': not empty");

@@ -5,6 +5,7 @@ import dev.millrace.base.Limits;
 import dev.millrace.model.JobState;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -57,6 +58,11 @@ public final class RandomCalls {
             nouns.versionId(),
             nouns.maybe(nouns::file)),
         new CatalogCommand.CreateVolume(nouns.policy(), nouns.nodes()),
+        new CatalogCommand.ChangeVolume(nouns.volume()),
+        new CatalogCommand.SetBucketPolicy(
+            nouns.bucketName(),
+            nouns.pick(List.of(StoragePolicy.AUTO, nouns.policy())),
+            random.nextBoolean()),
         new CatalogCommand.SealVolume(nouns.volumeId()),
         new CatalogCommand.ForgetChunks(nouns.some(4, nouns::chunk)),
         new CatalogCommand.CondemnChunks(nouns.some(4, nouns::chunk)),
@@ -133,6 +139,7 @@ public final class RandomCalls {
                 1 + random.nextInt(Limits.PAGE_ENTRIES))),
         new CatalogQuery.GetVolume(nouns.volumeId()),
         new CatalogQuery.ListVolumes(nouns.maybe(nouns::volumeId)),
+        new CatalogQuery.ListChunks(nouns.volumeId(), nouns.maybe(nouns::chunk)),
         new CatalogQuery.ListGarbage(nouns.maybe(nouns::chunk), limit()),
         new CatalogQuery.KnownChunks(nouns.some(4, nouns::chunk)),
         new CatalogQuery.ListLeases(),
@@ -164,14 +171,14 @@ public final class RandomCalls {
   public <R> R answer(CatalogCommand<R> command) {
     return (R)
         switch (command) {
-          case CatalogCommand.CreateBucket _ -> nouns.bucket();
+          case CatalogCommand.CreateBucket _, CatalogCommand.SetBucketPolicy _ -> nouns.bucket();
           case CatalogCommand.DeleteBucket _ -> Done.DONE;
           case CatalogCommand.CommitVersion _ -> nouns.storedVersion();
           case CatalogCommand.AddDeleteMarker _ -> nouns.marker();
           case CatalogCommand.DestroyVersion _ -> Done.DONE;
           case CatalogCommand.CopyVersion _ -> nouns.storedVersion();
           case CatalogCommand.CreateVolume _ -> nouns.volume();
-          case CatalogCommand.SealVolume _ -> Done.DONE;
+          case CatalogCommand.SealVolume _, CatalogCommand.ChangeVolume _ -> Done.DONE;
           case CatalogCommand.ForgetChunks _ -> Done.DONE;
           case CatalogCommand.CondemnChunks _ -> new HashSet<>(nouns.some(4, nouns::chunk));
           case CatalogCommand.RewrapKeys _ -> nouns.smallNatural();
@@ -204,7 +211,8 @@ public final class RandomCalls {
                   nouns.maybe(this::cursor));
           case CatalogQuery.GetVolume _ -> nouns.maybe(nouns::volume);
           case CatalogQuery.ListVolumes _ -> page(nouns::volume);
-          case CatalogQuery.ListGarbage _ -> List.copyOf(nouns.some(4, nouns::chunk));
+          case CatalogQuery.ListGarbage _, CatalogQuery.ListChunks _ ->
+              List.copyOf(nouns.some(4, nouns::chunk));
           case CatalogQuery.KnownChunks _ -> new HashSet<>(nouns.some(4, nouns::chunk));
           case CatalogQuery.ListLeases _ -> List.of(lease(), lease());
           case CatalogQuery.GetJob _ -> jobs.job();

@@ -159,7 +159,7 @@ public final class RandomNouns {
   }
 
   public Bucket bucket() {
-    return new Bucket(any(), bucketName(), policy(), natural());
+    return new Bucket(any(), bucketName(), policy(), natural(), random.nextBoolean());
   }
 
   public Volume volume() {

@@ -225,6 +225,8 @@ final class FreeSpace {
       case CatalogCommand.ForgetChunks c -> true;
       case CatalogCommand.CondemnChunks c -> true;
       case CatalogCommand.SealVolume c -> true;
+      case CatalogCommand.ChangeVolume c -> true;
+      case CatalogCommand.SetBucketPolicy c -> true;
       case CatalogCommand.EndJob c -> true;
       case CatalogCommand.SetLease c -> true;
       case CatalogCommand.ForgetJob c -> true;

@@ -20,6 +20,8 @@ sealed interface CatalogRecord {
   /// A new bucket, which took the next id.
   record BucketMade(Bucket bucket) implements CatalogRecord {}
 
+  record BucketChanged(Bucket bucket) implements CatalogRecord {}
+
   record BucketRemoved(Bucket bucket) implements CatalogRecord {}
 
   /// A version is its key's newest; its chunks are named once more.

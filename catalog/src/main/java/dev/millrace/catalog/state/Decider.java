@@ -61,6 +61,8 @@ final class Decider {
       case CatalogCommand.DestroyVersion destroy -> destroy(destroy);
       case CatalogCommand.CopyVersion copy -> copy(copy);
       case CatalogCommand.CreateVolume create -> createVolume(create);
+      case CatalogCommand.ChangeVolume change -> changeVolume(change.next());
+      case CatalogCommand.SetBucketPolicy set -> setPolicy(set);
       case CatalogCommand.SealVolume seal -> sealVolume(seal);
       case CatalogCommand.ForgetChunks forget -> forgetChunks(forget);
       case CatalogCommand.CondemnChunks condemn -> condemn(condemn);
@@ -91,6 +93,12 @@ final class Decider {
     Bucket bucket =
         new Bucket(rows.last(Rows.Counter.BUCKET) + 1, create.name(), create.policy(), timeMillis);
     records.add(new CatalogRecord.BucketMade(bucket));
+    return bucket;
+  }
+
+  private Bucket setPolicy(CatalogCommand.SetBucketPolicy set) {
+    Bucket bucket = rows.requireBucket(set.name()).with(set.policy(), set.fullWrites());
+    records.add(new CatalogRecord.BucketChanged(bucket));
     return bucket;
   }
 
@@ -219,14 +227,29 @@ final class Decider {
         "version " + id + " for " + bucket + "/" + key + ": another has this id: make a new id");
   }
 
-  /// Chunks that are freed can't be named again: their bytes may be gone already.
+  /// Chunks that are freed can't be named again: their bytes may be gone already. Nor can those of
+  /// a lost volume.
   void refuseFreed(List<ChunkId> chunks) {
+    long checkedVolume = 0;
     for (ChunkId chunk : chunks) {
+      if (!chunk.inline() && chunk.volumeNumber() != checkedVolume) {
+        refuseLost(chunk.volume());
+        checkedVolume = chunk.volumeNumber();
+      }
       if (rows.garbage(chunk) || rows.condemned(chunk).isPresent()) {
         throw new MillraceException(
             ErrorCode.PRECONDITION_FAILED,
             "stored bytes: they were abandoned and are being freed: write them again");
       }
+    }
+  }
+
+  private void refuseLost(VolumeId id) {
+    Optional<Volume> volume = rows.volume(id);
+    if (volume.isPresent() && volume.get().state() == Volume.State.LOST) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "stored bytes: all nodes of volume " + id + " are lost: write them again");
     }
   }
 
@@ -296,6 +319,16 @@ final class Decider {
             format >= EntryCodec.FORMAT_IDS ? 1 : 0);
     records.add(new CatalogRecord.VolumeSet(volume));
     return volume;
+  }
+
+  private Done changeVolume(Volume next) {
+    if (rows.volume(next.id()).filter(row -> row.epoch() + 1 == next.epoch()).isEmpty()) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "volume " + next.id() + ": it was changed meanwhile: list the volumes again");
+    }
+    records.add(new CatalogRecord.VolumeSet(next));
+    return Done.DONE;
   }
 
   private Done sealVolume(CatalogCommand.SealVolume seal) {

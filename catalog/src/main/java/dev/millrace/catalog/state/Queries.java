@@ -1,5 +1,6 @@
 package dev.millrace.catalog.state;
 
+import dev.millrace.base.Limits;
 import dev.millrace.model.AnswerParts;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.ChunkId;
@@ -45,7 +46,10 @@ public final class Queries {
                   .page();
           case CatalogQuery.GetVolume get -> rows.volume(get.id());
           case CatalogQuery.ListVolumes list -> volumes(list);
-          case CatalogQuery.ListGarbage list -> garbage(list);
+          case CatalogQuery.ListGarbage list ->
+              chunks(Table.GARBAGE, new byte[0], list.after(), list.limit());
+          case CatalogQuery.ListChunks list ->
+              chunks(Table.CHUNKS, Keys.volume(list.volume()), list.after(), Limits.PAGE_ENTRIES);
           case CatalogQuery.KnownChunks known -> known(known.chunks());
           case CatalogQuery.ListLeases _ -> LeaseRows.all(rows.view());
           case CatalogQuery.GetJob get -> rows.requireJob(get.id());
@@ -89,11 +93,13 @@ public final class Queries {
     return page.last();
   }
 
-  private List<ChunkId> garbage(CatalogQuery.ListGarbage list) {
+  private List<ChunkId> chunks(Table table, byte[] range, Optional<ChunkId> after, int limit) {
     List<ChunkId> chunks = new ArrayList<>();
-    byte[] first = list.after().map(chunk -> Keys.after(Keys.chunk(chunk))).orElse(new byte[0]);
-    try (CatalogView.RowCursor cursor = rows.view().rows(Table.GARBAGE)) {
-      for (cursor.seek(first); cursor.valid() && chunks.size() < list.limit(); cursor.next()) {
+    byte[] first = after.map(chunk -> Keys.after(Keys.chunk(chunk))).orElse(range);
+    try (CatalogView.RowCursor cursor = rows.view().rows(table)) {
+      for (cursor.seek(first);
+          cursor.valid() && chunks.size() < limit && Keys.startsWith(cursor.key(), range);
+          cursor.next()) {
         chunks.add(Keys.chunk(cursor.key()));
       }
     }

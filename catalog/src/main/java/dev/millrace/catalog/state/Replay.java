@@ -4,6 +4,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
 import dev.millrace.base.Id128;
 import dev.millrace.base.Limits;
+import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
@@ -54,6 +55,8 @@ final class Replay {
         count(Rows.Counter.BUCKET, made.bucket().id());
         tables.put(Table.BUCKETS, Keys.bucket(made.bucket().name()), RowCodec.write(made.bucket()));
       }
+      case CatalogRecord.BucketChanged(Bucket bucket) ->
+          tables.put(Table.BUCKETS, Keys.bucket(bucket.name()), RowCodec.write(bucket));
       case CatalogRecord.BucketRemoved removed ->
           tables.remove(Table.BUCKETS, Keys.bucket(removed.bucket().name()));
       case CatalogRecord.VersionAdded added -> add(added.bucketId(), added.version());

@@ -40,6 +40,8 @@ record ShortResult(long number, long millis) {
     return switch (command) {
       case CatalogCommand.CreateBucket create ->
           new Bucket(number, create.name(), create.policy(), millis);
+      case CatalogCommand.SetBucketPolicy set ->
+          new Bucket(number, set.name(), set.policy(), millis, set.fullWrites());
       case CatalogCommand.CommitVersion commit ->
           new StoredVersion(
               commit.bucket(), commit.key(), commit.id(), number, millis, commit.stored());
@@ -68,6 +70,7 @@ record ShortResult(long number, long millis) {
       case CatalogCommand.DeleteBucket _,
           CatalogCommand.DestroyVersion _,
           CatalogCommand.SealVolume _,
+          CatalogCommand.ChangeVolume _,
           CatalogCommand.ForgetChunks _,
           CatalogCommand.RecordTasks _,
           CatalogCommand.SetLease _,

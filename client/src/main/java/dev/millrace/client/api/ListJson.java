@@ -1,8 +1,5 @@
 package dev.millrace.client.api;
 
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
-import dev.millrace.base.Text;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.FileAttributes;
@@ -13,33 +10,11 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Buckets and listings as JSON.
 public final class ListJson {
-  private static final Pattern POLICY =
-      Pattern.compile("replicated\\(([1-8])\\)|erasure\\(([1-9]|1[0-6]),([1-4])\\)");
 
   private ListJson() {}
-
-  /// Reads `replicated(2)` or `erasure(4,2)`.
-  ///
-  /// @throws MillraceException INVALID_ARGUMENT for anything else
-  public static StoragePolicy policy(String text) {
-    Matcher matcher = POLICY.matcher(text);
-    if (!matcher.matches()) {
-      throw new MillraceException(
-          ErrorCode.INVALID_ARGUMENT,
-          "storage policy '"
-              + Text.printable(text)
-              + "': not a policy: write replicated(1..8) or erasure(1..16,1..4)");
-    }
-    return matcher.group(1) != null
-        ? new StoragePolicy.Replicated(Integer.parseInt(matcher.group(1)))
-        : new StoragePolicy.Erasure(
-            Integer.parseInt(matcher.group(2)), Integer.parseInt(matcher.group(3)));
-  }
 
   public static JsonObject of(Bucket bucket) {
     return new JsonObject()
@@ -53,7 +28,7 @@ public final class ListJson {
     return new Bucket(
         json.number("id"),
         new BucketName(json.text("name")),
-        json.parsed("policy", ListJson::policy),
+        json.parsed("policy", StoragePolicy::parse),
         json.number("createdMillis"));
   }
 

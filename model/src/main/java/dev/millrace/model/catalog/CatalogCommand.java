@@ -48,6 +48,11 @@ public sealed interface CatalogCommand<R> {
   /// one.
   record SetLease(Lease lease) implements CatalogCommand<Done> {}
 
+  /// Changes a bucket's policy. In a cluster, the copies of its stored versions follow in the
+  /// background. NO_SUCH_BUCKET.
+  record SetBucketPolicy(BucketName name, StoragePolicy policy, boolean fullWrites)
+      implements CatalogCommand<Bucket> {}
+
   /// Removes an empty bucket. NO_SUCH_BUCKET; BUCKET_NOT_EMPTY while it has any version, delete
   /// marker or upload.
   record DeleteBucket(BucketName name) implements CatalogCommand<Done> {}
@@ -83,6 +88,10 @@ public sealed interface CatalogCommand<R> {
   /// Adds an open volume to the map.
   record CreateVolume(StoragePolicy policy, List<NodeId> members)
       implements CatalogCommand<Volume> {}
+
+  /// Replaces the row of a volume. PRECONDITION_FAILED unless the epoch of `next` is one more than
+  /// the present one: of two changes that follow from the same row, only one is made.
+  record ChangeVolume(Volume next) implements CatalogCommand<Done> {}
 
   /// Seals a volume, which then accepts no more writes.
   record SealVolume(VolumeId id) implements CatalogCommand<Done> {}

@@ -58,6 +58,11 @@ public sealed interface CatalogQuery<R> {
     }
   }
 
+  /// The chunks of a volume that a version or a job counts, in order of id. An answer with fewer
+  /// than [Limits#PAGE_ENTRIES] is the last one.
+  record ListChunks(VolumeId volume, Optional<ChunkId> after)
+      implements CatalogQuery<List<ChunkId>> {}
+
   /// Chunks whose bytes can be freed, in order of id.
   ///
   /// @param after the page begins after this chunk

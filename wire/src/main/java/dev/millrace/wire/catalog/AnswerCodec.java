@@ -51,7 +51,7 @@ public final class AnswerCodec {
   private static <R> AnswerForm<R> form(CatalogCommand<R> command) {
     return (AnswerForm<R>)
         switch (command) {
-          case CatalogCommand.CreateBucket _ -> AnswerForm.BUCKET;
+          case CatalogCommand.CreateBucket _, CatalogCommand.SetBucketPolicy _ -> AnswerForm.BUCKET;
           case CatalogCommand.CommitVersion _,
               CatalogCommand.CopyVersion _,
               CatalogCommand.ImportVersion _,
@@ -70,6 +70,7 @@ public final class AnswerCodec {
           case CatalogCommand.DeleteBucket _,
               CatalogCommand.DestroyVersion _,
               CatalogCommand.SealVolume _,
+              CatalogCommand.ChangeVolume _,
               CatalogCommand.ForgetChunks _,
               CatalogCommand.RecordTasks _,
               CatalogCommand.SetLease _,
@@ -89,7 +90,7 @@ public final class AnswerCodec {
           case CatalogQuery.ListObjects _ -> AnswerForm.LISTING;
           case CatalogQuery.GetVolume _ -> AnswerForm.VOLUME.optional();
           case CatalogQuery.ListVolumes _ -> AnswerForm.VOLUMES;
-          case CatalogQuery.ListGarbage _ -> AnswerForm.CHUNKS;
+          case CatalogQuery.ListGarbage _, CatalogQuery.ListChunks _ -> AnswerForm.CHUNKS;
           case CatalogQuery.KnownChunks _ -> AnswerForm.CHUNK_SET;
           case CatalogQuery.ListLeases _ -> LeaseCodec.listForm();
           case CatalogQuery.GetJob _ -> AnswerForm.JOB;

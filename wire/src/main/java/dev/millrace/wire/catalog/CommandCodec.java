@@ -83,6 +83,14 @@ public final class CommandCodec {
         create.members().forEach(node -> volume.addMembers(NounCodec.write(node.value())));
         message.setCreateVolume(volume);
       }
+      case CatalogCommand.ChangeVolume change ->
+          message.setChangeVolume(RowCodec.message(change.next()));
+      case CatalogCommand.SetBucketPolicy set ->
+          message.setSetBucketPolicy(
+              Command.SetBucketPolicy.newBuilder()
+                  .setName(set.name().value())
+                  .setPolicy(NounCodec.write(set.policy()))
+                  .setFullWrites(set.fullWrites()));
       case CatalogCommand.SealVolume seal ->
           message.setSealVolume(Command.SealVolume.newBuilder().setId(seal.id().value()));
       case CatalogCommand.ForgetChunks forget -> message.setForgetChunks(message(forget));
@@ -256,6 +264,13 @@ public final class CommandCodec {
               message.getCreateVolume().getMembersList().stream()
                   .map(id -> new NodeId(NounCodec.read(id)))
                   .toList());
+      case CHANGE_VOLUME ->
+          new CatalogCommand.ChangeVolume(RowCodec.noun(message.getChangeVolume()));
+      case SET_BUCKET_POLICY -> {
+        Command.SetBucketPolicy set = message.getSetBucketPolicy();
+        yield new CatalogCommand.SetBucketPolicy(
+            new BucketName(set.getName()), NounCodec.read(set.getPolicy()), set.getFullWrites());
+      }
       case SEAL_VOLUME ->
           new CatalogCommand.SealVolume(new VolumeId(message.getSealVolume().getId()));
       case FORGET_CHUNKS ->

@@ -46,6 +46,7 @@ public final class NounCodec {
 
   public static Policy write(StoragePolicy policy) {
     return switch (policy) {
+      case StoragePolicy.Auto _ -> Policy.newBuilder().setAuto(true).build();
       case StoragePolicy.Replicated replicated ->
           Policy.newBuilder()
               .setReplicated(Policy.Replicated.newBuilder().setCopies(replicated.copies()))
@@ -60,6 +61,7 @@ public final class NounCodec {
 
   public static StoragePolicy read(Policy policy) {
     return switch (policy.getKindCase()) {
+      case AUTO -> StoragePolicy.AUTO;
       case REPLICATED -> new StoragePolicy.Replicated(policy.getReplicated().getCopies());
       case ERASURE ->
           new StoragePolicy.Erasure(policy.getErasure().getData(), policy.getErasure().getParity());

@@ -44,6 +44,11 @@ public final class QueryCodec {
         list.after().ifPresent(chunk -> garbage.setAfter(CallNouns.chunks(List.of(chunk))));
         message.setListGarbage(garbage);
       }
+      case CatalogQuery.ListChunks list ->
+          message.setListChunks(
+              Query.ListChunks.newBuilder()
+                  .setVolume(list.volume().value())
+                  .setAfter(CallNouns.chunks(list.after().stream().toList())));
       case CatalogQuery.KnownChunks known ->
           message.setKnownChunks(CallNouns.chunks(known.chunks()));
       case CatalogQuery.ListLeases _ ->
@@ -124,6 +129,10 @@ public final class QueryCodec {
                   ? Optional.of(new VolumeId(message.getListVolumes().getAfter()))
                   : Optional.empty());
       case LIST_GARBAGE -> garbage(message.getListGarbage());
+      case LIST_CHUNKS ->
+          new CatalogQuery.ListChunks(
+              new VolumeId(message.getListChunks().getVolume()),
+              CallNouns.chunks(message.getListChunks().getAfter()).stream().findFirst());
       case KNOWN_CHUNKS -> new CatalogQuery.KnownChunks(CallNouns.chunks(message.getKnownChunks()));
       case LIST_LEASES -> new CatalogQuery.ListLeases();
       case GET_JOB -> new CatalogQuery.GetJob(job(message.getGetJob().getId()));

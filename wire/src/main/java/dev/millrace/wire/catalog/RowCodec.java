@@ -58,6 +58,7 @@ public final class RowCodec {
         .setName(bucket.name().value())
         .setPolicy(NounCodec.write(bucket.policy()))
         .setCreatedMillis(bucket.createdMillis())
+        .setFullWrites(bucket.fullWrites())
         .build();
   }
 
@@ -74,7 +75,8 @@ public final class RowCodec {
         row.getId(),
         new BucketName(row.getName()),
         NounCodec.read(row.getPolicy()),
-        row.getCreatedMillis());
+        row.getCreatedMillis(),
+        row.getFullWrites());
   }
 
   /// The complete version: a value of the table `versions`.
@@ -165,6 +167,8 @@ public final class RowCodec {
             .setState(
                 switch (volume.state()) {
                   case OPEN -> VolumeState.VOLUME_STATE_OPEN;
+                  case CLOSED -> VolumeState.VOLUME_STATE_CLOSED;
+                  case LOST -> VolumeState.VOLUME_STATE_LOST;
                   case SEALED -> VolumeState.VOLUME_STATE_SEALED;
                 })
             .setEpoch(volume.epoch());
@@ -186,6 +190,8 @@ public final class RowCodec {
     Volume.State state =
         switch (row.getState()) {
           case VOLUME_STATE_OPEN -> Volume.State.OPEN;
+          case VOLUME_STATE_CLOSED -> Volume.State.CLOSED;
+          case VOLUME_STATE_LOST -> Volume.State.LOST;
           case VOLUME_STATE_SEALED -> Volume.State.SEALED;
           case VOLUME_STATE_UNSPECIFIED, UNRECOGNIZED -> throw NounCodec.newer("a volume's state");
         };

@@ -1,0 +1,18 @@
+package dev.millrace.model;
+
+import dev.millrace.base.Check;
+
+/// Says that bytes are written with fewer copies than their policy asks for.
+///
+/// @param reason such as `node 8c11 is lost`
+public record Shortfall(int copies, int target, String reason) {
+  public Shortfall {
+    Check.that(copies >= 1 && copies < target, "%d of %d copies", copies, target);
+  }
+
+  /// Such as `2 of 3 copies: node 8c11 is lost`.
+  @Override
+  public String toString() {
+    return copies + " of " + target + " copies: " + reason;
+  }
+}
