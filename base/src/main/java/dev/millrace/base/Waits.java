@@ -1,5 +1,7 @@
 package dev.millrace.base;
 
+import java.time.Duration;
+
 /// Waits that an interrupt does not end. They are for work that still uses something that the
 /// caller must not take away. The interrupt stays pending for the caller.
 public final class Waits {
@@ -27,6 +29,20 @@ public final class Waits {
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
+    }
+  }
+
+  /// Pauses before something is tried again.
+  ///
+  /// @param what begins the message of a failure
+  /// @throws MillraceException INTERRUPTED: this is the one wait here that an interrupt ends
+  public static void pause(String what, Duration time) {
+    try {
+      Thread.sleep(time); // house: nothing tells when another node is ready
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new MillraceException(
+          ErrorCode.INTERRUPTED, what + ": interrupted while waiting: try again", e);
     }
   }
 }

@@ -9,6 +9,7 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.BufferPool;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeLeases;

@@ -19,6 +19,7 @@ import java.util.Optional;
 /// | CORRUPT_DATA | a CRC32C differs; the damaged bytes are not returned |
 /// | VOLUME_FULL | the volume takes no more chunks, another one may |
 /// | DISK_FULL, READ_ONLY, IO_ERROR | the disk takes no chunks |
+/// | BUSY | the node has too many requests now |
 /// | TIMEOUT | the deadline has passed |
 /// | UNAVAILABLE | the node can't be reached, or is stopping |
 public interface ChunkService {

@@ -1,12 +1,38 @@
 package dev.millrace.net;
 
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Volume;
 
 /// The storage nodes that can be reached. Thread-safe.
 @FunctionalInterface
 public interface StorageNodes {
   /// The node's chunks.
   ///
-  /// @throws dev.millrace.base.MillraceException UNAVAILABLE when the node is unknown or lost
+  /// @throws dev.millrace.base.MillraceException UNAVAILABLE when the node is unknown
   ChunkService chunks(NodeId node);
+
+  /// How well a node can be reached, the best first.
+  enum Reach {
+    /// By a call in this process, which can't be cancelled.
+    SELF,
+    SAME_MACHINE,
+    NETWORK,
+    /// The leading master does not hear it. It may still answer.
+    SILENT
+  }
+
+  /// What this process knows of a node now. Does not block.
+  default Reach reach(NodeId node) {
+    return Reach.SELF;
+  }
+
+  /// Whether all members of a volume are in this process.
+  default boolean allHere(Volume volume) {
+    for (NodeId member : volume.members()) {
+      if (reach(member) != Reach.SELF) {
+        return false;
+      }
+    }
+    return true;
+  }
 }

@@ -71,7 +71,7 @@ public final class MemoryChunks implements ChunkService, VolumeService {
   @GuardedBy("this")
   private long framesRead;
 
-  MemoryChunks(NodeId node, StorageNodes others, int disks) {
+  public MemoryChunks(NodeId node, StorageNodes others, int disks) {
     this.node = node;
     this.others = others;
     this.disks = disks;

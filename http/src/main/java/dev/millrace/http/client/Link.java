@@ -21,6 +21,9 @@ public final class Link implements AutoCloseable {
   private static final byte[] CHUNK_END = {'\r', '\n'};
   private static final byte[] LAST_CHUNK = {'0', '\r', '\n', '\r', '\n'};
 
+  /// A socket copies all that it is offered to native memory, however little of it it takes.
+  private static final int SLICE_BYTES = (int) (256 * ByteUnits.KIB);
+
   private final Transport transport;
   private final boolean local;
   private final byte[] input = new byte[INPUT_BYTES];
@@ -57,6 +60,13 @@ public final class Link implements AutoCloseable {
     head.append("\r\n");
     byte[] headBytes = head.toString().getBytes(ISO_8859_1);
     transport.write(ByteBuffer.wrap(headBytes), ByteBuffer.wrap(body, 0, bodyLength));
+  }
+
+  /// Sends more of a body whose length was announced.
+  public void sendMore(byte[] data, int length) throws IOException {
+    for (int at = 0; at < length; at += SLICE_BYTES) {
+      transport.write(ByteBuffer.wrap(data, at, Math.min(SLICE_BYTES, length - at)));
+    }
   }
 
   /// Sends one chunk of a body (RFC 9112 section 7.1).
@@ -141,7 +151,7 @@ public final class Link implements AutoCloseable {
       inputStart += count;
       return count;
     }
-    return transport.read(target, offset, length);
+    return transport.read(target, offset, Math.min(length, SLICE_BYTES));
   }
 
   String readLine() throws IOException {

@@ -1,30 +1,31 @@
 package dev.millrace.net.storage;
 
 import dev.millrace.base.Bytes;
-import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.net.Grant;
+import dev.millrace.model.NodeId;
 import dev.millrace.wire.access.Access;
 import dev.millrace.wire.access.Access.Operation;
 import dev.millrace.wire.access.ChunkToken;
+import dev.millrace.wire.access.Grant;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /// Judges requests about the chunks of one storage node by their tokens. Thread-safe.
 final class ChunkGuard {
   private final TokenKeys keys;
-  private final Clock clock;
+  private final LongSupplier leaderMillis;
 
-  /// @param clock of the leading master, as far as this node knows it
-  ChunkGuard(TokenKeys keys, Clock clock) {
+  /// @param leaderMillis the time of the leading master, as far as this node knows it
+  ChunkGuard(TokenKeys keys, LongSupplier leaderMillis) {
     this.keys = keys;
-    this.clock = clock;
+    this.leaderMillis = leaderMillis;
   }
 
   /// A request that is permitted.
   ///
   /// @param grant proves the answer
-  record Admitted(Access access, Grant grant) {}
+  record Admitted(Access access, NodeId client, Grant grant) {}
 
   /// Lets a request pass, or refuses it. What the body is, the caller still has to compare with
   /// `request`; that the epoch is not too old, the volume.
@@ -41,17 +42,17 @@ final class ChunkGuard {
     if (!request.isProven(grant, proof)) {
       throw refused("the request is not the one that was proven");
     }
-    if (clock.currentMillis() >= said.untilMillis()) {
+    if (leaderMillis.getAsLong() >= said.untilMillis()) {
       throw refused("it has expired");
     }
     checkPermitted(request, said.access());
-    return new Admitted(said.access(), grant);
+    return new Admitted(said.access(), said.client(), grant);
   }
 
   /// Only keys of about this time, so that no one can make the node ask for any number of others. A
   /// master's clock may already be in the next hour.
   private Optional<TokenKey> key(int number) {
-    int now = TokenMint.keyNumber(clock.currentMillis());
+    int now = TokenMint.keyNumber(leaderMillis.getAsLong());
     return Math.abs(number - now) <= 1 ? keys.key(number) : Optional.empty();
   }
 
@@ -80,7 +81,7 @@ final class ChunkGuard {
     }
   }
 
-  private static MillraceException refused(String reason) {
+  static MillraceException refused(String reason) {
     return new MillraceException(
         ErrorCode.UNAUTHENTICATED, "token: " + reason + ": ask a master for another one");
   }

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.millrace.base.Text;
 import dev.millrace.model.ChunkId;
-import dev.millrace.net.Grant;
+import dev.millrace.wire.access.Grant;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
-import dev.millrace.net.Grant;
 import dev.millrace.wire.access.ChunkToken;
+import dev.millrace.wire.access.Grant;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Optional;

@@ -11,12 +11,12 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.VolumeId;
-import dev.millrace.net.Grant;
 import dev.millrace.net.storage.Statement.Asked;
 import dev.millrace.net.storage.Statement.Told;
 import dev.millrace.wire.access.Access;
 import dev.millrace.wire.access.Access.Operation;
 import dev.millrace.wire.access.ChunkToken;
+import dev.millrace.wire.access.Grant;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
@@ -47,7 +47,7 @@ final class ChunkGuardTest {
       };
   private final TokenMint mint = new TokenMint(Bytes.copyOf(new byte[32]), clock);
   private final ChunkGuard guard =
-      new ChunkGuard(number -> Optional.of(mint.key(NODE, number)), clock);
+      new ChunkGuard(number -> Optional.of(mint.key(NODE, number)), clock::currentMillis);
 
   private Grant grant(Operation operation) {
     return mint.grant(NODE, Access.toAll(operation, VOLUME, 5), CLIENT, MINUTE);

@@ -1,10 +1,11 @@
-package dev.millrace.content;
+package dev.millrace.net;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.wire.SealedChunk;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -18,9 +19,9 @@ import java.util.concurrent.locks.ReentrantLock;
 /// one while nine tenths are not: streams that come when many are at work get smaller buffers, and
 /// go on with those, instead of waiting for the slowest. A caller must not wait in [#acquire] while
 /// it holds a buffer that only it can give back: so every caller that waits gets one in the end.
-final class BufferPool {
+public final class BufferPool {
   /// Sizes of buffers, by the sealed frames that fit.
-  enum Size {
+  public enum Size {
     SMALL(1, 10),
     MEDIUM(8, 9),
     LARGE(64, 7.5);
@@ -33,11 +34,11 @@ final class BufferPool {
       this.tenths = tenths;
     }
 
-    int frames() {
+    public int frames() {
       return frames;
     }
 
-    int bytes() {
+    public int bytes() {
       return frames * SealedChunk.SEALED_FRAME_BYTES;
     }
 
@@ -48,7 +49,7 @@ final class BufferPool {
       };
     }
 
-    Size larger() {
+    public Size larger() {
       return switch (this) {
         case SMALL -> MEDIUM;
         case MEDIUM, LARGE -> LARGE;
@@ -60,7 +61,7 @@ final class BufferPool {
     }
 
     /// The smallest size with room for so many frames.
-    static Size of(int frames) {
+    public static Size of(int frames) {
       for (Size size : values()) {
         if (frames <= size.frames) {
           return size;
@@ -69,7 +70,7 @@ final class BufferPool {
       return LARGE;
     }
 
-    static Size of(byte[] buffer) {
+    public static Size of(byte[] buffer) {
       for (Size size : values()) {
         if (buffer.length == size.bytes()) {
           return size;
@@ -81,7 +82,7 @@ final class BufferPool {
   }
 
   /// Two large buffers must be possible, or nothing overlaps.
-  static final long MIN_BUDGET_BYTES = 24L << 20;
+  public static final long MIN_BUDGET_BYTES = 24L << 20;
 
   private final long budgetBytes;
   private final ReentrantLock lock = new ReentrantLock();
@@ -105,7 +106,7 @@ final class BufferPool {
   @GuardedBy("lock")
   private long mostLentBytes;
 
-  BufferPool(long budgetBytes) {
+  public BufferPool(long budgetBytes) {
     Check.that(budgetBytes >= MIN_BUDGET_BYTES, "buffer budget of %d bytes", budgetBytes);
     this.budgetBytes = budgetBytes;
   }
@@ -123,16 +124,26 @@ final class BufferPool {
   /// even a small one.
   ///
   /// @throws MillraceException INTERRUPTED
-  byte[] acquire(int frames) {
+  public byte[] acquire(int frames) {
+    return await(Size.of(frames), true, Long.MAX_VALUE).orElseThrow();
+  }
+
+  /// A buffer of exactly this size, when there is one in time.
+  ///
+  /// @throws MillraceException INTERRUPTED
+  public Optional<byte[]> acquire(Size size, Duration atMost) {
+    return await(size, false, atMost.toNanos());
+  }
+
+  private Optional<byte[]> await(Size size, boolean orSmaller, long nanos) {
     try {
       lock.lockInterruptibly();
       try {
-        while (true) {
-          Optional<byte[]> buffer = takeUpTo(Size.of(frames));
-          if (buffer.isPresent()) {
-            return buffer.get();
+        for (long left = nanos; ; left = freed.awaitNanos(left)) {
+          Optional<byte[]> buffer = orSmaller ? takeUpTo(size) : take(size);
+          if (buffer.isPresent() || left <= 0) {
+            return buffer;
           }
-          freed.await();
         }
       } finally {
         lock.unlock();
@@ -145,7 +156,7 @@ final class BufferPool {
   }
 
   /// A buffer of exactly this size, when there is one now.
-  Optional<byte[]> tryAcquire(Size size) {
+  public Optional<byte[]> tryAcquire(Size size) {
     lock.lock();
     try {
       return take(size);
@@ -184,7 +195,7 @@ final class BufferPool {
   }
 
   /// Gives a buffer back.
-  void release(byte[] buffer) {
+  public void release(byte[] buffer) {
     Size size = Size.of(buffer);
     lock.lock();
     try {
@@ -197,8 +208,13 @@ final class BufferPool {
     }
   }
 
+  /// Whether less than half of the budget is lent. Buffers that only add speed are taken then.
+  public boolean hasPlenty() {
+    return lentBytes() < budgetBytes / 2;
+  }
+
   /// What is lent now.
-  long lentBytes() {
+  public long lentBytes() {
     lock.lock();
     try {
       return lentBytes;
@@ -208,7 +224,7 @@ final class BufferPool {
   }
 
   /// The most that was ever lent at once.
-  long mostLentBytes() {
+  public long mostLentBytes() {
     lock.lock();
     try {
       return mostLentBytes;

@@ -1,8 +1,8 @@
-package dev.millrace.content;
+package dev.millrace.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.content.BufferPool.Size;
+import dev.millrace.net.BufferPool.Size;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package dev.millrace.net;
+package dev.millrace.wire.access;
 
 import dev.millrace.base.Bytes;
 

@@ -1,0 +1,35 @@
+package dev.millrace.base;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+
+/// A map that forgets the entry that was not used for the longest time when it is full.
+/// Thread-safe.
+public final class Recent<K, V> {
+  private final int capacity;
+
+  @GuardedBy("this")
+  private final LinkedHashMap<K, V> entries = new LinkedHashMap<>(16, 0.75f, true);
+
+  public Recent(int capacity) {
+    this.capacity = capacity;
+  }
+
+  public synchronized Optional<V> get(K key) {
+    return Optional.ofNullable(entries.get(key));
+  }
+
+  /// Sets a value, and tells whether the key is new.
+  public synchronized boolean put(K key, V value) {
+    boolean added = entries.put(key, value) == null;
+    if (entries.size() > capacity) {
+      entries.pollFirstEntry();
+    }
+    return added;
+  }
+
+  public synchronized void remove(K key) {
+    entries.remove(key);
+  }
+}

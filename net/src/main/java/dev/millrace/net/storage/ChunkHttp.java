@@ -1,0 +1,42 @@
+package dev.millrace.net.storage;
+
+import dev.millrace.base.Limits;
+import dev.millrace.wire.SealedChunk;
+import java.util.zip.CRC32C;
+
+/// The names and numbers that both ends of a request about a chunk use.
+final class ChunkHttp {
+  static final String PATH = "/chunks/";
+
+  static final String TOKEN = "millrace-token";
+  static final String DETAIL = "millrace-detail";
+  static final String CRC = "millrace-crc";
+  static final String NONCE = "millrace-nonce";
+  static final String PROOF = "millrace-proof";
+
+  static final String NO_DETAIL = "-";
+
+  /// Followed by the number of plaintext bytes in the chunk.
+  static final String PLAIN = "plain=";
+
+  /// Followed by the first frame, a comma, and the number of frames.
+  static final String FRAMES = "frames=";
+
+  static final int OK = 200;
+  static final int UNAUTHORIZED = 401;
+
+  /// The node serves chunks only under mutual TLS.
+  static final int UPGRADE_REQUIRED = 426;
+
+  static final int MOST_FRAMES = Limits.CHUNK_BYTES / Limits.FRAME_BYTES;
+
+  private ChunkHttp() {}
+
+  /// The CRC32C of the body of a PUT: the recovery header, then the sealed frames.
+  static int crc(SealedChunk chunk) {
+    CRC32C crc = new CRC32C();
+    crc.update(chunk.recovery().toArray());
+    crc.update(chunk.buffer(), 0, chunk.sealedBytes());
+    return (int) crc.getValue();
+  }
+}

@@ -1,0 +1,306 @@
+package dev.millrace.net.storage;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Recent;
+import dev.millrace.http.ErrorStatus;
+import dev.millrace.http.Exchange;
+import dev.millrace.http.HttpHandler;
+import dev.millrace.http.Response;
+import dev.millrace.model.ChunkId;
+import dev.millrace.net.BufferPool;
+import dev.millrace.net.ChunkContext;
+import dev.millrace.net.ChunkService;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.net.trust.Identity;
+import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.message.Failure;
+import dev.millrace.wire.volume.Crc;
+import dev.millrace.wire.volume.RecordShape;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Serves the chunks of this node under `/chunks/`, to those who have a token. Thread-safe.
+///
+/// A request takes memory only after its proof was checked. From then on every answer is proven,
+/// also a failure.
+public final class ChunkRoutes implements HttpHandler, AutoCloseable {
+  /// More requests at once are answered with BUSY.
+  static final int MOST_REQUESTS = 256;
+
+  /// The nonces of so many requests are remembered, and refused when they come again.
+  private static final int REMEMBERED_NONCES = 16_384;
+
+  private static final double HEAP_SHARE = 0.2;
+  private static final long MAX_BUDGET_BYTES = 256 * ByteUnits.MIB;
+
+  /// Less than the shortest deadline of a caller, who then knows that the node is alive.
+  private static final Duration MEMORY_PATIENCE = Duration.ofMillis(1500);
+
+  private static final Pattern PLAIN = Pattern.compile(ChunkHttp.PLAIN + "([1-9]\\d{0,6})");
+  private static final Pattern FRAMES = Pattern.compile(ChunkHttp.FRAMES + "(\\d{1,2}),(\\d{1,2})");
+  private static final byte[] NOTHING = {};
+
+  private final ChunkService chunks;
+  private final ClusterView view;
+  private final boolean tls;
+  private final FetchedKeys keys;
+  private final ChunkGuard guard;
+  private final BufferPool pool;
+  private final Semaphore places = new Semaphore(MOST_REQUESTS);
+  private final Recent<Long, Boolean> nonces = new Recent<>(REMEMBERED_NONCES);
+
+  /// Routes whose buffers suit the heap.
+  ///
+  /// @param chunks of this node
+  /// @param tls whether callers must also show the certificate of a member
+  public ChunkRoutes(ChunkService chunks, ClusterView view, Peers peers, boolean tls) {
+    this(
+        chunks,
+        view,
+        peers,
+        tls,
+        new BufferPool(
+            Math.clamp(
+                (long) (Runtime.getRuntime().maxMemory() * HEAP_SHARE),
+                BufferPool.MIN_BUDGET_BYTES,
+                MAX_BUDGET_BYTES)));
+  }
+
+  /// Routes that hold the bytes of all requests in buffers of this pool.
+  public ChunkRoutes(
+      ChunkService chunks, ClusterView view, Peers peers, boolean tls, BufferPool pool) {
+    this.chunks = chunks;
+    this.view = view;
+    this.tls = tls;
+    this.pool = pool;
+    this.keys = new FetchedKeys(view, peers);
+    this.guard = new ChunkGuard(keys, view::leaderMillis);
+  }
+
+  /// The number of requests that are being served.
+  public int busy() {
+    return MOST_REQUESTS - places.availablePermits();
+  }
+
+  @Override
+  public void handle(Exchange exchange) {
+    Request request = admit(exchange);
+    if (tls
+        && exchange.peerCertificate().filter(one -> Identity.of(one).isIn(view.map())).isEmpty()) {
+      request.refuse(
+          ChunkHttp.UPGRADE_REQUIRED,
+          new MillraceException(
+              ErrorCode.ACCESS_DENIED,
+              "chunks: this node serves them only to members, under TLS: go through a gateway"));
+      return;
+    }
+    boolean hasPlace = places.tryAcquire();
+    try {
+      if (!hasPlace) {
+        throw tooBusy();
+      }
+      request.serve();
+    } catch (MillraceException e) {
+      if (request.answered) {
+        throw e;
+      }
+      request.refuse(ErrorStatus.of(e.code()), e);
+    } finally {
+      if (hasPlace) {
+        places.release();
+      }
+    }
+  }
+
+  private Request admit(Exchange exchange) {
+    Bytes token;
+    Statement.Asked asked;
+    try {
+      token = Bytes.copyOf(Base64.getUrlDecoder().decode(field(exchange, ChunkHttp.TOKEN)));
+      asked =
+          new Statement.Asked(
+              exchange.method(),
+              ChunkId.parse(exchange.path().substring(ChunkHttp.PATH.length())),
+              field(exchange, ChunkHttp.DETAIL),
+              exchange.bodyBytes().orElse(0),
+              HexFormat.fromHexDigits(field(exchange, ChunkHttp.CRC)),
+              HexFormat.fromHexDigitsToLong(field(exchange, ChunkHttp.NONCE)));
+    } catch (IllegalArgumentException _) {
+      throw ChunkGuard.refused("it can't be read");
+    }
+    ChunkGuard.Admitted admitted = guard.admit(asked, token, field(exchange, ChunkHttp.PROOF));
+    if (view.map().member(admitted.client()).isEmpty()) {
+      throw ChunkGuard.refused("made for a node that is not a member");
+    }
+    if (!nonces.put(asked.nonce(), true)) {
+      throw ChunkGuard.refused("this request was made before");
+    }
+    return new Request(exchange, asked, admitted);
+  }
+
+  private static String field(Exchange exchange, String name) {
+    return exchange.header(name).orElseThrow(() -> ChunkGuard.refused(name + " is missing"));
+  }
+
+  private MillraceException tooBusy() {
+    return new MillraceException(
+        ErrorCode.BUSY,
+        "node " + view.self().brief() + ": it serves as many chunks as it can: try again soon");
+  }
+
+  /// A request that is permitted.
+  private final class Request {
+    private final Exchange exchange;
+    private final Statement.Asked asked;
+    private final ChunkGuard.Admitted admitted;
+    private final ChunkContext context;
+    private boolean bodyTaken;
+    private boolean answered;
+
+    Request(Exchange exchange, Statement.Asked asked, ChunkGuard.Admitted admitted) {
+      this.exchange = exchange;
+      this.asked = asked;
+      this.admitted = admitted;
+      this.context = ChunkContext.of(admitted.access().epoch());
+    }
+
+    void serve() {
+      switch (admitted.access().operation()) {
+        case WRITE -> put();
+        case DELETE -> {
+          chunks.delete(context, asked.chunk());
+          done();
+        }
+        case READ -> {
+          if (asked.detail().equals(ChunkHttp.NO_DETAIL)) {
+            stat();
+          } else {
+            read();
+          }
+        }
+      }
+    }
+
+    private void put() {
+      Matcher detail = PLAIN.matcher(asked.detail());
+      int plainBytes = detail.matches() ? Integer.parseInt(detail.group(1)) : 0;
+      int sealedBytes = SealedChunk.sealedLength(plainBytes);
+      long recoveryBytes = asked.bodyBytes() - sealedBytes;
+      if (plainBytes == 0
+          || plainBytes > Limits.CHUNK_BYTES
+          || recoveryBytes < 0
+          || recoveryBytes > RecordShape.MAX_RECOVERY_BYTES) {
+        throw failure(ErrorCode.INVALID_ARGUMENT, "its lengths do not match: see docs/protocol.md");
+      }
+      byte[] buffer = buffer(SealedChunk.frameCount(plainBytes));
+      try {
+        bodyTaken = true;
+        Bytes recovery = Bytes.copyOf(exchange.body().readNBytes((int) recoveryBytes));
+        int count = exchange.body().readNBytes(buffer, 0, sealedBytes);
+        SealedChunk chunk =
+            new SealedChunk(asked.chunk(), plainBytes, recovery, buffer, sealedBytes);
+        if (count != sealedBytes || ChunkHttp.crc(chunk) != asked.crc()) {
+          throw failure(ErrorCode.UNAVAILABLE, "it was changed on its way: send it again");
+        }
+        chunks.put(context, chunk);
+      } catch (IOException e) {
+        throw incomplete(e);
+      } finally {
+        pool.release(buffer);
+      }
+      done();
+    }
+
+    private void read() {
+      Matcher detail = FRAMES.matcher(asked.detail());
+      int count = detail.matches() ? Integer.parseInt(detail.group(2)) : 0;
+      if (count == 0 || count > ChunkHttp.MOST_FRAMES) {
+        throw failure(ErrorCode.INVALID_RANGE, "no such frames: ask for frames inside it");
+      }
+      byte[] buffer = buffer(count);
+      try {
+        int length =
+            chunks.read(context, asked.chunk(), Integer.parseInt(detail.group(1)), count, buffer);
+        exchange.respond(
+            ChunkHttp.OK,
+            prove(ChunkHttp.OK, ChunkHttp.NO_DETAIL, buffer, length),
+            OptionalLong.of(length),
+            out -> out.write(buffer, 0, length));
+      } finally {
+        pool.release(buffer);
+      }
+    }
+
+    private void stat() {
+      chunks
+          .stat(context, asked.chunk())
+          .ifPresentOrElse(
+              info ->
+                  answer(
+                      ChunkHttp.OK, ChunkHttp.PLAIN + info.plainBytes(), info.recovery().toArray()),
+              this::done);
+    }
+
+    private byte[] buffer(int frames) {
+      return pool.acquire(BufferPool.Size.of(frames), MEMORY_PATIENCE)
+          .orElseThrow(ChunkRoutes.this::tooBusy);
+    }
+
+    /// Takes the body first: the caller reads no answer before it has sent all of it.
+    void refuse(int status, MillraceException failure) {
+      if (!bodyTaken) {
+        try {
+          exchange.body().skipNBytes(asked.bodyBytes());
+        } catch (IOException e) {
+          throw incomplete(e);
+        }
+      }
+      answer(status, ChunkHttp.NO_DETAIL, Failure.message(failure).body().toArray());
+    }
+
+    private void done() {
+      answer(ChunkHttp.OK, ChunkHttp.NO_DETAIL, NOTHING);
+    }
+
+    private void answer(int status, String detail, byte[] body) {
+      Map<String, String> fields = new HashMap<>(prove(status, detail, body, body.length));
+      if (status == ErrorStatus.of(ErrorCode.BUSY)) {
+        fields.put("Retry-After", "1");
+      }
+      exchange.respond(new Response(status, fields, body));
+    }
+
+    private Map<String, String> prove(int status, String detail, byte[] body, int length) {
+      answered = true;
+      Statement told =
+          new Statement.Told(status, detail, length, Crc.of(body, 0, length), asked.nonce());
+      return Map.of(ChunkHttp.DETAIL, detail, ChunkHttp.PROOF, told.proof(admitted.grant()));
+    }
+
+    private MillraceException incomplete(IOException cause) {
+      return failure(ErrorCode.TIMEOUT, String.valueOf(cause.getMessage()));
+    }
+
+    private MillraceException failure(ErrorCode code, String reason) {
+      return new MillraceException(code, "chunk " + asked.chunk() + ": " + reason);
+    }
+  }
+
+  @Override
+  public void close() {
+    keys.close();
+  }
+}

@@ -1,0 +1,113 @@
+package dev.millrace.net.storage;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.Endpoint;
+import dev.millrace.model.KeySelection.Reach;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.net.ChunkService;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.Registration;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.net.peer.DataLinks;
+import dev.millrace.net.peer.Peers;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The storage nodes of the cluster map: this node by a direct call, the others over HTTP with
+/// tokens from the leading master. Thread-safe.
+public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
+  /// Connections are kept for one start of a node at one address.
+  private record Start(NodeId node, int generation, Endpoint address) {
+    Start(Member member) {
+      this(member.id(), member.generation(), member.addresses().data());
+    }
+  }
+
+  private final ClusterView view;
+  private final DataLinks links;
+  private final Optional<ChunkService> local;
+  private final boolean tls;
+  private final LeaderGrants grants;
+  private final Map<Start, RemoteChunks> remote = new ConcurrentHashMap<>();
+  private final Registration watch;
+  private volatile boolean closed;
+
+  /// @param local the chunks of this node, if it has any
+  /// @param tls whether chunks travel under TLS even to nodes that do not ask for it
+  public ClusterStorageNodes(
+      ClusterView view, Peers peers, DataLinks links, Optional<ChunkService> local, boolean tls) {
+    this.view = view;
+    this.links = links;
+    this.local = local;
+    this.tls = tls;
+    this.grants = new LeaderGrants(peers);
+    this.watch = view.onChange(this::closeEnded);
+  }
+
+  @Override
+  public ChunkService chunks(NodeId node) {
+    if (closed) {
+      throw new MillraceException(
+          ErrorCode.INTERRUPTED, "node: it is stopping: try again at another one");
+    }
+    if (isLocal(node)) {
+      return local.orElseThrow();
+    }
+    return remote.computeIfAbsent(
+        start(node)
+            .orElseThrow(() ->
+                new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "node " + node.brief() + ": not in the cluster map: see 'millrace nodes'")),
+        start ->
+            new RemoteChunks(node, start.address(), grants, Optional.of(links.context(node)), tls));
+  }
+
+  private boolean isLocal(NodeId node) {
+    return local.isPresent() && node.equals(view.self());
+  }
+
+  private Optional<Start> start(NodeId node) {
+    return view.map()
+        .member(node)
+        .filter(member -> member.addresses().dataPort() > 0)
+        .map(Start::new);
+  }
+
+  @Override
+  public Reach reach(NodeId node) {
+    if (isLocal(node)) {
+      return Reach.SELF;
+    }
+    ClusterMap map = view.map();
+    Optional<String> machine =
+        map.member(node).filter(member -> member.liveness() == Liveness.OPEN).map(Member::machine);
+    if (machine.isEmpty()) {
+      return Reach.SILENT;
+    }
+    return machine.equals(map.member(view.self()).map(Member::machine))
+        ? Reach.SAME_MACHINE
+        : Reach.NETWORK;
+  }
+
+  private void closeEnded() {
+    remote.forEach((start, chunks) -> {
+      if (!start(start.node()).equals(Optional.of(start)) && remote.remove(start, chunks)) {
+        chunks.close();
+      }
+    });
+  }
+
+  /// Ends all connections. Calls that are under way fail.
+  @Override
+  public void close() {
+    closed = true;
+    watch.close();
+    remote.values().forEach(RemoteChunks::close);
+  }
+}

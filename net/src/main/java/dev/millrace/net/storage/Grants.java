@@ -1,0 +1,22 @@
+package dev.millrace.net.storage;
+
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.NodeId;
+import dev.millrace.wire.access.Access;
+import dev.millrace.wire.access.Grant;
+import java.time.Duration;
+
+/// Where a caller of storage nodes gets its permissions. Thread-safe.
+public interface Grants {
+  /// How long a grant lasts.
+  Duration LIFE = Duration.ofMinutes(5);
+
+  /// A grant that permits this. May block.
+  ///
+  /// @param epoch of the chunk's volume; it matters only for a write
+  /// @throws dev.millrace.base.MillraceException UNAVAILABLE or TIMEOUT when it can't be asked for
+  Grant grant(NodeId node, Access.Operation operation, ChunkId chunk, long epoch);
+
+  /// Tells that the node did not accept that grant, so that the next call gets a new one.
+  void refused(NodeId node, Access.Operation operation, ChunkId chunk, long epoch);
+}

@@ -1,0 +1,56 @@
+package dev.millrace.net.storage;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.Recent;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.NodeId;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.wire.access.Access;
+import dev.millrace.wire.access.ChunkUse;
+import dev.millrace.wire.access.Grant;
+import dev.millrace.wire.access.TransferCalls;
+import java.util.List;
+import java.util.Optional;
+
+/// Grants for whole volumes from the leading master, each used for half of its life. Thread-safe.
+final class LeaderGrants implements Grants {
+  private static final int KEPT = 4096;
+
+  private record Held(Grant grant, long askedNanos) {}
+
+  private final Peers peers;
+  private final Recent<ChunkUse, Held> held = new Recent<>(KEPT);
+
+  LeaderGrants(Peers peers) {
+    this.peers = peers;
+  }
+
+  @Override
+  public Grant grant(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
+    ChunkUse use = use(node, operation, chunk, epoch);
+    long now = Clock.system().nanoTime();
+    Optional<Held> known = held.get(use);
+    if (known.isPresent() && now - known.get().askedNanos() < LIFE.toNanos() / 2) {
+      return known.get().grant();
+    }
+    Grant fresh = fetch(List.of(use)).getFirst();
+    held.put(use, new Held(fresh, now));
+    return fresh;
+  }
+
+  /// New grants, in the order of their uses.
+  List<Grant> fetch(List<ChunkUse> uses) {
+    return peers.callLeader(TransferCalls.GRANTS, uses, LeaseDuty.PATIENCE);
+  }
+
+  @Override
+  public void refused(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
+    held.remove(use(node, operation, chunk, epoch));
+  }
+
+  private static ChunkUse use(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
+    return new ChunkUse(
+        node,
+        Access.toAll(operation, chunk.volume(), operation == Access.Operation.WRITE ? epoch : 0));
+  }
+}

@@ -1,0 +1,109 @@
+package dev.millrace.net.storage;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.VolumeLease;
+import dev.millrace.net.VolumeLeases;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.wire.access.TransferCalls;
+import dev.millrace.wire.access.TransferCalls.LeaseAnswer;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Leases from the leading master. A few are kept for a moment and given out in turn, so that a
+/// small put costs no call. They are dropped when the cluster map changes, and when a write fails.
+/// Thread-safe.
+public final class RemoteLeases implements VolumeLeases {
+  private static final Logger LOG = LoggerFactory.getLogger(RemoteLeases.class);
+
+  private static final int KEPT_PER_POLICY = 4;
+  private static final Duration KEPT_FOR = Duration.ofSeconds(2);
+  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration REPORT_PATIENCE = Duration.ofSeconds(2);
+
+  private record Slot(StoragePolicy policy, int number) {}
+
+  private record Kept(VolumeLease lease, long mapEpoch, long askedNanos) {}
+
+  private final ClusterView view;
+  private final Peers peers;
+  private final Clock clock;
+  private final Map<Slot, Kept> kept = new ConcurrentHashMap<>();
+  private final AtomicInteger turn = new AtomicInteger();
+
+  public RemoteLeases(ClusterView view, Peers peers) {
+    this(view, peers, Clock.system());
+  }
+
+  /// Leases that age by this clock.
+  public RemoteLeases(ClusterView view, Peers peers, Clock clock) {
+    this.view = view;
+    this.peers = peers;
+    this.clock = clock;
+  }
+
+  @Override
+  public VolumeLease open(StoragePolicy policy, Set<NodeId> avoid) {
+    Slot slot = new Slot(policy, Math.floorMod(turn.getAndIncrement(), KEPT_PER_POLICY));
+    long now = clock.nanoTime();
+    long mapEpoch = view.map().epoch();
+    Kept known = kept.get(slot);
+    if (known != null
+        && known.mapEpoch() == mapEpoch
+        && now - known.askedNanos() < KEPT_FOR.toNanos()
+        && Collections.disjoint(avoid, known.lease().volume().members())) {
+      return known.lease();
+    }
+    VolumeLease lease = ask(new TransferCalls.LeaseRequest(policy, avoid));
+    kept.put(slot, new Kept(lease, mapEpoch, now));
+    return lease;
+  }
+
+  /// Asks until a volume takes writes: a new leader has none before it has heard the nodes.
+  private VolumeLease ask(TransferCalls.LeaseRequest request) {
+    long endNanos = clock.nanoTime() + LeaseDuty.PATIENCE.toNanos();
+    while (true) {
+      LeaseAnswer answer = peers.callLeader(TransferCalls.LEASE, request, LeaseDuty.PATIENCE);
+      if (answer.volume().isPresent()) {
+        return new VolumeLease(
+            answer.volume().get(), Bytes.EMPTY, clock.nanoTime() + answer.life().toNanos());
+      }
+      if (clock.nanoTime() - endNanos >= 0) {
+        throw new MillraceException(ErrorCode.UNAVAILABLE, answer.reason());
+      }
+      Waits.pause("write", PAUSE);
+    }
+  }
+
+  @Override
+  public void report(VolumeLease lease, NodeId member, ErrorCode reason) {
+    try {
+      peers.callLeader(
+          TransferCalls.WRITE_FAILED,
+          new TransferCalls.WriteFailure(lease.volume(), member, reason),
+          REPORT_PATIENCE);
+    } catch (MillraceException e) {
+      LOG.info(
+          "event=report-not-sent volume={} reason=\"{}\"", lease.volume().id(), e.getMessage());
+    }
+    kept.values().removeIf(known -> known.lease().volume().members().contains(member));
+  }
+
+  @Override
+  public StoragePolicy defaultPolicy() {
+    return peers.callLeader(TransferCalls.DEFAULT_POLICY, Done.DONE, LeaseDuty.PATIENCE);
+  }
+}

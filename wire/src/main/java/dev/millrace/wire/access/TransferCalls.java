@@ -1,0 +1,189 @@
+package dev.millrace.wire.access;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.wire.catalog.NounCodec;
+import dev.millrace.wire.catalog.RowCodec;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.peer.Service;
+import dev.millrace.wire.proto.Policy;
+import dev.millrace.wire.proto.TransferMessages;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// What readers and writers of chunks ask the leading master.
+public final class TransferCalls {
+  /// One of the keys of a storage node.
+  ///
+  /// @param number hours since 1970
+  public record KeyName(long lineage, int number) {}
+
+  /// Asks for a volume to write to.
+  public record LeaseRequest(StoragePolicy policy, Set<NodeId> avoid) {}
+
+  /// A volume to write to.
+  ///
+  /// @param volume absent when none takes writes now
+  /// @param target the copies that the policy asks for
+  /// @param reason why there are fewer members, or no volume
+  public record LeaseAnswer(Optional<Volume> volume, Duration life, int target, String reason) {}
+
+  /// A member did not take a chunk.
+  public record WriteFailure(Volume volume, NodeId member, ErrorCode reason) {}
+
+  /// A grant for each use. The leader compares the uses with the roles of the caller.
+  public static final Procedure<List<ChunkUse>, List<Grant>> GRANTS =
+      new Procedure<>(
+          Service.MEMBERS,
+          "chunk-grants",
+          Codec.of(
+              TransferMessages.Uses.parser(),
+              uses ->
+                  TransferMessages.Uses.newBuilder()
+                      .addAllUses(uses.stream().map(TransferCalls::write).toList())
+                      .build(),
+              message -> message.getUsesList().stream().map(TransferCalls::read).toList()),
+          Codec.of(
+              TransferMessages.Grants.parser(),
+              grants ->
+                  TransferMessages.Grants.newBuilder()
+                      .addAllGrants(grants.stream().map(TransferCalls::write).toList())
+                      .build(),
+              message -> message.getGrantsList().stream().map(TransferCalls::read).toList()));
+
+  /// A key under which tokens for the caller's own chunks are made.
+  public static final Procedure<KeyName, Bytes> KEY =
+      new Procedure<>(
+          Service.MEMBERS,
+          "chunk-key",
+          Codec.of(
+              TransferMessages.KeyName.parser(),
+              name ->
+                  TransferMessages.KeyName.newBuilder()
+                      .setLineage(name.lineage())
+                      .setNumber(name.number())
+                      .build(),
+              message -> new KeyName(message.getLineage(), message.getNumber())),
+          Codec.BYTES);
+
+  public static final Procedure<LeaseRequest, LeaseAnswer> LEASE =
+      new Procedure<>(
+          Service.LEASES,
+          "volume",
+          Codec.of(
+              TransferMessages.LeaseRequest.parser(), TransferCalls::write, TransferCalls::read),
+          Codec.of(
+              TransferMessages.LeaseAnswer.parser(), TransferCalls::write, TransferCalls::read));
+
+  public static final Procedure<WriteFailure, Done> WRITE_FAILED =
+      new Procedure<>(
+          Service.LEASES,
+          "write-failed",
+          Codec.of(
+              TransferMessages.WriteFailure.parser(), TransferCalls::write, TransferCalls::read),
+          Codec.NOTHING);
+
+  public static final Procedure<Done, StoragePolicy> DEFAULT_POLICY =
+      new Procedure<>(
+          Service.LEASES,
+          "default-policy",
+          Codec.NOTHING,
+          Codec.of(Policy.parser(), NounCodec::write, NounCodec::read));
+
+  private TransferCalls() {}
+
+  private static TransferMessages.Use write(ChunkUse use) {
+    Access access = use.access();
+    TransferMessages.Use.Builder message =
+        TransferMessages.Use.newBuilder()
+            .setNode(NounCodec.write(use.node().value()))
+            .setOperation(access.operation().number())
+            .setVolume(access.volume().value())
+            .setEpoch(access.epoch())
+            .setMostBytes(access.mostBytes());
+    access.only().ifPresent(chunk -> message.setOnly(chunk.local()));
+    return message.build();
+  }
+
+  private static TransferMessages.Grant write(Grant grant) {
+    return TransferMessages.Grant.newBuilder()
+        .setToken(NounCodec.write(grant.token()))
+        .setProof(NounCodec.write(grant.proof()))
+        .build();
+  }
+
+  private static TransferMessages.LeaseRequest write(LeaseRequest request) {
+    return TransferMessages.LeaseRequest.newBuilder()
+        .setPolicy(NounCodec.write(request.policy()))
+        .addAllAvoid(request.avoid().stream().map(node -> NounCodec.write(node.value())).toList())
+        .build();
+  }
+
+  private static TransferMessages.LeaseAnswer write(LeaseAnswer answer) {
+    TransferMessages.LeaseAnswer.Builder message =
+        TransferMessages.LeaseAnswer.newBuilder()
+            .setLifeMillis(answer.life().toMillis())
+            .setTarget(answer.target())
+            .setReason(answer.reason());
+    answer.volume().ifPresent(volume -> message.setVolume(RowCodec.message(volume)));
+    return message.build();
+  }
+
+  private static TransferMessages.WriteFailure write(WriteFailure failure) {
+    return TransferMessages.WriteFailure.newBuilder()
+        .setVolume(RowCodec.message(failure.volume()))
+        .setMember(NounCodec.write(failure.member().value()))
+        .setErrorCode(failure.reason().number())
+        .build();
+  }
+
+  private static ChunkUse read(TransferMessages.Use message) {
+    return new ChunkUse(
+        new NodeId(NounCodec.read(message.getNode())),
+        new Access(
+            Access.Operation.ofNumber(message.getOperation()).orElseThrow(),
+            new VolumeId(message.getVolume()),
+            message.getEpoch(),
+            message.hasOnly()
+                ? Optional.of(new ChunkId(message.getVolume(), message.getOnly()))
+                : Optional.empty(),
+            message.getMostBytes()));
+  }
+
+  private static Grant read(TransferMessages.Grant message) {
+    return new Grant(NounCodec.read(message.getToken()), NounCodec.read(message.getProof()));
+  }
+
+  private static LeaseRequest read(TransferMessages.LeaseRequest message) {
+    return new LeaseRequest(
+        NounCodec.read(message.getPolicy()),
+        message.getAvoidList().stream()
+            .map(id -> new NodeId(NounCodec.read(id)))
+            .collect(Collectors.toUnmodifiableSet()));
+  }
+
+  private static LeaseAnswer read(TransferMessages.LeaseAnswer message) {
+    return new LeaseAnswer(
+        message.hasVolume() ? Optional.of(RowCodec.noun(message.getVolume())) : Optional.empty(),
+        Duration.ofMillis(message.getLifeMillis()),
+        message.getTarget(),
+        message.getReason());
+  }
+
+  private static WriteFailure read(TransferMessages.WriteFailure message) {
+    return new WriteFailure(
+        RowCodec.noun(message.getVolume()),
+        new NodeId(NounCodec.read(message.getMember())),
+        ErrorCode.ofNumber(message.getErrorCode()));
+  }
+}
