@@ -25,6 +25,7 @@ final class Commands {
           new Summary("mv", "SOURCE… TARGET", "Rename or move objects"),
           new Summary("mb", "BUCKET…", "Create buckets"),
           new Summary("rb", "BUCKET…", "Remove empty buckets"),
+          new Summary("policy", "BUCKET [POLICY]", "Show or change how many copies a bucket keeps"),
           new Summary("run", "PROGRAM INPUT…", "Run a program over files or objects"),
           new Summary(
               "inputs", "[free]", "List or delete the copies of local files that jobs read"),
@@ -37,6 +38,12 @@ final class Commands {
           new Summary("cancel", "ID…", "Cancel jobs"),
           new Summary("up", "", "Run the node until stopped"),
           new Summary("nodes", "", "List nodes, their disks and damage"),
+          new Summary("health", "", "Show what is lost or at risk, and what to do"),
+          new Summary(
+              "token", "[ls|revoke ID]", "Make a token with which a node joins the cluster"),
+          new Summary("masters", "[add|remove NODE]", "List or change the masters of the cluster"),
+          new Summary("drain", "NODE", "Move all data off a node"),
+          new Summary("remove", "NODE", "Take a node out of the cluster"),
           new Summary("disks", "[add PATH]", "List disks, or add one"),
           new Summary("scrub", "", "Read and verify all stored data"),
           new Summary("doctor", "", "Check whether programs can run in a sandbox on this machine"),
@@ -73,6 +80,7 @@ final class Commands {
       case "mv" -> new CopyCommand(true);
       case "mb" -> new MakeBucketCommand();
       case "rb" -> new RemoveBucketCommand();
+      case "policy" -> new PolicyCommand();
       case "run" -> new RunCommand();
       case "inputs" -> new InputsCommand();
       case "explain" -> new ExplainCommand();
@@ -84,6 +92,11 @@ final class Commands {
       case "cancel" -> new CancelCommand();
       case "up" -> new UpCommand();
       case "nodes" -> new NodesCommand();
+      case "health" -> new HealthCommand();
+      case "token" -> new TokenCommand();
+      case "masters" -> new MastersCommand();
+      case "drain" -> new DrainCommand();
+      case "remove" -> new RemoveNodeCommand();
       case "disks" -> new DisksCommand();
       case "scrub" -> new ScrubCommand();
       case "doctor" -> new DoctorCommand();

@@ -8,9 +8,12 @@ import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Shapes;
 import dev.millrace.cli.show.Table;
 import dev.millrace.model.DiskInfo;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.NodeStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Lists disks, and adds new ones.
 final class DisksCommand implements Command {
@@ -25,6 +28,11 @@ final class DisksCommand implements Command {
   public void run(Arguments arguments, Session session) {
     List<String> words = arguments.words();
     if (words.isEmpty()) {
+      Optional<ClusterStatus> cluster = session.cluster().status();
+      if (cluster.isPresent()) {
+        showCluster(cluster.get(), session);
+        return;
+      }
       show(
           session.millrace().admin().nodes().stream()
               .flatMap(node -> node.disks().stream())
@@ -50,6 +58,18 @@ final class DisksCommand implements Command {
           "disk " + PathNames.shown(path) + ": its name is not valid UTF-8: rename it");
     }
     return path.toString();
+  }
+
+  private static void showCluster(ClusterStatus status, Session session) {
+    if (session.json()) {
+      show(
+          status.nodes().stream().flatMap(node -> node.usage().disks().stream()).toList(), session);
+      return;
+    }
+    for (NodeStatus node : status.nodes()) {
+      session.out().line("node " + node.member().id().brief() + ", " + node.member().state() + ":");
+      show(node.usage().disks(), session);
+    }
   }
 
   private static void show(List<DiskInfo> disks, Session session) {

@@ -1,6 +1,5 @@
 package dev.millrace.cli;
 
-import dev.millrace.base.MillraceException;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Shapes;
 import dev.millrace.model.Bucket;
@@ -15,17 +14,16 @@ final class MakeBucketCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .value(
-            "POLICY",
-            "replicated(COPIES) or erasure(DATA,PARITY); default: depends on the number of nodes",
-            "--policy")
+        .value("POLICY", PolicyWords.FORMS, "--policy")
+        .flag(PolicyWords.FORCE, "--force")
         .words("BUCKET…", 1, Syntax.ANY, "Names")
         .example("millrace mb lab --policy \"replicated(1)\"");
   }
 
   @Override
   public void run(Arguments arguments, Session session) {
-    Optional<StoragePolicy> policy = arguments.value("--policy").map(MakeBucketCommand::policy);
+    Optional<StoragePolicy> policy =
+        arguments.value("--policy").map(text -> PolicyWords.read(text, arguments, session));
     List<Bucket> made = new ArrayList<>();
     session.each(
         BucketWords.buckets(arguments.words()),
@@ -44,14 +42,6 @@ final class MakeBucketCommand implements Command {
       try (JsonOut out = JsonOut.array(session.out())) {
         made.forEach(bucket -> out.element(Shapes.bucket(bucket)));
       }
-    }
-  }
-
-  private static StoragePolicy policy(String text) {
-    try {
-      return StoragePolicy.parse(text);
-    } catch (MillraceException e) {
-      throw new UsageException(String.valueOf(e.getMessage()));
     }
   }
 }

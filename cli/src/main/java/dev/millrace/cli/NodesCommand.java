@@ -1,11 +1,14 @@
 package dev.millrace.cli;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.cli.show.ClusterShapes;
+import dev.millrace.cli.show.ClusterText;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Shapes;
 import dev.millrace.cli.show.Table;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeInfo;
+import dev.millrace.model.cluster.ClusterStatus;
 import java.util.List;
 
 /// Lists nodes.
@@ -15,6 +18,27 @@ final class NodesCommand implements Command {
 
   @Override
   public void run(Arguments arguments, Session session) {
+    session
+        .cluster()
+        .status()
+        .ifPresentOrElse(status -> ofCluster(status, session), () -> ofOneMachine(session));
+  }
+
+  private static void ofCluster(ClusterStatus status, Session session) {
+    if (session.json()) {
+      try (JsonOut out = JsonOut.array(session.out())) {
+        status
+            .nodes()
+            .forEach(
+                node -> out.element(ClusterShapes.node(node, status.leads(node.member().id()))));
+      }
+      return;
+    }
+    ClusterText.nodes(status).print(session.out());
+    session.out().line(ClusterText.redundancy(status.redundancy()));
+  }
+
+  private static void ofOneMachine(Session session) {
     List<NodeInfo> nodes = session.millrace().admin().nodes();
     if (session.json()) {
       try (JsonOut out = JsonOut.array(session.out())) {

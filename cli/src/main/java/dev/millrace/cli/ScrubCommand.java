@@ -3,39 +3,70 @@ package dev.millrace.cli;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Printable;
+import dev.millrace.client.Admin.NodeScrub;
 import dev.millrace.model.ScrubSummary;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/// Verifies all stored data.
+/// Verifies all stored data. It fails when damage is left, or a node could not be scrubbed.
 final class ScrubCommand implements Command {
   @Override
   public void define(Syntax syntax) {}
 
   @Override
   public void run(Arguments arguments, Session session) {
-    ScrubSummary report = session.millrace().admin().scrub();
-    if (!report.damaged().isEmpty()) {
+    if (session.terminal().surroundings().errIsTerminal()) {
+      session.remark("waiting until all stored data was read");
+    }
+    List<NodeScrub> nodes = session.millrace().admin().scrubAll();
+    ScrubSummary total = ScrubSummary.total(nodes.stream().map(NodeScrub::summary).toList());
+    boolean failed = nodes.stream().anyMatch(node -> node.failure().isPresent());
+    if (failed || total.damaged().size() > total.repaired()) {
       session.status(CommandLine.FAILED);
     }
     if (session.json()) {
-      Map<String, Object> fields = new LinkedHashMap<>();
-      fields.put("chunks", report.chunks());
-      fields.put("bytes", report.bytes());
-      fields.put("damaged", report.damaged());
+      Map<String, @Nullable Object> fields = fields(total);
+      fields.put("nodes", nodes.stream().map(ScrubCommand::fields).toList());
       JsonOut.object(session.out(), fields);
       return;
     }
-    session
-        .out()
-        .line(
-            "verified "
-                + Printable.count(report.chunks(), "chunk")
-                + ", "
-                + ByteUnits.format(report.bytes())
-                + "; "
-                + report.damaged().size()
-                + " damaged");
-    report.damaged().forEach(line -> session.out().line(Printable.of(line)));
+    for (NodeScrub node : nodes) {
+      String name = nodes.size() > 1 ? "node " + node.node().brief() + ": " : "";
+      String result =
+          node.failure()
+              .map(why -> "not scrubbed: " + Printable.of(why))
+              .orElseGet(() -> text(node.summary()));
+      session.out().line(name + result);
+      node.summary().damaged().forEach(line -> session.out().line(Printable.of(line)));
+    }
+  }
+
+  private static String text(ScrubSummary report) {
+    return "verified "
+        + Printable.count(report.chunks(), "chunk")
+        + ", "
+        + ByteUnits.format(report.bytes())
+        + "; "
+        + report.damaged().size()
+        + " damaged"
+        + (report.repaired() > 0 ? ", " + report.repaired() + " repaired" : "");
+  }
+
+  private static Map<String, @Nullable Object> fields(NodeScrub node) {
+    Map<String, @Nullable Object> fields = fields(node.summary());
+    fields.put("id", node.node().toString());
+    fields.put("failure", node.failure().orElse(null));
+    return fields;
+  }
+
+  private static Map<String, @Nullable Object> fields(ScrubSummary report) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("chunks", report.chunks());
+    fields.put("bytes", report.bytes());
+    fields.put("damaged", report.damaged());
+    fields.put("repaired", report.repaired());
+    return fields;
   }
 }

@@ -12,7 +12,10 @@ import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Progress;
 import dev.millrace.cli.show.StandardOutput;
 import dev.millrace.cli.show.TextOnly;
+import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.NoCluster;
+import dev.millrace.model.cluster.ClusterStatus;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -114,6 +117,15 @@ final class Session implements AutoCloseable {
       millrace = access.open(home(), waiting());
     }
     return millrace;
+  }
+
+  ClusterAdmin cluster() {
+    return millrace().admin().cluster();
+  }
+
+  /// The state of the cluster. PRECONDITION_FAILED on a home that is not a part of one.
+  ClusterStatus clusterStatus() {
+    return cluster().status().orElseThrow(NoCluster::refusal);
   }
 
   /// The options for waiting when another command has the home open.

@@ -22,4 +22,17 @@ final class SubWords {
     }
     return word;
   }
+
+  /// Refuses too few or too many words.
+  ///
+  /// @param usage the command as it should be written
+  static void count(List<String> words, int fewest, int most, String usage) {
+    if (words.size() < fewest || words.size() > most) {
+      String what =
+          words.size() < fewest
+              ? "an argument is missing"
+              : "unexpected argument '" + Text.printable(words.get(most)) + "'";
+      throw new UsageException(what + ": write 'millrace " + usage + "'");
+    }
+  }
 }

@@ -6,8 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// Runs the node until stopped.
 final class UpCommand implements Command {
@@ -48,11 +46,7 @@ final class UpCommand implements Command {
       throw new UsageException(
           "--cluster and --join exclude each other: use --cluster on the first machine only");
     }
-    Set<Role> roles =
-        arguments.value("--roles").stream()
-            .flatMap(list -> Stream.of(list.split(",", -1)))
-            .map(Role::parse)
-            .collect(Collectors.toSet());
+    Set<Role> roles = arguments.value("--roles").map(Role::parseAll).orElse(Set.of());
     return new NodeAccess.Enlistment(found, token, roles, pairs(arguments, "--label", "label"));
   }
 

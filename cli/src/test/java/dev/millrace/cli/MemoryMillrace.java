@@ -4,6 +4,8 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
 import dev.millrace.client.Admin;
+import dev.millrace.client.Admin.Checkup;
+import dev.millrace.client.Admin.KeyRotation;
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
@@ -152,7 +154,7 @@ final class MemoryMillrace implements Millrace {
 
       @Override
       public ScrubSummary scrub() {
-        return new ScrubSummary(7, 123, damaged);
+        return new ScrubSummary(7, 123, damaged, 0);
       }
 
       @Override

@@ -1,13 +1,20 @@
 package dev.millrace.client;
 
 import dev.millrace.model.DiskInfo;
+import dev.millrace.model.NodeId;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ScrubSummary;
 import java.util.List;
+import java.util.Optional;
 
 /// What the owner of a home can do.
 public interface Admin {
+  /// The node that answers. [ClusterAdmin#status] has all nodes of a cluster.
   List<NodeInfo> nodes();
+
+  default ClusterAdmin cluster() {
+    return new NoCluster();
+  }
 
   /// Takes another folder into service, which should lie on a disk of its own. It is made when it
   /// isn't there. A folder of another home is refused.
@@ -22,8 +29,18 @@ public interface Admin {
   /// @param rewrapped data keys that were wrapped again; file bytes are not touched
   record KeyRotation(int masterKeyNumber, long rewrapped) {}
 
-  /// Reads every chunk and verifies its CRC32C.
+  /// Reads every chunk of the node that answers, and verifies its CRC32C.
   ScrubSummary scrub();
+
+  /// Scrubs all storage nodes at the same time.
+  default List<NodeScrub> scrubAll() {
+    return List.of(new NodeScrub(nodes().getFirst().id(), scrub(), Optional.empty()));
+  }
+
+  /// The scrub of one node.
+  ///
+  /// @param failure why it could not be scrubbed
+  record NodeScrub(NodeId node, ScrubSummary summary, Optional<String> failure) {}
 
   /// Tests whether this node can run foreign programs without letting them reach anything else on
   /// its machine. Takes about a second the first time.

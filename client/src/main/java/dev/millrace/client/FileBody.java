@@ -21,4 +21,11 @@ public abstract class FileBody extends BlockInput {
   /// @throws IOException when that is not the whole of the file that was meant; nothing is stored
   ///   then
   public abstract void endedElsewhere(long bytes) throws IOException;
+
+  /// Goes back to the first byte, so that the body can be sent to another gateway.
+  ///
+  /// @return false when that is not possible, as with a pipe
+  public boolean rewind() {
+    return false;
+  }
 }

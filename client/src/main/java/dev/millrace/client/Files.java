@@ -47,6 +47,8 @@ public interface Files {
   /// @param expectedMd5 DIGEST_MISMATCH when the body has another
   /// @param progress told the bytes stored so far, from any thread
   /// @param file what it is as a file; of a [FileBody] the holes are found while it is read
+  /// @param version the id of the new version, at most a day ahead in time. The same put again is
+  ///   then answered with the first one's version. PRECONDITION_FAILED when that has other bytes
   record PutRequest(
       BucketName bucket,
       ObjectKey key,
@@ -55,7 +57,8 @@ public interface Files {
       Optional<Long> expectedBytes,
       Optional<Bytes> expectedMd5,
       LongConsumer progress,
-      FileAttributes file) {
+      FileAttributes file,
+      Optional<VersionId> version) {
     /// Of bytes that were no file.
     public PutRequest(
         BucketName bucket,
@@ -73,13 +76,36 @@ public interface Files {
           expectedBytes,
           expectedMd5,
           progress,
-          FileAttributes.NONE);
+          FileAttributes.NONE,
+          Optional.empty());
     }
 
     /// The same request for what was this file.
     public PutRequest with(FileAttributes other) {
       return new PutRequest(
-          bucket, key, metadata, precondition, expectedBytes, expectedMd5, progress, other);
+          bucket,
+          key,
+          metadata,
+          precondition,
+          expectedBytes,
+          expectedMd5,
+          progress,
+          other,
+          version);
+    }
+
+    /// The same request with the id of its version.
+    public PutRequest as(VersionId id) {
+      return new PutRequest(
+          bucket,
+          key,
+          metadata,
+          precondition,
+          expectedBytes,
+          expectedMd5,
+          progress,
+          file,
+          Optional.of(id));
     }
 
     public static PutRequest of(BucketName bucket, ObjectKey key) {

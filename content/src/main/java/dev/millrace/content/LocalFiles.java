@@ -36,12 +36,16 @@ import dev.millrace.net.Catalog;
 import dev.millrace.net.Pages;
 import dev.millrace.net.VolumeLeases;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /// The object service: files over a catalog and a content store.
 public final class LocalFiles implements Files {
+  /// How far the time in a caller's version id may be ahead. All later ids must sort after it.
+  private static final Duration ID_TOLERANCE = Duration.ofDays(1);
+
   private final Catalog catalog;
   private final ContentStore content;
   private final VolumeLeases leases;
@@ -63,13 +67,20 @@ public final class LocalFiles implements Files {
               + name
               + "': names that begin with a dot are reserved for Millrace: choose another");
     }
-    StoragePolicy chosen = policy.orElseGet(leases::defaultPolicy);
+    return catalog.execute(
+        new CatalogCommand.CreateBucket(name, supported(policy.orElseGet(leases::defaultPolicy))));
+  }
+
+  /// Returns a policy under which files can be written.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT for any other
+  public static StoragePolicy supported(StoragePolicy chosen) {
     if (chosen instanceof StoragePolicy.Erasure) {
       throw new MillraceException(
           ErrorCode.INVALID_ARGUMENT,
           "policy " + chosen + ": erasure coding is not built yet: choose replicated(n)");
     }
-    return catalog.execute(new CatalogCommand.CreateBucket(name, chosen));
+    return chosen;
   }
 
   @Override
@@ -91,7 +102,7 @@ public final class LocalFiles implements Files {
 
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
-    VersionId id = new VersionId(ids.timeOrdered());
+    VersionId id = versionOf(request);
     WrappedKey dataKey = content.newDataKey();
     ContentWriter writer =
         content.write(new WriteOrder(request.bucket(), request.key(), id, dataKey, 0, true, true));
@@ -119,17 +130,39 @@ public final class LocalFiles implements Files {
             file);
     Runnable discard = () -> content.discard(written.content());
     checkMd5(request, etag, discard);
+    ObjectInfo committed;
     try {
-      return ObjectInfo.of(
-          catalog.execute(
-              new CatalogCommand.CommitVersion(
-                  request.bucket(), request.key(), id, stored, request.precondition())));
+      committed =
+          ObjectInfo.of(
+              catalog.execute(
+                  new CatalogCommand.CommitVersion(
+                      request.bucket(), request.key(), id, stored, request.precondition())));
     } catch (MillraceException e) {
       if (!Catalog.inDoubt(e)) {
         discard.run();
       }
       throw e;
     }
+    // After an earlier put with this id, the chunks of this one are orphans.
+    if (!committed.etag().equals(etag)) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "version " + id + ": it exists already, with other bytes: choose a new id");
+    }
+    return committed;
+  }
+
+  private VersionId versionOf(PutRequest request) {
+    VersionId own = new VersionId(ids.timeOrdered());
+    VersionId id = request.version().orElse(own);
+    if (IdSource.millis(id.value()) - IdSource.millis(own.value()) > ID_TOLERANCE.toMillis()) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "version "
+              + id
+              + ": its time is more than a day ahead of the node's: set the caller's clock");
+    }
+    return id;
   }
 
   private static Written fill(ContentWriter writer, PutRequest request, InputStream body) {

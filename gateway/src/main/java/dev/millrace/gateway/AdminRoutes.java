@@ -12,6 +12,8 @@ import java.util.Set;
 
 /// What the owner of a home can do.
 final class AdminRoutes {
+  static final String SCRUB = ApiNames.ROOT + "/scrub";
+
   private final Admin admin;
 
   AdminRoutes(Admin admin) {
@@ -23,7 +25,8 @@ final class AdminRoutes {
         Route.of("GET", ApiNames.ROOT + "/nodes", this::nodes),
         Route.of("POST", ApiNames.ROOT + "/disks", this::addDisk),
         Route.of("POST", ApiNames.ROOT + "/keys/rotate", this::rotateKey),
-        Route.of("POST", ApiNames.ROOT + "/scrub", this::scrub),
+        Route.of("POST", SCRUB, this::scrub),
+        Route.of("POST", SCRUB + "/all", this::scrubAll),
         Route.of("GET", ApiNames.ROOT + "/doctor", this::doctor));
   }
 
@@ -44,6 +47,11 @@ final class AdminRoutes {
   private void scrub(Exchange exchange, Map<String, String> path) {
     var _ = Json.read(exchange, Json.REQUEST_BYTES).allow(Set.of());
     Json.respond(exchange, AdminJson.of(admin.scrub()));
+  }
+
+  private void scrubAll(Exchange exchange, Map<String, String> path) {
+    var _ = Json.read(exchange, Json.REQUEST_BYTES).allow(Set.of());
+    Json.respond(exchange, new JsonObject().withObjects("nodes", admin.scrubAll(), AdminJson::of));
   }
 
   private void doctor(Exchange exchange, Map<String, String> path) {

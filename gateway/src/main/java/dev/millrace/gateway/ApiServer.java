@@ -34,6 +34,7 @@ public final class ApiServer implements AutoCloseable {
     routes.addAll(new ObjectRoutes(backend.files()).routes());
     routes.addAll(new JobRoutes(backend.jobs()).routes());
     routes.addAll(new AdminRoutes(backend.admin()).routes());
+    routes.addAll(new ClusterRoutes(backend.admin().cluster()).routes());
     routes.addAll(new HealthRoutes(notReady, metrics).routes());
     Router router = new Router(routes, new TokenAuthenticator(config.token()), Json::error);
     HttpConfig http =

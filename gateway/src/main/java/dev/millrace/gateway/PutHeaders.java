@@ -11,6 +11,7 @@ import dev.millrace.client.api.JsonObject;
 import dev.millrace.http.Exchange;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.Precondition;
 import java.util.Base64;
 import java.util.HashMap;
@@ -33,7 +34,8 @@ final class PutHeaders {
         expectedBytes(exchange),
         exchange.header("Content-MD5").map(PutHeaders::md5),
         _ -> {},
-        file(exchange));
+        file(exchange),
+        exchange.header(ApiNames.VERSION).map(VersionId::parse));
   }
 
   private static Map<String, String> metadata(Exchange exchange) {

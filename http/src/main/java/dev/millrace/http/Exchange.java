@@ -63,4 +63,7 @@ public interface Exchange {
   ///
   /// @param length of the body if it is known; otherwise the answer is sent in chunks
   void respond(int status, Map<String, String> headers, OptionalLong length, BodyWriter body);
+
+  /// Whether the head of the answer was sent, so that the answer can't be replaced any more.
+  boolean committed();
 }

@@ -278,8 +278,8 @@ final class JettyExchange implements Exchange {
     return answered;
   }
 
-  /// Whether the head of the answer was sent, so that the answer can't be replaced any more.
-  boolean committed() {
+  @Override
+  public boolean committed() {
     return response.isCommitted();
   }
 

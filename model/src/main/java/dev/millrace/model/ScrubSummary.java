@@ -5,8 +5,17 @@ import java.util.List;
 /// The total result of several scrubs.
 ///
 /// @param damaged one line for each damaged chunk: its file and offset
-public record ScrubSummary(long chunks, long bytes, List<String> damaged) {
+/// @param repaired how many of them were replaced by a copy from another node
+public record ScrubSummary(long chunks, long bytes, List<String> damaged, long repaired) {
   public ScrubSummary {
     damaged = List.copyOf(damaged);
+  }
+
+  public static ScrubSummary total(List<ScrubSummary> parts) {
+    return new ScrubSummary(
+        parts.stream().mapToLong(ScrubSummary::chunks).sum(),
+        parts.stream().mapToLong(ScrubSummary::bytes).sum(),
+        parts.stream().flatMap(part -> part.damaged().stream()).toList(),
+        parts.stream().mapToLong(ScrubSummary::repaired).sum());
   }
 }

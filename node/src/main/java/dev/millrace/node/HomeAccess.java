@@ -9,9 +9,11 @@ import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.node.EmbeddedNode.Resume;
 import dev.millrace.node.HomeEntry.Found;
+import dev.millrace.node.home.GatewayList;
 import dev.millrace.node.home.Home;
 import dev.millrace.node.home.RunningNode;
 import dev.millrace.program.Instructions;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
@@ -34,6 +36,13 @@ final class HomeAccess implements NodeAccess {
 
   @Override
   public Millrace open(Path home, Waiting waiting) {
+    if (Files.exists(home.resolve(GatewayList.NAME))
+        || Files.exists(home.resolve(ClusterEntry.LOCAL))) {
+      Optional<Millrace> cluster = new ClusterEntry(home).open(waiting);
+      if (cluster.isPresent()) {
+        return cluster.get();
+      }
+    }
     return switch (HomeEntry.enter(home, waiting)) {
       case Found.Own(Home own) -> EmbeddedNode.over(own, Map.of(), Resume.WHEN_ASKED, clock);
       case Found.Running(RunningNode running) ->

@@ -2,6 +2,8 @@ package dev.millrace.cli.local;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import java.time.Duration;
 
 /// Tells whether a person asked the command to stop. Commands check it between parts of their work.
 /// Thread-safe.
@@ -23,5 +25,11 @@ public final class Stop {
           ErrorCode.CANCELLED,
           "interrupted: stopped as requested: run the command again to continue");
     }
+  }
+
+  /// Waits for a moment, and then does as [#check].
+  public void pause(Duration moment) {
+    Waits.pause("command", moment);
+    check();
   }
 }

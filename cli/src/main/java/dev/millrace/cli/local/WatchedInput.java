@@ -4,6 +4,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.FileBody;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -13,9 +14,10 @@ import java.util.Optional;
 /// because a client may wrap the exception. Not thread-safe.
 public final class WatchedInput extends FileBody {
   private final LocalFile file;
-  private final InputStream source;
+
   private final Stop stop;
   private final Optional<Long> expected;
+  private InputStream source;
   private long readBytes;
   private boolean verified;
   private volatile Optional<MillraceException> failure = Optional.empty();
@@ -48,6 +50,22 @@ public final class WatchedInput extends FileBody {
       stop.check();
       file.verifyUnchanged(bytes);
     });
+  }
+
+  @Override
+  public boolean rewind() {
+    if (!file.regular()) {
+      return false;
+    }
+    try {
+      source.close();
+      source = Files.newInputStream(file.path());
+    } catch (IOException _) {
+      return false; // The caller reports why the first upload failed.
+    }
+    readBytes = 0;
+    verified = false;
+    return true;
   }
 
   private void watched(Runnable check) throws IOException {

@@ -32,6 +32,7 @@ public final class Shapes {
     fields.put("bucket", bucket.name().value());
     fields.put("policy", bucket.policy().toString());
     fields.put("created", time(bucket.createdMillis()));
+    fields.put("fullWrites", bucket.fullWrites());
     return fields;
   }
 

@@ -5,6 +5,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin.Checkup;
 import dev.millrace.client.Admin.Finding;
 import dev.millrace.client.Admin.KeyRotation;
+import dev.millrace.client.Admin.NodeScrub;
 import dev.millrace.model.DiskId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
@@ -79,11 +80,27 @@ public final class AdminJson {
     return new JsonObject()
         .with("chunks", report.chunks())
         .with("bytes", report.bytes())
-        .withTexts("damaged", report.damaged());
+        .withTexts("damaged", report.damaged())
+        .with("repaired", report.repaired());
   }
 
   public static ScrubSummary scrub(JsonObject json) {
-    return new ScrubSummary(json.number("chunks"), json.number("bytes"), json.texts("damaged"));
+    return new ScrubSummary(
+        json.number("chunks"),
+        json.number("bytes"),
+        json.texts("damaged"),
+        json.optionalNumber("repaired").orElse(0L));
+  }
+
+  public static JsonObject of(NodeScrub scrub) {
+    return of(scrub.summary())
+        .with("node", scrub.node().toString())
+        .withOptional("failure", scrub.failure());
+  }
+
+  public static NodeScrub nodeScrub(JsonObject json) {
+    return new NodeScrub(
+        json.parsed("node", NodeId::parse), scrub(json), json.optionalText("failure"));
   }
 
   public static JsonObject of(Checkup checkup) {

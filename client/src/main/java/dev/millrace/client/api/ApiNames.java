@@ -3,6 +3,7 @@ package dev.millrace.client.api;
 /// Paths and header names that both ends spell.
 public final class ApiNames {
   public static final String ROOT = "/api/v1";
+  public static final String CLUSTER = ROOT + "/cluster";
 
   /// Metadata of a version as a JSON object of texts, in base 64.
   public static final String METADATA = "x-millrace-metadata";
@@ -27,7 +28,7 @@ public final class ApiNames {
   /// What an answer of [TransferLine]s is.
   public static final String LINES = "application/x-ndjson";
 
-  /// The version that an answer shows.
+  /// The version that an answer shows. In an upload, the id that the caller has chosen for it.
   public static final String VERSION = "x-millrace-version";
 
   /// A long poll takes at most this long; a client that wants more asks again.

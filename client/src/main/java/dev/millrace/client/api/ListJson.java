@@ -21,7 +21,8 @@ public final class ListJson {
         .with("id", bucket.id())
         .with("name", bucket.name().value())
         .with("policy", bucket.policy().toString())
-        .with("createdMillis", bucket.createdMillis());
+        .with("createdMillis", bucket.createdMillis())
+        .with("fullWrites", bucket.fullWrites());
   }
 
   public static Bucket bucket(JsonObject json) {
@@ -29,7 +30,8 @@ public final class ListJson {
         json.number("id"),
         new BucketName(json.text("name")),
         json.parsed("policy", StoragePolicy::parse),
-        json.number("createdMillis"));
+        json.number("createdMillis"),
+        json.has("fullWrites") && json.flag("fullWrites"));
   }
 
   public static JsonObject of(ListPage page) {

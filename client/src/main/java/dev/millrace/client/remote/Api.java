@@ -16,12 +16,15 @@ import dev.millrace.http.client.Link;
 import dev.millrace.http.client.Links;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Calls the node's API: sends, receives, and turns failures back into what they were at the node.
-final class Api implements AutoCloseable {
+final class Api implements Dispatch {
   /// A job's 100,000 inputs take about 30 MB.
   private static final int ANSWER_BYTES = (int) (64 * ByteUnits.MIB);
 
@@ -47,6 +50,38 @@ final class Api implements AutoCloseable {
     this.common = "Host: " + address + "\r\nAuthorization: " + token.authorization() + "\r\n";
   }
 
+  /// For a node that knows its caller by the certificate of these links.
+  Api(String address, Links links) {
+    this.address = address;
+    this.links = links;
+    this.common = "Host: " + address + "\r\n";
+  }
+
+  /// From now on, calls fail when the node falls silent.
+  Api watched() {
+    Thread.ofVirtual().name("watch-" + address).start(new SilenceWatch(links, common)::run);
+    return this;
+  }
+
+  @Override
+  public <T> T attempt(BooleanSupplier repeatable, Function<Api, T> call) {
+    return call.apply(this);
+  }
+
+  @Override
+  public boolean failsOver() {
+    return false;
+  }
+
+  /// No connection was made, so the call was not executed.
+  static final class Unreached extends IOException {
+    private static final long serialVersionUID = 1;
+
+    Unreached(IOException cause) {
+      super(cause);
+    }
+  }
+
   /// What to do with an answer whose status is a success.
   @FunctionalInterface
   interface Use<T> {
@@ -62,11 +97,13 @@ final class Api implements AutoCloseable {
     boolean sendTo(Link link) throws IOException;
   }
 
-  JsonObject json(Call call) {
+  @Override
+  public JsonObject json(Call call) {
     return call(call, NONE, 0, Api::readJson);
   }
 
-  JsonObject json(Call call, JsonObject body) {
+  @Override
+  public JsonObject json(Call call, JsonObject body) {
     byte[] bytes = body.bytes();
     return json(call.with("Content-Type", "application/json"), bytes, bytes.length);
   }
@@ -97,9 +134,11 @@ final class Api implements AutoCloseable {
 
   /// Asks for the bytes of an object. A node on this machine waits for [Reply#name] before it sends
   /// them, unless it refuses.
-  Reply download(Call call) {
+  ///
+  /// @param shared false to have them sent at once, also on this machine
+  Reply download(Call call, boolean shared) {
     Call local =
-        call.method().equals("HEAD")
+        !shared || call.method().equals("HEAD")
             ? call
             : call.with("Transfer-Encoding", "chunked")
                 .with(ApiNames.SHARED_FILE, ApiNames.NAMED_LATER);
@@ -304,7 +343,7 @@ final class Api implements AutoCloseable {
               + ": cannot be reached: "
               + reason(e)
               + ": start it with 'millrace up', or check the address",
-          e);
+          new Unreached(e));
     }
   }
 
@@ -332,6 +371,9 @@ final class Api implements AutoCloseable {
   }
 
   private static String reason(@Nullable IOException e) {
+    if (e instanceof ClosedChannelException) {
+      return "it does not answer";
+    }
     return e == null || e.getMessage() == null ? String.valueOf(e) : e.getMessage();
   }
 

@@ -17,13 +17,13 @@ final class Download {
   /// Breaks without a byte between them, after which the node is given up.
   private static final int VAIN_ATTEMPTS = 3;
 
-  private final Api api;
+  private final Dispatch nodes;
   private final OutputStream sink;
   private final byte[] block;
   private long received;
 
-  Download(Api api, OutputStream sink, int blockBytes) {
-    this.api = api;
+  Download(Dispatch nodes, OutputStream sink, int blockBytes) {
+    this.nodes = nodes;
     this.sink = sink;
     this.block = new byte[blockBytes];
   }
@@ -37,12 +37,17 @@ final class Download {
 
   /// @param callFrom asks for all from that many bytes after the beginning
   void run(LongFunction<Call> callFrom) {
+    nodes.attempt(() -> true, api -> runAt(api, callFrom));
+  }
+
+  /// @return the bytes received in all
+  private long runAt(Api api, LongFunction<Call> callFrom) {
     int vain = 0;
     while (true) {
       long before = received;
       try {
         if (api.call(callFrom.apply(received), this::copy)) {
-          return;
+          return received;
         }
       } catch (MillraceException e) {
         boolean brokeAgain =

@@ -36,18 +36,36 @@ final class Put {
   /// From this length on a file is worth the lines that tell of it.
   static final long SHARED_BYTES = ByteUnits.MIB;
 
-  private final Api api;
   private final PutRequest request;
   private final InputStream body;
   private final byte[] block = new byte[BLOCK_BYTES];
 
-  Put(Api api, PutRequest request, InputStream body) {
-    this.api = api;
+  /// The bytes of the body's first block; negative before it is read.
+  private int first = -1;
+
+  /// Whether the first block was overwritten by later ones.
+  private boolean advanced;
+
+  Put(PutRequest request, InputStream body) {
     this.request = request;
     this.body = body;
   }
 
-  ObjectInfo run() {
+  /// Prepares another [#run] after a failure.
+  ///
+  /// @return false when bytes of the body are gone
+  boolean rewind() {
+    if (advanced && body instanceof FileBody file && file.rewind()) {
+      advanced = false;
+      first = -1;
+    }
+    return !advanced;
+  }
+
+  ObjectInfo run(Api api) {
+    if (!rewind()) {
+      throw unreadable(new IOException("a gateway failed, and it can be read only once"));
+    }
     Call call = call();
     Call asked = with(call, request.file());
     if (body instanceof FileBody file && request.expectedBytes().orElse(0L) >= SHARED_BYTES) {
@@ -55,22 +73,24 @@ final class Put {
           SharedFile.at(file.path())
               .flatMap(named -> api.share(asked.with(ApiNames.SHARED_FILE, named.field())));
       if (shared.isPresent()) {
-        return follow(file, shared.get());
+        return follow(api, file, shared.get());
       }
     }
-    int first = fill();
-    call = with(call, found(first));
+    if (first < 0) {
+      first = fill();
+    }
+    call = with(call, found());
     if (first < block.length) {
       JsonObject answer = api.json(call, block, first);
       request.progress().accept(first);
       return VersionJson.object(answer);
     }
-    return VersionJson.object(api.upload(call, link -> sendAll(link, first), Api::readJson));
+    return VersionJson.object(api.upload(call, this::sendAll, Api::readJson));
   }
 
   /// What the node can't find out where it only gets bytes: whether a file has holes. It is asked
   /// before most of it was read, and of a short one only when zeros were.
-  private FileAttributes found(int first) {
+  private FileAttributes found() {
     FileAttributes file = request.file();
     if (!(body instanceof FileBody local) || file.equals(FileAttributes.NONE)) {
       return file;
@@ -86,7 +106,7 @@ final class Put {
   }
 
   /// The node stores what it read only once it is told that this was the file.
-  private ObjectInfo follow(FileBody file, Api.Reply shared) {
+  private ObjectInfo follow(Api api, FileBody file, Api.Reply shared) {
     try (Api.Reply reply = shared) {
       TransferLines lines = new TransferLines(reply.answer().body());
       while (true) {
@@ -141,6 +161,9 @@ final class Put {
           case Precondition.Absent _ -> call.with("If-None-Match", "*");
           case Precondition.Matches matches -> call.with("If-Match", '"' + matches.etag() + '"');
         };
+    if (request.version().isPresent()) {
+      call = call.with(ApiNames.VERSION, request.version().get().toString());
+    }
     Optional<Long> expected = request.expectedBytes();
     if (expected.isPresent()) {
       call = call.with(ApiNames.EXPECTED_BYTES, expected.get().toString());
@@ -152,7 +175,7 @@ final class Put {
     return call;
   }
 
-  private boolean sendAll(Link link, int first) throws IOException {
+  private boolean sendAll(Link link) throws IOException {
     long sent = 0;
     long looked = 0;
     for (int count = first; count > 0; count = fill()) {
@@ -163,6 +186,7 @@ final class Put {
         }
       }
       link.sendChunk(block, count);
+      advanced = true;
       sent += count;
       request.progress().accept(sent);
     }

@@ -1,6 +1,7 @@
 package dev.millrace.client.remote;
 
 import dev.millrace.client.Admin;
+import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.api.AdminJson;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.JsonObject;
@@ -13,9 +14,9 @@ import java.util.List;
 
 /// `Admin` over the API.
 final class RemoteAdmin implements Admin {
-  private final Api api;
+  private final Dispatch api;
 
-  RemoteAdmin(Api api) {
+  RemoteAdmin(Dispatch api) {
     this.api = api;
   }
 
@@ -27,7 +28,7 @@ final class RemoteAdmin implements Admin {
   @Override
   public DiskInfo addDisk(String path) {
     return AdminJson.disk(
-        api.json(Call.of("POST", path("disks")), new JsonObject().with("path", path)));
+        api.ownNode().json(Call.of("POST", path("disks")), new JsonObject().with("path", path)));
   }
 
   @Override
@@ -38,7 +39,18 @@ final class RemoteAdmin implements Admin {
 
   @Override
   public ScrubSummary scrub() {
-    return AdminJson.scrub(api.json(Call.of("POST", path("scrub")), new JsonObject()));
+    return AdminJson.scrub(api.idempotent(Call.of("POST", path("scrub")), new JsonObject()));
+  }
+
+  @Override
+  public List<NodeScrub> scrubAll() {
+    return api.idempotent(Call.of("POST", path("scrub").segment("all")), new JsonObject())
+        .objects("nodes", AdminJson::nodeScrub);
+  }
+
+  @Override
+  public ClusterAdmin cluster() {
+    return new RemoteCluster(api);
   }
 
   @Override

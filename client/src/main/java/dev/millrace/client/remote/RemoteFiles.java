@@ -1,6 +1,8 @@
 package dev.millrace.client.remote;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
 import dev.millrace.client.OpenObject;
@@ -25,15 +27,21 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
 import java.io.InputStream;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// `Files` over the API.
 final class RemoteFiles implements Files {
-  private final Api api;
+  private final Dispatch api;
 
-  RemoteFiles(Api api) {
+  /// Names versions where a put may go to a second gateway, so that it is stored once.
+  private final @Nullable IdSource ids;
+
+  RemoteFiles(Dispatch api) {
     this.api = api;
+    this.ids = api.failsOver() ? new IdSource(Clock.system(), new SecureRandom()) : null;
   }
 
   @Override
@@ -54,7 +62,12 @@ final class RemoteFiles implements Files {
 
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
-    return new Put(api, request, body).run();
+    PutRequest named =
+        ids == null || request.version().isPresent()
+            ? request
+            : request.as(new VersionId(ids.timeOrdered()));
+    Put put = new Put(named, body);
+    return api.attempt(put::rewind, put::run);
   }
 
   @Override
@@ -64,7 +77,7 @@ final class RemoteFiles implements Files {
 
   @Override
   public OpenObject open(ObjectRef ref, ByteRange range) {
-    return new RemoteObject(api, ref, range);
+    return api.attempt(() -> true, node -> new RemoteObject(api, node, ref, range));
   }
 
   @Override

@@ -22,9 +22,9 @@ final class RemoteJobs implements Jobs {
   /// More than any name has.
   private static final int NAME_CHARS = 200;
 
-  private final Api api;
+  private final Dispatch api;
 
-  RemoteJobs(Api api) {
+  RemoteJobs(Dispatch api) {
     this.api = api;
   }
 

@@ -1,5 +1,6 @@
 package dev.millrace.client.remote;
 
+import dev.millrace.base.Clock;
 import dev.millrace.client.Admin;
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs;
@@ -7,13 +8,15 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Millrace on a running node, reached over its API: the same results and the same failures, code
 /// and message, as in the node itself. A node that cannot be reached is UNAVAILABLE. Connects at
 /// the first call.
 public final class RemoteMillrace implements Millrace {
-  private final Api api;
+  private final Dispatch api;
   private final RemoteFiles files;
   private final RemoteJobs jobs;
   private final RemoteAdmin admin;
@@ -25,10 +28,22 @@ public final class RemoteMillrace implements Millrace {
 
   /// @param socket where the node listens on this machine, if it does: tried first
   public RemoteMillrace(URI node, Optional<Path> socket, BearerToken token) {
-    this.api = new Api(node, socket, token);
+    this(new Api(node, socket, token));
+  }
+
+  RemoteMillrace(Dispatch api) {
+    this.api = api;
     this.files = new RemoteFiles(api);
     this.jobs = new RemoteJobs(api);
     this.admin = new RemoteAdmin(api);
+  }
+
+  /// A cluster, through any of its gateways. When one fails, a call goes to the next, unless it
+  /// could then be executed twice. A put is stored once, and a download continues where it broke.
+  ///
+  /// @param gateways gives at least one, the nearest first. It is asked again after a failure
+  public static RemoteMillrace ofCluster(Supplier<List<Gateway>> gateways) {
+    return new RemoteMillrace(new AnyGateway(gateways, Clock.system()));
   }
 
   @Override

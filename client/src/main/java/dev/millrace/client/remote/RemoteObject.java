@@ -24,14 +24,18 @@ final class RemoteObject implements OpenObject {
   /// More than any object has, and as many digits as the node reads.
   private static final long MOST_BYTES = 999_999_999_999_999_999L;
 
+  private final Dispatch nodes;
   private final Api api;
   private final Api.Reply reply;
   private final ObjectInfo info;
   private final ByteRange.Resolved part;
 
-  RemoteObject(Api api, ObjectRef ref, ByteRange range) {
+  /// @param nodes asked for the rest when `api` fails
+  RemoteObject(Dispatch nodes, Api api, ObjectRef ref, ByteRange range) {
+    this.nodes = nodes;
     this.api = api;
-    this.reply = api.download(call(ref, range));
+    // A node that writes to the file itself can't be replaced half way.
+    this.reply = api.download(call(ref, range), !nodes.failsOver());
     boolean understood = false;
     try {
       this.info = ObjectHeaders.read(ref, reply.answer().headers());
@@ -83,7 +87,7 @@ final class RemoteObject implements OpenObject {
       throw api.broken(e);
     }
     long end = part.offset() + part.length();
-    new Download(api, sink, BLOCK_BYTES)
+    new Download(nodes, sink, BLOCK_BYTES)
         .run(
             reply.answer(),
             position -> call(info.ref(), new ByteRange.Between(part.offset() + position, end - 1)));

@@ -144,6 +144,18 @@ public final class Links implements AutoCloseable {
     link.close();
   }
 
+  /// Whether a call is under way.
+  public synchronized boolean inUse() {
+    return !lent.isEmpty();
+  }
+
+  /// Ends all connections. Running calls fail, and later ones connect again.
+  public synchronized void breakAll() {
+    idle.forEach(entry -> entry.link.close());
+    idle.clear();
+    lent.forEach(Link::close);
+  }
+
   public synchronized boolean closed() {
     return closed;
   }
@@ -163,8 +175,6 @@ public final class Links implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    idle.forEach(entry -> entry.link.close());
-    idle.clear();
-    lent.forEach(Link::close);
+    breakAll();
   }
 }

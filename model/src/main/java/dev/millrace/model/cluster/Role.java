@@ -3,7 +3,10 @@ package dev.millrace.model.cluster;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// What a node does. One process holds any set of roles.
 public enum Role {
@@ -37,5 +40,17 @@ public enum Role {
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);
+  }
+
+  /// Reads roles that are separated by commas.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT
+  public static Set<Role> parseAll(String list) {
+    return Set.copyOf(Stream.of(list.split(",", -1)).map(Role::parse).toList());
+  }
+
+  /// The names of roles, always in the same order.
+  public static List<String> names(Set<Role> roles) {
+    return roles.stream().sorted().map(Role::toString).toList();
   }
 }

@@ -76,16 +76,18 @@ public final class Scrubber {
   public ScrubSummary scrubAll() {
     long chunks = 0;
     long bytes = 0;
+    long repaired = 0;
     List<String> damaged = new ArrayList<>();
     for (VolumeUsage volume : store.volumes()) {
       ScrubReport report = scrub(volume.id(), ScrubPace.UNBOUNDED);
       times.scrubbed(volume.id(), clock.currentMillis());
       chunks += report.chunks();
       bytes += report.bytes();
+      repaired += report.repaired();
       report.damaged().stream().map(Damage::place).forEach(damaged::add);
     }
     times.save();
-    return new ScrubSummary(chunks, bytes, damaged);
+    return new ScrubSummary(chunks, bytes, damaged, repaired);
   }
 
   private ScrubReport scrub(VolumeId volume, ScrubPace pace) {

@@ -1,0 +1,82 @@
+package dev.millrace.cli;
+
+import dev.millrace.cli.show.ClusterShapes;
+import dev.millrace.cli.show.ClusterText;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.StandardOutput;
+import dev.millrace.model.DiskInfo;
+import dev.millrace.model.NodeInfo;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.cluster.Redundancy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Shows the redundancy ledger and what needs a person. It fails unless all is well.
+final class HealthCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {}
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    Optional<ClusterStatus> cluster = session.cluster().status();
+    List<Problem> problems =
+        cluster.map(ClusterStatus::problems).orElseGet(() -> ofOneMachine(session));
+    boolean healthy =
+        cluster
+            .map(ClusterStatus::healthy)
+            .orElseGet(() -> problems.stream().allMatch(Problem::reminder));
+    if (!healthy) {
+      session.status(CommandLine.FAILED);
+    }
+    Optional<Redundancy> ledger = cluster.map(ClusterStatus::redundancy);
+    if (session.json()) {
+      JsonOut.object(session.out(), ClusterShapes.health(healthy, ledger, problems));
+      return;
+    }
+    StandardOutput out = session.out();
+    ledger.ifPresent(counted -> out.line(ClusterText.redundancy(counted)));
+    ledger
+        .map(Redundancy::countedMillis)
+        .filter(millis -> millis > 0)
+        .ifPresent(millis ->
+            out.line(
+                "counted: " + Printable.time(millis, session.terminal().surroundings().zone())));
+    for (Problem problem : problems) {
+      out.line((problem.reminder() ? "reminder: " : "problem: ") + Printable.of(problem.what()));
+      out.line("  " + Printable.of(problem.remedy()));
+    }
+    out.line(healthy ? "healthy" : "not healthy");
+  }
+
+  /// A home by itself keeps no ledger.
+  private static List<Problem> ofOneMachine(Session session) {
+    List<Problem> problems = new ArrayList<>();
+    for (NodeInfo node : session.millrace().admin().nodes()) {
+      if (node.damagedChunks() > 0) {
+        problems.add(
+            new Problem(
+                "this node has " + Printable.count(node.damagedChunks(), "damaged chunk"),
+                "run 'millrace scrub' to see where, and store those files again",
+                false));
+      }
+      for (DiskInfo disk : node.disks()) {
+        if (!disk.writable() || disk.freeBytes() <= disk.headRoomBytes()) {
+          problems.add(
+              new Problem(
+                  "disk " + disk.path() + " takes no writes",
+                  "check the disk, make room, or run 'millrace disks add PATH'",
+                  false));
+        }
+      }
+    }
+    problems.add(
+        new Problem(
+            "this home is on one machine, and keeps one copy of each file",
+            "keep another copy elsewhere, or start a cluster with 'millrace up --cluster'",
+            true));
+    return problems;
+  }
+}

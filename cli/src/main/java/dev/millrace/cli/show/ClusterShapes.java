@@ -1,0 +1,121 @@
+package dev.millrace.cli.show;
+
+import dev.millrace.model.NodeInfo;
+import dev.millrace.model.cluster.Addresses;
+import dev.millrace.model.cluster.MasterStatus;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.model.cluster.NodeUsage;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.cluster.Redundancy;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.TokenInfo;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The state of a cluster as JSON objects. As in [Shapes], fields can be added but not renamed.
+public final class ClusterShapes {
+  private ClusterShapes() {}
+
+  /// A member. It also has the fields of a node on one machine.
+  public static Map<String, @Nullable Object> node(NodeStatus node, boolean leads) {
+    Member member = node.member();
+    Addresses addresses = member.addresses();
+    NodeUsage usage = node.usage();
+    String api = addresses.apiPort() == 0 ? null : "http://" + addresses.api();
+    Map<String, @Nullable Object> fields =
+        Shapes.node(
+            new NodeInfo(
+                member.id(),
+                Role.names(member.roles()),
+                member.state(),
+                node.pid(),
+                addresses.host(),
+                api == null ? "" : api,
+                usage.disks(),
+                usage.slots(),
+                usage.chunks(),
+                usage.storedBytes(),
+                usage.damagedChunks()));
+    fields.put("machine", member.machine());
+    fields.put("labels", new TreeMap<>(member.labels()));
+    fields.put("control", addresses.controlPort() == 0 ? null : addresses.control().toString());
+    fields.put("data", addresses.data().toString());
+    fields.put("api", api);
+    fields.put("generation", member.generation());
+    fields.put("pulse", node.contact().byPulse() ? "udp" : "tcp");
+    fields.put("pulse_age_ms", node.contact().age().toMillis());
+    fields.put("rtt_ms", node.contact().roundTrip().toMillis());
+    fields.put("stored_bytes", usage.storedBytes());
+    fields.put("free_bytes", usage.freeBytes());
+    fields.put("busy", node.contact().busy());
+    fields.put("volumes", usage.volumes());
+    fields.put("damaged", usage.damagedChunks());
+    fields.put("version", node.version());
+    fields.put("format", node.format());
+    fields.put("leader", leads);
+    return fields;
+  }
+
+  public static Map<String, Object> master(MasterStatus seat) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("id", seat.master().id().node().toString());
+    fields.put("incarnation", seat.master().id().incarnation());
+    fields.put("state", ClusterText.state(seat));
+    fields.put("raft", seat.master().raft().toString());
+    fields.put("leader", seat.leads());
+    fields.put("lag", seat.missingEntries());
+    return fields;
+  }
+
+  /// The answer of `millrace health`.
+  ///
+  /// @param counted absent on one machine
+  public static Map<String, @Nullable Object> health(
+      boolean healthy, Optional<Redundancy> counted, List<Problem> problems) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("healthy", healthy);
+    counted.ifPresent(ledger -> {
+      fields.put("versions", ledger.versions());
+      fields.put("lost", ledger.lost());
+      fields.put("at_risk", ledger.atRisk());
+      fields.put("below_target", ledger.belowTarget());
+      fields.put("counting", ledger.counting());
+      fields.put(
+          "counted", ledger.countedMillis() == 0 ? null : Shapes.time(ledger.countedMillis()));
+      fields.put("repairing", repairing(ledger.repairing()));
+    });
+    fields.put("problems", problems.stream().map(ClusterShapes::problem).toList());
+    return fields;
+  }
+
+  private static Map<String, Object> repairing(Redundancy.Repairing left) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("active", left.active());
+    fields.put("volumes", left.volumes());
+    fields.put("bytes", left.bytes());
+    fields.put("eta_s", left.eta().toSeconds());
+    return fields;
+  }
+
+  private static Map<String, Object> problem(Problem problem) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("what", problem.what());
+    fields.put("remedy", problem.remedy());
+    fields.put("reminder", problem.reminder());
+    return fields;
+  }
+
+  public static Map<String, Object> token(TokenInfo token) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("id", token.id());
+    fields.put("roles", Role.names(token.roles()));
+    fields.put("uses", token.usesLeft());
+    fields.put("expires", Shapes.time(token.expiresMillis()));
+    return fields;
+  }
+}

@@ -1,0 +1,111 @@
+package dev.millrace.cli.show;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.model.Master;
+import dev.millrace.model.cluster.Addresses;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.MasterStatus;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.model.cluster.Redundancy;
+import dev.millrace.model.cluster.Role;
+import java.time.Duration;
+import java.util.Locale;
+
+/// The state of a cluster, for people.
+public final class ClusterText {
+  private static final String UNKNOWN = "-";
+
+  private ClusterText() {}
+
+  /// One row for each node. A star marks the leading master.
+  public static Table nodes(ClusterStatus status) {
+    Table table =
+        new Table(
+            "NODE", "STATE", "ROLES", "MACHINE", "ADDRESS", ">STORED", ">FREE", ">BUSY", "PULSE",
+            "VERSION");
+    for (NodeStatus node : status.nodes()) {
+      Member member = node.member();
+      Addresses addresses = member.addresses();
+      String roles = String.join(",", Role.names(member.roles()));
+      boolean open = member.liveness() == Liveness.OPEN;
+      boolean reported = !node.usage().disks().isEmpty();
+      table.row(
+          member.id().brief(),
+          member.state(),
+          status.leads(member.id()) ? roles.replace("master", "master*") : roles,
+          member.machine(),
+          addresses.controlPort() == 0 ? addresses.data() : addresses.control(),
+          reported ? ByteUnits.format(node.usage().storedBytes()) : UNKNOWN,
+          reported ? ByteUnits.format(node.usage().freeBytes()) : UNKNOWN,
+          open ? Integer.toString(node.contact().busy()) : UNKNOWN,
+          open && !node.contact().byPulse() ? "tcp" : age(node.contact().age()),
+          node.version().isEmpty() ? UNKNOWN : node.version());
+    }
+    return table;
+  }
+
+  private static String age(Duration age) {
+    return age.toMinutes() > 0
+        ? Printable.duration(age.toMillis())
+        : String.format(Locale.ROOT, "%.1f s", age.toMillis() / 1000.0);
+  }
+
+  /// One row for each voter, and for each node that is about to become one.
+  public static Table masters(ClusterStatus status) {
+    Table table = new Table("NODE", "STATE", "MACHINE", "ADDRESS", ">INCARNATION", ">LAG");
+    for (Member member : status.members()) {
+      MasterStatus seat = status.seat(member.id()).orElse(null);
+      if (seat != null) {
+        Master master = seat.master();
+        table.row(
+            member.id().brief(),
+            state(seat),
+            member.machine(),
+            master.raft(),
+            master.id().incarnation(),
+            seat.missingEntries());
+      } else if (member.has(Role.MASTER)) {
+        table.row(member.id().brief(), "joining", member.machine(), UNKNOWN, UNKNOWN, UNKNOWN);
+      }
+    }
+    return table;
+  }
+
+  static String state(MasterStatus seat) {
+    return seat.leads() ? "leader" : seat.answers() ? "follower" : "silent";
+  }
+
+  /// The ledger in one line.
+  public static String redundancy(Redundancy ledger) {
+    return String.format(
+        Locale.ROOT,
+        "redundancy: %s%,d version%s, %,d lost, %,d at risk, %,d below target%s",
+        ledger.counting() ? "counting; so far " : "",
+        ledger.versions(),
+        ledger.versions() == 1 ? "" : "s",
+        ledger.lost(),
+        ledger.atRisk(),
+        ledger.belowTarget(),
+        repairing(ledger));
+  }
+
+  /// The work that is left, as the end of a line. Empty when none is left.
+  public static String repairing(Redundancy ledger) {
+    Redundancy.Repairing left = ledger.repairing();
+    if (left.volumes() == 0) {
+      return "";
+    }
+    return "; repairing "
+        + left.active()
+        + " of "
+        + Printable.count(left.volumes(), "volume")
+        + ", "
+        + ByteUnits.format(left.bytes())
+        + " left"
+        + (left.eta().toSeconds() > 0
+            ? ", about " + Printable.duration(left.eta().toMillis())
+            : "");
+  }
+}

@@ -1,0 +1,53 @@
+package dev.millrace.client;
+
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.TokenInfo;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// What the owner of a cluster can do. The leading master answers. On a home that is not a part of
+/// a cluster, all calls but [#status] fail with PRECONDITION_FAILED. A node that is not a member is
+/// INVALID_ARGUMENT.
+public interface ClusterAdmin {
+  /// Empty on a home that is not a part of a cluster.
+  Optional<ClusterStatus> status();
+
+  /// Makes a token with which nodes join.
+  ///
+  /// @return the text for `millrace up --join`. It can't be asked for again
+  String createToken(Set<Role> roles, int uses, Duration life);
+
+  /// The tokens that can still be used.
+  List<TokenInfo> tokens();
+
+  void revokeToken(String id);
+
+  /// Gives nodes the role of a master. They get their seats one after the other, which [#status]
+  /// shows. PRECONDITION_FAILED, and no change, when one of them is lost or leaving.
+  void addMasters(List<NodeId> nodes);
+
+  /// Takes a node's seat and the role of a master away. PRECONDITION_FAILED for the last master,
+  /// when no majority would be left, and during another change.
+  void removeMaster(NodeId node);
+
+  /// Begins to move all volumes off a node. PRECONDITION_FAILED when its data fit nowhere else.
+  void drain(NodeId node);
+
+  /// Takes a node out of the cluster for good. PRECONDITION_FAILED for a master, for the last
+  /// gateway, and for a node whose copies are needed.
+  ///
+  /// @param lost the node will not come back, so it need not be drained
+  void remove(NodeId node, boolean lost);
+
+  /// Changes how many copies a bucket keeps. The copies of its files follow in the background.
+  ///
+  /// @param fullWrites whether a put is refused when it can't have all copies
+  Bucket setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites);
+}

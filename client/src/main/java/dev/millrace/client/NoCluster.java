@@ -1,0 +1,70 @@
+package dev.millrace.client;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.TokenInfo;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// The [ClusterAdmin] of a home that is not a part of a cluster.
+public final class NoCluster implements ClusterAdmin {
+  /// The answer to whatever needs a cluster.
+  public static MillraceException refusal() {
+    return new MillraceException(
+        ErrorCode.PRECONDITION_FAILED,
+        "home: it is not a part of a cluster: make it the first node of one with 'millrace up --cluster'");
+  }
+
+  @Override
+  public Optional<ClusterStatus> status() {
+    return Optional.empty();
+  }
+
+  @Override
+  public String createToken(Set<Role> roles, int uses, Duration life) {
+    throw refusal();
+  }
+
+  @Override
+  public List<TokenInfo> tokens() {
+    throw refusal();
+  }
+
+  @Override
+  public void revokeToken(String id) {
+    throw refusal();
+  }
+
+  @Override
+  public void addMasters(List<NodeId> nodes) {
+    throw refusal();
+  }
+
+  @Override
+  public void removeMaster(NodeId node) {
+    throw refusal();
+  }
+
+  @Override
+  public void drain(NodeId node) {
+    throw refusal();
+  }
+
+  @Override
+  public void remove(NodeId node, boolean lost) {
+    throw refusal();
+  }
+
+  @Override
+  public Bucket setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites) {
+    throw refusal();
+  }
+}

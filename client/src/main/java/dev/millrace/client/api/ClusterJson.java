@@ -1,0 +1,200 @@
+package dev.millrace.client.api;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Text;
+import dev.millrace.model.Endpoint;
+import dev.millrace.model.Master;
+import dev.millrace.model.MasterId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Addresses;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.MasterStatus;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.model.cluster.NodeUsage;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.cluster.Redundancy;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.Standing;
+import dev.millrace.model.cluster.TokenInfo;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Set;
+
+/// The state of a cluster, and its tokens, as JSON.
+public final class ClusterJson {
+  private ClusterJson() {}
+
+  public static JsonObject of(ClusterStatus status) {
+    return new JsonObject()
+        .withObjects("nodes", status.nodes(), ClusterJson::of)
+        .withObjects("masters", status.masters(), ClusterJson::of)
+        .with("redundancy", of(status.redundancy()))
+        .withObjects("problems", status.problems(), ClusterJson::of);
+  }
+
+  public static ClusterStatus status(JsonObject json) {
+    return new ClusterStatus(
+        json.objects("nodes", ClusterJson::node),
+        json.objects("masters", ClusterJson::master),
+        redundancy(json.object("redundancy")),
+        json.objects("problems", ClusterJson::problem));
+  }
+
+  private static JsonObject of(NodeStatus node) {
+    NodeUsage usage = node.usage();
+    return of(node.member())
+        .with("pid", node.pid())
+        .with("version", node.version())
+        .with("format", node.format())
+        .with("silentMillis", node.contact().age().toMillis())
+        .with("byPulse", node.contact().byPulse())
+        .with("roundTripNanos", node.contact().roundTrip().toNanos())
+        .with("busy", node.contact().busy())
+        .withObjects("disks", usage.disks(), AdminJson::of)
+        .with("slots", usage.slots())
+        .with("volumes", usage.volumes())
+        .with("chunks", usage.chunks())
+        .with("storedBytes", usage.storedBytes())
+        .with("damagedChunks", usage.damagedChunks());
+  }
+
+  private static NodeStatus node(JsonObject json) {
+    return new NodeStatus(
+        member(json),
+        json.number("pid"),
+        json.text("version"),
+        json.integer("format"),
+        new NodeStatus.Contact(
+            Duration.ofMillis(json.number("silentMillis")),
+            json.flag("byPulse"),
+            Duration.ofNanos(json.number("roundTripNanos")),
+            json.integer("busy")),
+        new NodeUsage(
+            json.objects("disks", AdminJson::disk),
+            json.integer("slots"),
+            json.number("volumes"),
+            json.number("chunks"),
+            json.number("storedBytes"),
+            json.number("damagedChunks")));
+  }
+
+  private static JsonObject of(Member member) {
+    Addresses addresses = member.addresses();
+    return new JsonObject()
+        .with("id", member.id().toString())
+        .with("publicKey", Text.hex(member.curveKey().toArray()))
+        .withTexts("roles", Role.names(member.roles()))
+        .withTextMap("labels", member.labels())
+        .with("host", addresses.host())
+        .with("controlPort", addresses.controlPort())
+        .with("dataPort", addresses.dataPort())
+        .with("raftPort", addresses.raftPort())
+        .with("apiPort", addresses.apiPort())
+        .with("generation", member.generation())
+        .with("standing", member.standing().name())
+        .with("liveness", member.liveness().name());
+  }
+
+  private static Member member(JsonObject json) {
+    return new Member(
+        json.parsed("id", NodeId::parse),
+        Bytes.copyOf(json.parsed("publicKey", HexFormat.of()::parseHex)),
+        roles(json),
+        json.textMap("labels"),
+        new Addresses(
+            json.text("host"),
+            json.integer("controlPort"),
+            json.integer("dataPort"),
+            json.integer("raftPort"),
+            json.integer("apiPort")),
+        json.integer("generation"),
+        json.parsed("standing", Standing::valueOf),
+        json.parsed("liveness", Liveness::valueOf));
+  }
+
+  /// The field `roles`.
+  public static Set<Role> roles(JsonObject json) {
+    return Set.copyOf(json.texts("roles").stream().map(Role::parse).toList());
+  }
+
+  private static JsonObject of(MasterStatus seat) {
+    return new JsonObject()
+        .with("id", seat.master().id().toString())
+        .with("raft", seat.master().raft().toString())
+        .with("data", seat.master().data().toString())
+        .with("leads", seat.leads())
+        .with("answers", seat.answers())
+        .with("missingEntries", seat.missingEntries());
+  }
+
+  private static MasterStatus master(JsonObject json) {
+    return new MasterStatus(
+        new Master(
+            json.parsed("id", MasterId::parse),
+            json.parsed("raft", Endpoint::parse),
+            json.parsed("data", Endpoint::parse)),
+        json.flag("leads"),
+        json.flag("answers"),
+        json.number("missingEntries"));
+  }
+
+  private static JsonObject of(Redundancy ledger) {
+    Redundancy.Repairing repairing = ledger.repairing();
+    return new JsonObject()
+        .with("versions", ledger.versions())
+        .with("lost", ledger.lost())
+        .with("atRisk", ledger.atRisk())
+        .with("belowTarget", ledger.belowTarget())
+        .with("counting", ledger.counting())
+        .with("countedMillis", ledger.countedMillis())
+        .with(
+            "repairing",
+            new JsonObject()
+                .with("active", repairing.active())
+                .with("volumes", repairing.volumes())
+                .with("bytes", repairing.bytes())
+                .with("etaMillis", repairing.eta().toMillis()));
+  }
+
+  private static Redundancy redundancy(JsonObject json) {
+    JsonObject repairing = json.object("repairing");
+    return new Redundancy(
+        json.number("versions"),
+        json.number("lost"),
+        json.number("atRisk"),
+        json.number("belowTarget"),
+        json.flag("counting"),
+        json.number("countedMillis"),
+        new Redundancy.Repairing(
+            repairing.integer("active"),
+            repairing.integer("volumes"),
+            repairing.number("bytes"),
+            Duration.ofMillis(repairing.number("etaMillis"))));
+  }
+
+  private static JsonObject of(Problem problem) {
+    return new JsonObject()
+        .with("what", problem.what())
+        .with("remedy", problem.remedy())
+        .with("reminder", problem.reminder());
+  }
+
+  private static Problem problem(JsonObject json) {
+    return new Problem(json.text("what"), json.text("remedy"), json.flag("reminder"));
+  }
+
+  public static JsonObject of(TokenInfo token) {
+    return new JsonObject()
+        .with("id", token.id())
+        .withTexts("roles", Role.names(token.roles()))
+        .with("usesLeft", token.usesLeft())
+        .with("expiresMillis", token.expiresMillis());
+  }
+
+  public static TokenInfo token(JsonObject json) {
+    return new TokenInfo(
+        json.text("id"), roles(json), json.integer("usesLeft"), json.number("expiresMillis"));
+  }
+}

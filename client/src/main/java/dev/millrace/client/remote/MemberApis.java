@@ -1,0 +1,92 @@
+package dev.millrace.client.remote;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Admin;
+import dev.millrace.client.Millrace;
+import dev.millrace.http.client.Links;
+import dev.millrace.model.Endpoint;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Member;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+
+/// The API of other members of a cluster, as a gateway reaches it: at their data ports, under
+/// mutual TLS. Thread-safe.
+public final class MemberApis implements AutoCloseable {
+  /// Finds the leading master.
+  public interface Search {
+    /// Makes a call at one master after the other, while it fails with NOT_LEADER or UNAVAILABLE.
+    <T> T atLeader(Function<Member, T> call);
+  }
+
+  private final Function<NodeId, SSLContext> contexts;
+  private final ApiPool pool = new ApiPool();
+
+  /// @param contexts each accepts only the node that it is for
+  public MemberApis(Function<NodeId, SSLContext> contexts) {
+    this.contexts = contexts;
+  }
+
+  /// The administration of one member.
+  public Admin admin(Member member) {
+    return new RemoteAdmin(api(member));
+  }
+
+  /// Jobs and administration at the master that leads at the time of each call.
+  public Millrace leader(Search search) {
+    return new RemoteMillrace(new AtLeader(search));
+  }
+
+  private Api api(Member member) {
+    Endpoint data = member.addresses().data();
+    return pool.get(
+        member.id() + "@" + data,
+        () ->
+            new Api(
+                data.toString(), new Links(data.host(), data.port(), contexts.apply(member.id()))));
+  }
+
+  @Override
+  public void close() {
+    pool.close();
+  }
+
+  private final class AtLeader implements Dispatch {
+    private final Search search;
+
+    AtLeader(Search search) {
+      this.search = search;
+    }
+
+    @Override
+    public <T> T attempt(BooleanSupplier repeatable, Function<Api, T> call) {
+      return search.atLeader(master -> outcome(api(master), repeatable, call)).get();
+    }
+
+    /// Throws only what the search may try again. A final failure passes through it as a value.
+    private static <T> Supplier<T> outcome(
+        Api api, BooleanSupplier repeatable, Function<Api, T> call) {
+      try {
+        T answer = call.apply(api);
+        return () -> answer;
+      } catch (MillraceException e) {
+        if (!Dispatch.mayGoOn(e, repeatable)) {
+          return () -> {
+            throw e;
+          };
+        }
+        throw e.code() == ErrorCode.NOT_LEADER || e.code() == ErrorCode.UNAVAILABLE
+            ? e
+            : new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e);
+      }
+    }
+
+    @Override
+    public void close() {
+      pool.close();
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package dev.millrace.client.remote;
+
+import dev.millrace.client.ClusterAdmin;
+import dev.millrace.client.api.ApiNames;
+import dev.millrace.client.api.ClusterJson;
+import dev.millrace.client.api.JsonObject;
+import dev.millrace.client.api.ListJson;
+import dev.millrace.http.client.Call;
+import dev.millrace.http.client.Target;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.TokenInfo;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// `ClusterAdmin` over the API.
+final class RemoteCluster implements ClusterAdmin {
+  private final Dispatch api;
+
+  RemoteCluster(Dispatch api) {
+    this.api = api;
+  }
+
+  @Override
+  public Optional<ClusterStatus> status() {
+    JsonObject json = api.json(Call.of("GET", Target.of(ApiNames.CLUSTER)));
+    return json.has("nodes") ? Optional.of(ClusterJson.status(json)) : Optional.empty();
+  }
+
+  @Override
+  public String createToken(Set<Role> roles, int uses, Duration life) {
+    JsonObject body =
+        new JsonObject()
+            .withTexts("roles", Role.names(roles))
+            .with("uses", uses)
+            .with("lifeMillis", life.toMillis());
+    return api.json(Call.of("POST", path("tokens")), body).text("token");
+  }
+
+  @Override
+  public List<TokenInfo> tokens() {
+    return api.json(Call.of("GET", path("tokens"))).objects("tokens", ClusterJson::token);
+  }
+
+  @Override
+  public void revokeToken(String id) {
+    api.json(Call.of("DELETE", path("tokens").with("id", id)));
+  }
+
+  @Override
+  public void addMasters(List<NodeId> nodes) {
+    api.idempotent(
+        Call.of("POST", path("masters")),
+        new JsonObject().withTexts("nodes", nodes.stream().map(NodeId::toString).toList()));
+  }
+
+  @Override
+  public void removeMaster(NodeId node) {
+    api.json(Call.of("DELETE", path("masters").segment(node.toString())));
+  }
+
+  @Override
+  public void drain(NodeId node) {
+    api.idempotent(
+        Call.of("POST", path("nodes").segment(node.toString()).segment("drain")), new JsonObject());
+  }
+
+  @Override
+  public void remove(NodeId node, boolean lost) {
+    api.json(
+        Call.of(
+            "DELETE", path("nodes").segment(node.toString()).with("lost", Boolean.toString(lost))));
+  }
+
+  @Override
+  public Bucket setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites) {
+    return ListJson.bucket(
+        api.idempotent(
+            Call.of("PUT", path("policies").segment(bucket.value())),
+            new JsonObject().with("policy", policy.toString()).with("fullWrites", fullWrites)));
+  }
+
+  private static Target path(String segment) {
+    return Target.of(ApiNames.CLUSTER).segment(segment);
+  }
+}

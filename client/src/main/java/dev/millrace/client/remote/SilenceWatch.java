@@ -1,0 +1,73 @@
+package dev.millrace.client.remote;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.http.client.Call;
+import dev.millrace.http.client.Link;
+import dev.millrace.http.client.Links;
+import dev.millrace.http.client.TimeLimit;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.Map;
+
+/// Breaks off the calls to a node that is stopped or cut off. Calls have no time limit, because an
+/// upload or a scrub can take hours. So while calls are under way, the node is asked a question
+/// that it answers at once.
+final class SilenceWatch {
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration SILENCE = Duration.ofSeconds(5);
+
+  /// Any answer will do, also a refusal.
+  private static final Call PROBE = new Call("HEAD", "/health/live", Map.of());
+
+  private final Links links;
+  private final String headers;
+
+  SilenceWatch(Links links, String headers) {
+    this.links = links;
+    this.headers = headers;
+  }
+
+  /// Watches until the links are closed.
+  void run() {
+    try {
+      while (!links.closed()) {
+        Waits.pause("client", PAUSE);
+        if (links.inUse() && silent()) {
+          links.breakAll();
+        }
+      }
+    } catch (MillraceException _) {
+      // The links were closed during a probe.
+    }
+  }
+
+  private boolean silent() {
+    try {
+      Link idle = links.takeIdle(true);
+      return silent(idle == null ? links.connect(SILENCE) : idle);
+    } catch (ConnectException _) {
+      return false; // Its machine answers, and ends the connections of a process that is gone.
+    } catch (IOException _) {
+      return true;
+    }
+  }
+
+  private boolean silent(Link link) {
+    TimeLimit limit = link.limit(SILENCE);
+    boolean reusable;
+    try (limit) {
+      link.send(PROBE, headers, new byte[0], 0);
+      reusable = link.receive(PROBE.method()).keepsConnection();
+    } catch (IOException _) {
+      reusable = false;
+    }
+    if (reusable && !limit.passed()) {
+      links.giveBack(link);
+    } else {
+      links.discard(link);
+    }
+    return limit.passed();
+  }
+}

@@ -1,0 +1,78 @@
+package dev.millrace.gateway;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Admin;
+import dev.millrace.client.ClusterAdmin;
+import dev.millrace.client.Jobs;
+import dev.millrace.http.ErrorStatus;
+import dev.millrace.http.Exchange;
+import dev.millrace.http.HttpHandler;
+import dev.millrace.http.Route;
+import dev.millrace.http.Router;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The part of the API that gateways pass on to other members. Every node scrubs its own disks. The
+/// rest is answered by the leading master, and is NOT_LEADER elsewhere. The port that serves this
+/// has authenticated the caller. Thread-safe.
+public final class PeerApi implements HttpHandler {
+  private final Admin own;
+  private final HttpHandler ownRoutes;
+  private volatile @Nullable HttpHandler leading;
+
+  /// @param own administers this node alone
+  public PeerApi(Admin own) {
+    this.own = own;
+    this.ownRoutes = router(new AdminRoutes(own).routes());
+  }
+
+  /// Answers as the leading master, until [#follow].
+  public void lead(Jobs jobs, ClusterAdmin cluster) {
+    List<Route> routes = new ArrayList<>(new JobRoutes(jobs).routes());
+    routes.addAll(new ClusterRoutes(cluster).routes());
+    routes.addAll(new AdminRoutes(own).routes());
+    leading = router(routes);
+  }
+
+  /// Stops answering as the leading master.
+  public void follow() {
+    leading = null;
+  }
+
+  private static HttpHandler router(List<Route> routes) {
+    return new Router(routes, _ -> {}, Json::error);
+  }
+
+  @Override
+  public void handle(Exchange exchange) {
+    HttpHandler handler = exchange.path().equals(AdminRoutes.SCRUB) ? ownRoutes : leading;
+    try {
+      if (handler == null) {
+        // A caller that is still sending its body would see a broken connection, not the refusal.
+        skipBody(exchange);
+        throw new MillraceException(
+            ErrorCode.NOT_LEADER, "node: it is not the leading master: ask that one");
+      }
+      handler.handle(exchange);
+    } catch (MillraceException e) {
+      if (exchange.committed()) {
+        throw e;
+      }
+      // The port would write the failure in the form of its own calls.
+      exchange.respond(
+          Json.error(ErrorStatus.of(e.code()), e.code(), String.valueOf(e.getMessage())));
+    }
+  }
+
+  private static void skipBody(Exchange exchange) {
+    try {
+      exchange.body().transferTo(OutputStream.nullOutputStream());
+    } catch (IOException _) {
+      // The request is refused in any case.
+    }
+  }
+}

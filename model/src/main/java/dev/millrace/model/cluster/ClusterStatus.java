@@ -1,0 +1,69 @@
+package dev.millrace.model.cluster;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.NodeId;
+import java.util.List;
+import java.util.Optional;
+
+/// A cluster at one moment, as its leading master sees it.
+public record ClusterStatus(
+    List<NodeStatus> nodes,
+    List<MasterStatus> masters,
+    Redundancy redundancy,
+    List<Problem> problems) {
+  public ClusterStatus {
+    nodes = List.copyOf(nodes);
+    masters = List.copyOf(masters);
+    problems = List.copyOf(problems);
+  }
+
+  /// Whether every version is known to have all its copies, and nothing needs a person.
+  public boolean healthy() {
+    return redundancy.complete() && problems.stream().allMatch(Problem::reminder);
+  }
+
+  public List<Member> members() {
+    return nodes.stream().map(NodeStatus::member).toList();
+  }
+
+  /// A node's seat among the voters.
+  public Optional<MasterStatus> seat(NodeId node) {
+    return masters.stream().filter(seat -> seat.master().id().node().equals(node)).findFirst();
+  }
+
+  public boolean leads(NodeId node) {
+    return seat(node).filter(MasterStatus::leads).isPresent();
+  }
+
+  /// The number of failure domains that are meant to keep data, lost ones included.
+  public long domains() {
+    return members().stream()
+        .filter(member -> member.has(Role.STORAGE) && member.standing() == Standing.SERVING)
+        .map(Member::domain)
+        .distinct()
+        .count();
+  }
+
+  /// The member that a person means by its id, its brief id, or a unique beginning of either.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT when no member or several have such a name
+  public Member named(String name) {
+    List<Member> found =
+        members().stream()
+            .filter(member ->
+                member.id().brief().startsWith(name) || member.id().toString().startsWith(name))
+            .toList();
+    if (found.size() == 1 && !name.isEmpty()) {
+      return found.getFirst();
+    }
+    throw new MillraceException(
+        ErrorCode.INVALID_ARGUMENT,
+        "node '"
+            + Text.printable(name)
+            + "': "
+            + (found.size() > 1 ? "several ids begin like this" : "no such node")
+            + ": copy its id from 'millrace nodes'");
+  }
+}

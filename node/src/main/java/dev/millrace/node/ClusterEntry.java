@@ -1,0 +1,158 @@
+package dev.millrace.node;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.NodeAccess.Waiting;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.api.BearerToken;
+import dev.millrace.client.remote.Gateway;
+import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.node.home.GatewayList;
+import dev.millrace.node.home.Home;
+import dev.millrace.node.home.RunningNode;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Finds the gateways of a cluster through a home. In this order, they are: the node that runs on
+/// the home, those in its file `gateways`, or else those of `millrace local` in `local/1…N`.
+final class ClusterEntry {
+  /// The folder of the homes that `millrace local` makes.
+  static final String LOCAL = "local";
+
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  private final Path folder;
+
+  ClusterEntry(Path folder) {
+    this.folder = folder;
+  }
+
+  /// Connects to the cluster. Waits while it starts on this machine.
+  ///
+  /// @return empty when `millrace local` has ended, and the home has files of its own
+  /// @throws MillraceException UNAVAILABLE, CANCELLED
+  Optional<Millrace> open(Waiting waiting) {
+    awaitStart(waiting);
+    if (!listed() && Files.exists(folder.resolve("catalog")) && ofLocal().isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(RemoteMillrace.ofCluster(this::gateways));
+  }
+
+  private boolean listed() {
+    return Files.exists(folder.resolve(GatewayList.NAME));
+  }
+
+  private void awaitStart(Waiting waiting) {
+    Clock clock = Clock.system();
+    long startNanos = clock.nanoTime();
+    for (boolean told = false; starting(); told = true) {
+      if (Duration.ofNanos(clock.nanoTime() - startNanos).compareTo(waiting.limit()) >= 0) {
+        throw new MillraceException(
+            ErrorCode.UNAVAILABLE,
+            "home " + folder + ": its cluster is still starting: wait longer with --wait");
+      }
+      if (!told) {
+        waiting.told().accept("home " + folder + ": waiting until its cluster is ready");
+      }
+      waiting.stop().pause(PAUSE);
+    }
+  }
+
+  private boolean starting() {
+    if (listed()) {
+      return Files.exists(RunningNode.tokenFile(folder))
+          && running(folder).isEmpty()
+          && Home.holder(folder).isPresent()
+          && !anyListens();
+    }
+    try {
+      long pid =
+          Long.parseLong(Files.readString(folder.resolve(LOCAL).resolve("starting")).strip());
+      return ProcessHandle.of(pid).isPresent();
+    } catch (IOException | NumberFormatException _) {
+      return false;
+    }
+  }
+
+  /// The node of this home may not be a gateway, and is not needed when another one runs.
+  private boolean anyListens() {
+    for (URI address : GatewayList.read(folder)) {
+      try (Socket socket = new Socket()) {
+        socket.connect(
+            new InetSocketAddress(address.getHost(), Math.max(0, address.getPort())),
+            (int) PAUSE.toMillis());
+        return true;
+      } catch (IOException _) {
+        // the next one
+      }
+    }
+    return false;
+  }
+
+  private List<Gateway> gateways() {
+    List<Gateway> found = listed() ? ofList() : ofLocal();
+    if (found.isEmpty()) {
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE,
+          "home "
+              + folder
+              + ": no gateway of its cluster runs: start it with 'millrace "
+              + (listed() ? "up" : "local N")
+              + "'");
+    }
+    return found;
+  }
+
+  private List<Gateway> ofList() {
+    if (!Files.exists(RunningNode.tokenFile(folder))) {
+      throw new MillraceException(
+          ErrorCode.UNAUTHENTICATED,
+          "home "
+              + folder
+              + ": it has no token for the cluster's API: run the command at a gateway, or copy the file 'token' from a gateway's home");
+    }
+    BearerToken token = BearerToken.read(RunningNode.tokenFile(folder));
+    Map<URI, Gateway> found = new LinkedHashMap<>();
+    running(folder).ifPresent(own -> found.put(own.address(), own));
+    for (URI address : GatewayList.read(folder)) {
+      found.putIfAbsent(address, new Gateway(address, Optional.empty(), token, false));
+    }
+    return List.copyOf(found.values());
+  }
+
+  private List<Gateway> ofLocal() {
+    Path local = folder.resolve(LOCAL);
+    String[] names = local.toFile().list();
+    return Stream.ofNullable(names)
+        .flatMap(Arrays::stream)
+        .sorted()
+        .map(local::resolve)
+        .filter(Files::isDirectory)
+        .flatMap(home -> running(home).stream())
+        .toList();
+  }
+
+  private Optional<Gateway> running(Path home) {
+    return RunningNode.find(home)
+        .filter(RunningNode::alive)
+        .map(node ->
+            new Gateway(
+                node.address(),
+                Optional.of(RunningNode.socket(home)),
+                BearerToken.read(RunningNode.tokenFile(home)),
+                home.equals(folder)));
+  }
+}

@@ -1,0 +1,84 @@
+package dev.millrace.node.cluster;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Admin;
+import dev.millrace.client.ClusterAdmin;
+import dev.millrace.model.DiskInfo;
+import dev.millrace.model.NodeInfo;
+import dev.millrace.model.ScrubSummary;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.ClusterView;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+
+/// The administration at a gateway of a cluster. Disks and the sandbox are those of this node, a
+/// scrub goes to every storage node, and the leading master answers the rest.
+final class GatewayAdmin implements Admin {
+  private static final ScrubSummary NOTHING = new ScrubSummary(0, 0, List.of(), 0);
+
+  private final Admin own;
+  private final Admin leader;
+  private final ClusterView view;
+  private final Function<Member, Admin> members;
+
+  GatewayAdmin(Admin own, Admin leader, ClusterView view, Function<Member, Admin> members) {
+    this.own = own;
+    this.leader = leader;
+    this.view = view;
+    this.members = members;
+  }
+
+  @Override
+  public List<NodeInfo> nodes() {
+    return own.nodes();
+  }
+
+  @Override
+  public ClusterAdmin cluster() {
+    return leader.cluster();
+  }
+
+  @Override
+  public DiskInfo addDisk(String path) {
+    return own.addDisk(path);
+  }
+
+  @Override
+  public KeyRotation rotateKey() {
+    return leader.rotateKey();
+  }
+
+  @Override
+  public ScrubSummary scrub() {
+    return own.scrub();
+  }
+
+  @Override
+  public List<NodeScrub> scrubAll() {
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<CompletableFuture<NodeScrub>> scrubs =
+          view.map().with(Role.STORAGE).stream()
+              .map(member -> CompletableFuture.supplyAsync(() -> scrubAt(member), threads))
+              .toList();
+      return scrubs.stream().map(CompletableFuture::join).toList();
+    }
+  }
+
+  private NodeScrub scrubAt(Member member) {
+    try {
+      return new NodeScrub(member.id(), members.apply(member).scrub(), Optional.empty());
+    } catch (MillraceException e) {
+      return new NodeScrub(member.id(), NOTHING, Optional.of(String.valueOf(e.getMessage())));
+    }
+  }
+
+  @Override
+  public Checkup doctor() {
+    return own.doctor();
+  }
+}

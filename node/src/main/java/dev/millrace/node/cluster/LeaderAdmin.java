@@ -1,0 +1,201 @@
+package dev.millrace.node.cluster;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.ClusterAdmin;
+import dev.millrace.cluster.Copies;
+import dev.millrace.cluster.JoinTokens;
+import dev.millrace.cluster.Roster;
+import dev.millrace.content.LocalFiles;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.Standing;
+import dev.millrace.model.cluster.TokenInfo;
+import dev.millrace.net.Term;
+import dev.millrace.net.Voters;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// The administration of a cluster at its leading master, for one term. Thread-safe.
+public final class LeaderAdmin implements ClusterAdmin {
+  private static final int MOST_TOKEN_USES = 1024;
+  private static final Duration LONGEST_TOKEN_LIFE = Duration.ofDays(365);
+
+  private final Term term;
+  private final Roster roster;
+  private final JoinTokens tokens;
+  private final Copies copies;
+  private final Voters voters;
+  private final Supplier<List<Problem>> moreProblems;
+  private final AtomicBoolean changing = new AtomicBoolean();
+
+  /// @param moreProblems those of the leader's other duties
+  public LeaderAdmin(
+      Term term,
+      Roster roster,
+      JoinTokens tokens,
+      Copies copies,
+      Voters voters,
+      Supplier<List<Problem>> moreProblems) {
+    this.term = term;
+    this.roster = roster;
+    this.tokens = tokens;
+    this.copies = copies;
+    this.voters = voters;
+    this.moreProblems = moreProblems;
+  }
+
+  @Override
+  public Optional<ClusterStatus> status() {
+    term.confirm();
+    List<Problem> problems =
+        Stream.of(copies.problems(), roster.problems(), voters.problems(), moreProblems.get())
+            .flatMap(List::stream)
+            .sorted(Comparator.comparing(Problem::reminder))
+            .toList();
+    return Optional.of(
+        new ClusterStatus(roster.nodes(), voters.list(), copies.redundancy(), problems));
+  }
+
+  @Override
+  public String createToken(Set<Role> roles, int uses, Duration life) {
+    if (roles.isEmpty()
+        || uses < 1
+        || uses > MOST_TOKEN_USES
+        || !life.isPositive()
+        || life.compareTo(LONGEST_TOKEN_LIFE) > 0) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "token: not within the limits: give it a role, 1 to "
+              + MOST_TOKEN_USES
+              + " uses, and a life of up to "
+              + LONGEST_TOKEN_LIFE.toDays()
+              + " days");
+    }
+    return tokens.create(roles, uses, life);
+  }
+
+  @Override
+  public List<TokenInfo> tokens() {
+    term.confirm();
+    return tokens.list();
+  }
+
+  @Override
+  public void revokeToken(String id) {
+    tokens.revoke(id);
+  }
+
+  @Override
+  public void addMasters(List<NodeId> nodes) {
+    change(() -> {
+      List<Member> added =
+          nodes.stream()
+              .distinct()
+              .map(this::member)
+              .filter(member -> !member.has(Role.MASTER))
+              .toList();
+      for (Member member : added) {
+        if (member.liveness() == Liveness.LOST || member.standing() != Standing.SERVING) {
+          throw refusal(member.id(), "it is " + member.state(), "choose an open node as a master");
+        }
+      }
+      for (Member member : added) {
+        Set<Role> roles = new HashSet<>(member.roles());
+        roles.add(Role.MASTER);
+        roster.setRoles(member.id(), roles);
+      }
+    });
+  }
+
+  @Override
+  public void removeMaster(NodeId node) {
+    change(() -> {
+      Set<Role> roles = new HashSet<>(member(node).roles());
+      if (!roles.remove(Role.MASTER)) {
+        throw refusal(node, "it is not a master", "choose one from 'millrace masters'");
+      }
+      voters.remove(node);
+      roster.setRoles(node, roles);
+    });
+  }
+
+  @Override
+  public void drain(NodeId node) {
+    change(() -> copies.drain(member(node).id()));
+  }
+
+  @Override
+  public void remove(NodeId node, boolean lost) {
+    change(() -> {
+      Member member = member(node);
+      if (member.has(Role.MASTER)) {
+        throw refusal(
+            node, "it is a master", "run 'millrace masters remove " + node.brief() + "' first");
+      }
+      if (member.has(Role.GATEWAY)
+          && members().filter(other -> other.has(Role.GATEWAY)).count() == 1) {
+        throw refusal(node, "it is the last gateway", "join another one first");
+      }
+      copies.checkRemoval(node, lost);
+      roster.remove(node);
+    });
+  }
+
+  @Override
+  public Bucket setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites) {
+    return term.catalog()
+        .execute(
+            new CatalogCommand.SetBucketPolicy(bucket, LocalFiles.supported(policy), fullWrites));
+  }
+
+  /// Runs one change at a time. Two removals that are each safe may not be safe together.
+  private void change(Runnable change) {
+    term.confirm();
+    if (!changing.compareAndSet(false, true)) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "cluster: another change of its members is under way: try again when that is done");
+    }
+    try {
+      change.run();
+    } finally {
+      changing.set(false);
+    }
+  }
+
+  private Stream<Member> members() {
+    return roster.nodes().stream().map(NodeStatus::member);
+  }
+
+  private Member member(NodeId node) {
+    return members()
+        .filter(member -> member.id().equals(node))
+        .findFirst()
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.INVALID_ARGUMENT,
+                "node " + node.brief() + ": no such node: see 'millrace nodes'"));
+  }
+
+  private static MillraceException refusal(NodeId node, String why, String remedy) {
+    return new MillraceException(
+        ErrorCode.PRECONDITION_FAILED, "node " + node.brief() + ": " + why + ": " + remedy);
+  }
+}
