@@ -1,4 +1,6 @@
 package dev.millrace.client;
+import dev.millrace.model.ReadStats;
+import java.util.Optional;
 
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
@@ -20,6 +22,9 @@ public interface OpenObject extends AutoCloseable {
   ///   IO_ERROR when the sink fails
   void writeTo(OutputStream sink);
 
-  @Override
+  /// Where the bytes came from, after [#writeTo]; absent when a gateway has fetched them.
+default Optional<ReadStats> stats() { return Optional.empty(); }
+
+@Override
   void close();
 }

@@ -1,5 +1,12 @@
 package dev.millrace.content;
+import dev.millrace.base.Limits;
+import dev.millrace.base.Waits;
+import dev.millrace.model.VolumeId;
+import java.time.Duration;
+import java.util.Optional;
 
+import dev.millrace.base.Clock;
+import dev.millrace.net.BufferPool;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
@@ -14,15 +21,17 @@ import org.slf4j.LoggerFactory;
 
 /// Reads sealed frames of a chunk from a member that has them good. Thread-safe.
 final class ChunkReads {
-  private static final Logger LOG = LoggerFactory.getLogger(ChunkReads.class);
+  private final VolumeRows rows;
+private final StorageNodes nodes;
+private final BufferPool pool;
+private final ReadOrder order;
 
-  private final VolumeMap map;
-  private final StorageNodes nodes;
+ChunkReads(VolumeRows rows, StorageNodes nodes, BufferPool pool) { this.rows = rows; this.nodes = nodes; this.pool = pool; this.order = new ReadOrder(nodes::reach); }
 
-  ChunkReads(VolumeMap map, StorageNodes nodes) {
-    this.map = map;
-    this.nodes = nodes;
-  }
+/// Whether this process has a copy of the chunk, as far as it knows.
+boolean isHere(ChunkId chunk) {
+ return rows.volume(chunk.volume()).members().stream().anyMatch(member -> nodes.reach(member) == StorageNodes.Reach.SELF);
+}
 
   /// Takes the frames that a member gave.
   @FunctionalInterface
@@ -36,55 +45,33 @@ final class ChunkReads {
   /// Frames to read.
   record Run(ChunkId chunk, int firstFrame, int frameCount) {}
 
-  /// Reads a run from one member after the other until `taker` accepts it. Taking may begin again
+  /// A run, the buffer for it, and who takes it from there.
+@SuppressWarnings("ArrayRecordComponent") // bulk bytes, lent; never compared
+record Wanted(Run run, byte[] sealed, Taker taker, ReadTally tally) {}
+
+/// Reads a run from the members until its taker accepts it. Taking may begin again
   /// with another member's frames after it has failed.
   ///
   /// @throws MillraceException CORRUPT_DATA when no member's copy is good, naming each; UNAVAILABLE
   ///   when that may change
-  void read(Run run, byte[] sealed, Taker taker) {
-    List<MillraceException> failures = new ArrayList<>();
-    Volume volume = map.volume(run.chunk().volume());
-    if (readFrom(volume.members(), volume, run, sealed, taker, failures)) {
-      return;
-    }
-    // Repair may have moved the volume since the map was read.
-    Volume fresh = map.refresh(run.chunk().volume());
-    List<NodeId> others = new ArrayList<>(fresh.members());
-    others.removeAll(volume.members());
-    if (!readFrom(others, fresh, run, sealed, taker, failures)) {
-      throw noCopy(run, failures);
-    }
+  void read(Wanted wanted) {
+ VolumeId volume = wanted.run().chunk().volume();
+ Retries retries = new Retries(wanted.run().frameCount() * Limits.FRAME_BYTES);
+ for (boolean first = true; ; first = false) {
+  HedgedRead read = new HedgedRead(nodes, order, pool, wanted, retries.patienceNanos());
+  // Repair may have moved the volume since its row was read.
+  if (read.from(rows.volume(volume)) || read.from(rows.refresh(volume))) { return; }
+  List<ErrorCode> codes = read.failures().stream().filter(MemberFailure::remote).map(MemberFailure::code).toList();
+  boolean timedOut = codes.contains(ErrorCode.TIMEOUT);
+  // A slow node is worth waiting for. One that is down gets a second try only.
+  boolean hope = timedOut || codes.contains(ErrorCode.BUSY) || (first && codes.contains(ErrorCode.UNAVAILABLE));
+  Optional<Duration> pause = retries.failed(Clock.system().nanoTime(), timedOut);
+  if (!hope || pause.isEmpty()) {
+   throw noCopy(wanted.run(), read.failures().stream().map(MemberFailure::reason).toList());
   }
-
-  private boolean readFrom(
-      List<NodeId> members,
-      Volume volume,
-      Run run,
-      byte[] sealed,
-      Taker taker,
-      List<MillraceException> failures) {
-    ChunkContext context = ChunkContext.of(volume.epoch());
-    for (NodeId member : members) {
-      try {
-        nodes.chunks(member).read(context, run.chunk(), run.firstFrame(), run.frameCount(), sealed);
-        taker.take(sealed);
-        return true;
-      } catch (MillraceException e) {
-        if (e.code() == ErrorCode.INTERRUPTED) {
-          throw e;
-        }
-        LOG.warn(
-            "event=copy-bad chunk={} frame={} node={} code={} reason=\"{}\"",
-            run.chunk(),
-            run.firstFrame(),
-            member,
-            e.code(),
-            e.getMessage());
-        failures.add(e);
-      }
-    }
-    return false;
-  }
+  Waits.pause("read", pause.get());
+ }
+}
 
   private static MillraceException noCopy(Run run, List<MillraceException> failures) {
     StringBuilder reasons = new StringBuilder();
@@ -117,7 +104,7 @@ final class ChunkReads {
 
   /// Whether a copy that failed so may be good after all. An I/O error is the disk's last word on
   /// these bytes.
-  private static boolean mayChange(ErrorCode code) {
-    return code.kind() == ErrorCode.Kind.RETRYABLE;
+  static boolean mayChange(ErrorCode code) {
+    return code.kind() == ErrorCode.Kind.RETRYABLE || code == ErrorCode.BUSY;
   }
 }

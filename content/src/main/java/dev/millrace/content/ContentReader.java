@@ -1,4 +1,5 @@
 package dev.millrace.content;
+import dev.millrace.model.ReadStats;
 
 import java.io.OutputStream;
 
@@ -17,4 +18,7 @@ public interface ContentReader {
   /// @throws dev.millrace.base.MillraceException IO_ERROR with the sink's `IOException` as cause
   ///   when the sink fails
   void transferTo(long position, long length, OutputStream sink);
+
+/// Where the bytes came from that were read so far.
+default ReadStats stats() { return ReadStats.NONE; }
 }

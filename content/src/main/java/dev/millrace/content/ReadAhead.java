@@ -29,10 +29,7 @@ final class ReadAhead<T> {
     return new ReadAhead<>(task);
   }
 
-  /// One that has ended, with nothing.
-  static <T> ReadAhead<T> none() {
-    return now(Optional::empty);
-  }
+  
 
   Optional<T> await() {
     try {

@@ -1,4 +1,7 @@
 package dev.millrace.content;
+import dev.millrace.model.ReadStats;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
@@ -20,13 +23,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Reads content frame by frame. A run of up to eight frames is fetched at once. Once fetching is
-/// slow, for a disk or a network, the next run is fetched while one is opened and written to a
+/// slow, for a disk or a network, further runs are fetched while one is opened and written to a
 /// sink; from memory it isn't worth the change of thread.
 final class SealedContentReader implements ContentReader {
   /// A run of a MiB takes a third of this from the page cache.
   private static final long SLOW_NANOS = 1_000_000;
 
-  private final ChunkReads reads;
+  /// The runs that are held at once: from a disk of this node, and from other nodes. The latter gives each of three members two requests while one run is written.
+private static final int DISK_WINDOW = 2;
+
+private static final int NETWORK_WINDOW = 7;
+
+private final ReadTally tally = new ReadTally();
+private final ChunkReads reads;
   private final BufferPool pool;
   private final Clock clock;
   private final DataKey dataKey;
@@ -71,7 +80,9 @@ final class SealedContentReader implements ContentReader {
     return sizeBytes;
   }
 
-  private void checkRange(long position, long length) {
+  @Override public ReadStats stats() { return tally.stats(); }
+
+private void checkRange(long position, long length) {
     if (position < 0 || length < 0 || position > sizeBytes - length) {
       throw new MillraceException(
           ErrorCode.INVALID_RANGE,
@@ -122,67 +133,71 @@ final class SealedContentReader implements ContentReader {
       write(sink, open(inline), (int) position, (int) length);
       return;
     }
-    byte[] sealed = pool.acquire(framesSpanned(position, length));
-    try {
-      Piece piece = first(position, length, sealed);
-      while (piece != null) {
-        long begin = clock.nanoTime();
-        ReadAhead<MillraceException> fetched = fetchNow(piece, sealed);
-        boolean slow = clock.nanoTime() - begin >= SLOW_NANOS;
-        Piece next = next(piece, position + length, sealed);
-        Optional<byte[]> second =
-            slow && next != null ? pool.tryAcquire(Size.of(sealed)) : Optional.empty();
-        if (second.isPresent()) {
-          try {
-            transferAhead(piece, fetched, position + length, sealed, second.get(), sink);
-          } finally {
-            pool.release(second.get());
-          }
-          return;
-        }
-        write(piece, fetched, sealed, sink);
-        piece = next;
-      }
-    } finally {
-      pool.release(sealed);
-    }
-  }
+    try (Window window = new Window(position, length)) { window.transferTo(sink); }
+}
 
-  /// @param fetched what became of reading the first piece into `first`
-  private void transferAhead(
-      Piece start,
-      ReadAhead<MillraceException> fetched,
-      long end,
-      byte[] first,
-      byte[] second,
-      OutputStream sink) {
-    byte[] current = first;
-    byte[] other = second;
-    ReadAhead<MillraceException> ahead = fetched;
-    Piece piece = start;
-    try {
-      while (piece != null) {
-        ReadAhead<MillraceException> now = ahead;
-        now.await();
-        Piece next = next(piece, end, other);
-        ahead = next == null ? ReadAhead.none() : fetchAhead(next, other);
-        write(piece, now, current, sink);
-        piece = next;
-        byte[] swap = current;
-        current = other;
-        other = swap;
-      }
-    } finally {
-      ahead.finish();
-    }
+/// A piece that is being fetched into a buffer.
+@SuppressWarnings("ArrayRecordComponent") // bulk bytes, lent; never compared
+private record Fetch(Piece piece, byte[] sealed, ReadAhead<MillraceException> outcome) {}
+
+/// The pieces of one transfer that were asked for and are not written yet.
+private final class Window implements AutoCloseable {
+ private final long end;
+ private final Size size;
+ private final Deque<Fetch> fetches = new ArrayDeque<>();
+ private final Deque<byte[]> idle = new ArrayDeque<>();
+ private @Nullable Piece next;
+ private boolean slow;
+
+ Window(long position, long length) {
+  byte[] sealed = pool.acquire(framesSpanned(position, length));
+  this.end = position + length;
+  this.size = Size.of(sealed);
+  this.next = first(position, length, sealed);
+  idle.add(sealed);
+ }
+
+ void transferTo(OutputStream sink) {
+  for (fill(); !fetches.isEmpty(); fill()) {
+   Fetch oldest = fetches.getFirst();
+   write(oldest.piece(), oldest.outcome(), oldest.sealed(), sink);
+   idle.add(fetches.removeFirst().sealed());
   }
+ }
+
+ private void fill() {
+  for (Piece piece = next; piece != null && hasBufferFor(piece); piece = next) {
+   byte[] sealed = idle.removeFirst();
+   long begin = clock.nanoTime();
+   fetches.add(new Fetch(piece, sealed, slow ? fetchAhead(piece, sealed) : fetchNow(piece, sealed)));
+   slow |= clock.nanoTime() - begin >= SLOW_NANOS;
+   next = next(piece, end, sealed);
+  }
+ }
+
+ private boolean hasBufferFor(Piece piece) {
+  if (idle.isEmpty() && slow && mayGrow(piece)) { pool.tryAcquire(size).ifPresent(idle::add); }
+  return !idle.isEmpty();
+ }
+
+ private boolean mayGrow(Piece piece) {
+  return fetches.size() < DISK_WINDOW || (fetches.size() < NETWORK_WINDOW && pool.hasPlenty() && !reads.isHere(piece.extent().chunk()));
+ }
+
+ @Override
+ public void close() {
+  for (Fetch fetch : fetches) { fetch.outcome().finish(); pool.release(fetch.sealed()); }
+  idle.forEach(pool::release);
+ }
+}
 
   /// Opens a piece that was fetched and writes it; when it is not what was written, reads it once
   /// more from the beginning, with every member.
   private void write(
       Piece piece, ReadAhead<MillraceException> fetched, byte[] sealed, OutputStream sink) {
-    Written written = new Written(sink);
-    if (fetched.await().isPresent() || !openIfGood(piece, sealed, written)) {
+    Optional<MillraceException> failure = fetched.await();
+if (failure.isPresent()) { throw failure.get(); }
+Written written = new Written(sink); if ( !openIfGood(piece, sealed, written)) {
       read(piece, sealed, bytes -> openTo(piece, bytes, written));
     }
   }
@@ -191,7 +206,7 @@ final class SealedContentReader implements ContentReader {
   /// chunks.
   private void read(Piece piece, byte[] sealed, ChunkReads.Taker taker) {
     try {
-      reads.read(piece.run(), sealed, taker);
+      reads.read(new ChunkReads.Wanted(piece.run(), sealed, taker, tally));
     } catch (MillraceException e) {
       throw switch (e.code()) {
         case CORRUPT_DATA ->
@@ -218,7 +233,7 @@ final class SealedContentReader implements ContentReader {
 
   private Optional<MillraceException> fetch(Piece piece, byte[] sealed) {
     try {
-      reads.read(piece.run(), sealed, _ -> {});
+      read(piece, sealed, _ -> {});
       return Optional.empty();
     } catch (MillraceException e) {
       return Optional.of(e);

@@ -65,10 +65,9 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
     this.clock = clock;
     this.writers = new WritersAtWork(clock);
     this.keys = keys;
-    this.map = new VolumeMap(catalog);
+    this.map = new VolumeMap(catalog, nodes, clock);
     this.members = new Members(nodes);
-    this.reads = new ChunkReads(map, nodes);
-    this.pool = new BufferPool(bufferBudgetBytes);
+    this.pool = new BufferPool(bufferBudgetBytes); this.reads = new ChunkReads(map, nodes, pool);
     this.sender = new ChunkSender(leases, map, members, new RecoveryCodec(keys), ids);
     ThreadPoolExecutor md5 = digesters(Runtime.getRuntime().availableProcessors());
     this.tools = new SealedContentWriter.Tools(pool, ids, () -> new Md5Lane(md5), writers);

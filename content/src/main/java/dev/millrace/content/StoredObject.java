@@ -1,4 +1,6 @@
 package dev.millrace.content;
+import dev.millrace.model.ReadStats;
+import java.util.Optional;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -24,7 +26,9 @@ record StoredObject(ObjectInfo info, ByteRange.Resolved part, ContentReader cont
     }
   }
 
-  @Override
+  @Override public Optional<ReadStats> stats() { return Optional.of(content.stats()); }
+
+@Override
   public void close() {
     // Its content holds nothing open.
   }

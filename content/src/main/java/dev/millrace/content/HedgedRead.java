@@ -1,0 +1,184 @@
+package dev.millrace.content;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.Volume;
+import dev.millrace.net.ChunkContext;
+import dev.millrace.net.StorageNodes;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import dev.millrace.net.BufferPool;
+import dev.millrace.base.Clock;
+import dev.millrace.net.StorageNodes.Reach;
+
+/// Asks members for a run of frames until one delivers it. When a member is late, the next one is asked at the same time, and the loser is cancelled. Not thread-safe.
+final class HedgedRead {
+  private static final Logger LOG = LoggerFactory.getLogger(HedgedRead.class);
+
+  private final StorageNodes nodes;
+  private final ReadOrder order;
+  private final BufferPool pool;
+  private final ChunkReads.Wanted wanted;
+  private final long patienceNanos;
+  private final Clock clock = Clock.system();
+  private final Deque<NodeId> waiting = new ArrayDeque<>();
+  private final List<Attempt> running = new ArrayList<>();
+  private final BlockingQueue<Attempt> ended = new LinkedBlockingQueue<>(); // bounded by the members
+  private final List<MemberFailure> failures = new ArrayList<>();
+
+  /// @param patienceNanos the time that each member has
+  HedgedRead(StorageNodes nodes, ReadOrder order, BufferPool pool, ChunkReads.Wanted wanted, long patienceNanos) {
+    this.nodes = nodes;
+    this.order = order;
+    this.pool = pool;
+    this.wanted = wanted;
+    this.patienceNanos = patienceNanos;
+  }
+
+  /// Those of all members that were asked so far.
+  List<MemberFailure> failures() { return failures; }
+
+  /// Asks the members that have not failed yet. False when none of them has a good copy.
+  boolean from(Volume volume) {
+    waiting.addAll(order.order(volume.members(), clock.nanoTime()));
+    failures.forEach(failure -> waiting.remove(failure.member()));
+    try {
+      while (!waiting.isEmpty() || !running.isEmpty()) {
+        if (running.isEmpty()) { start(volume, wanted.sealed(), false); }
+        if (accept(awaitEnd(volume))) { return true; }
+      }
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new MillraceException(ErrorCode.INTERRUPTED, "read: interrupted while waiting for storage: try again", e);
+    } finally {
+      cancelRunning();
+    }
+  }
+
+  private void start(Volume volume, byte[] buffer, boolean borrowed) {
+    Attempt attempt = new Attempt(waiting.removeFirst(), volume.epoch(), buffer, borrowed);
+    running.add(attempt);
+    order.began(attempt.member);
+    if (nodes.reach(attempt.member) == Reach.SELF) {
+      attempt.run();
+    } else {
+      attempt.thread = Thread.ofVirtual().name("millrace-read").start(attempt);
+    }
+  }
+
+  /// Waits until an attempt ends, and starts another one whenever the newest is late.
+  private Attempt awaitEnd(Volume volume) throws InterruptedException {
+    Attempt done = ended.poll();
+    long leastNanos = 0;
+    while (done == null && !waiting.isEmpty()) {
+      done = ended.poll(Math.max(leastNanos, order.hedgeNanos(running.getLast().member)), TimeUnit.NANOSECONDS);
+      if (done == null) {
+        Optional<byte[]> spare = pool.tryAcquire(BufferPool.Size.of(wanted.run().frameCount()));
+        if (spare.isPresent()) {
+          wanted.tally().hedged();
+          start(volume, spare.get(), true);
+        } else {
+          leastNanos = ReadOrder.SHORTEST_HEDGE_NANOS;
+        }
+      }
+    }
+    return done != null ? done : ended.take();
+  }
+
+  private boolean accept(Attempt done) {
+    running.remove(done);
+    try {
+      if (done.failure != null) {
+        failed(done, MemberFailure.reason(done.failure));
+        return false;
+      }
+      cancelRunning();
+      if (done.borrowed) { System.arraycopy(done.buffer, 0, wanted.sealed(), 0, done.length); }
+    } finally {
+      done.release();
+    }
+    try {
+      wanted.taker().take(wanted.sealed());
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.CORRUPT_DATA) { throw e; }
+      failed(done, e);
+      return false;
+    }
+    wanted.tally().delivered(done.member, done.length);
+    return true;
+  }
+
+  private void failed(Attempt attempt, MillraceException reason) {
+    if (reason.code() == ErrorCode.INTERRUPTED) { throw reason; }
+    if (ChunkReads.mayChange(reason.code())) { order.failed(attempt.member, clock.nanoTime()); }
+    LOG.warn("event=copy-bad chunk={} frame={} node={} code={} reason=\"{}\"",
+        wanted.run().chunk(), wanted.run().firstFrame(), attempt.member, reason.code(), reason.getMessage());
+    wanted.tally().replaced();
+    failures.add(new MemberFailure(attempt.member, attempt.thread != null, reason));
+  }
+
+  /// Returns when no buffer is written to any more. The members may be asked again.
+  private void cancelRunning() {
+    for (Attempt loser : running) {
+      Thread thread = loser.thread;
+      if (thread != null) {
+        thread.interrupt();
+        Waits.uninterrupted(thread::join);
+      }
+      loser.release();
+      waiting.addLast(loser.member);
+    }
+    running.clear();
+    ended.clear();
+  }
+
+  /// A request to one member. Its outcome is read after it has passed through [#ended].
+  private final class Attempt implements Runnable {
+    private final NodeId member;
+    private final long epoch;
+    private final byte[] buffer;
+    private final boolean borrowed;
+    private @Nullable Thread thread;
+    private @Nullable Throwable failure;
+    private int length;
+
+    Attempt(NodeId member, long epoch, byte[] buffer, boolean borrowed) {
+      this.member = member;
+      this.epoch = epoch;
+      this.buffer = buffer;
+      this.borrowed = borrowed;
+    }
+
+    @Override
+    public void run() {
+      ChunkReads.Run run = wanted.run();
+      long began = clock.nanoTime();
+      try {
+        ChunkContext context = nodes.context(member, epoch, patienceNanos);
+        length = nodes.chunks(member).read(context, run.chunk(), run.firstFrame(), run.frameCount(), buffer);
+        order.answered(member, clock.nanoTime() - began);
+      } catch (RuntimeException | Error e) {
+        failure = e;
+      } finally {
+        order.ended(member);
+        ended.add(this);
+      }
+    }
+
+    void release() {
+      if (borrowed) { pool.release(buffer); }
+    }
+  }
+}

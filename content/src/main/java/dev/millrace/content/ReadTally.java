@@ -1,0 +1,27 @@
+package dev.millrace.content;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ReadStats;
+import java.util.HashMap;
+import java.util.Map;
+
+/// Counts what happens to the requests of one reader. Thread-safe.
+final class ReadTally {
+  @GuardedBy("this")
+  private final Map<NodeId, Long> bytesByNode = new HashMap<>();
+
+  @GuardedBy("this")
+  private long hedges;
+
+  @GuardedBy("this")
+  private long replaced;
+
+  synchronized void delivered(NodeId node, long bytes) { bytesByNode.merge(node, bytes, Long::sum); }
+
+  synchronized void hedged() { hedges++; }
+
+  synchronized void replaced() { replaced++; }
+
+  synchronized ReadStats stats() { return new ReadStats(bytesByNode, hedges, replaced); }
+}
