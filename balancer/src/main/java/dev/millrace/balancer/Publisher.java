@@ -16,6 +16,7 @@ import dev.millrace.model.Job;
 import dev.millrace.model.JobVersions;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.Stored;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
@@ -98,7 +99,11 @@ final class Publisher {
     for (TaskResult result : results) {
       extents.addAll(result.output().extents());
     }
-    Manifest manifest = new Manifest(extents);
+    Manifest manifest =
+        new Manifest(
+            extents,
+            Shortfall.worst(
+                results.stream().flatMap(result -> result.output().shortfall().stream())));
     return new Stored(
         manifest.sizeBytes(),
         tag(results),

@@ -1,10 +1,10 @@
 package dev.millrace.client;
-import dev.millrace.model.ReadStats;
-import java.util.Optional;
 
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ReadStats;
 import java.io.OutputStream;
+import java.util.Optional;
 
 /// A part of one version, opened for reading: what is known of it, and its bytes. Belongs to one
 /// thread.
@@ -23,8 +23,10 @@ public interface OpenObject extends AutoCloseable {
   void writeTo(OutputStream sink);
 
   /// Where the bytes came from, after [#writeTo]; absent when a gateway has fetched them.
-default Optional<ReadStats> stats() { return Optional.empty(); }
+  default Optional<ReadStats> stats() {
+    return Optional.empty();
+  }
 
-@Override
+  @Override
   void close();
 }

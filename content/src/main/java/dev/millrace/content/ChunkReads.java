@@ -1,37 +1,37 @@
 package dev.millrace.content;
-import dev.millrace.base.Limits;
-import dev.millrace.base.Waits;
-import dev.millrace.model.VolumeId;
-import java.time.Duration;
-import java.util.Optional;
 
 import dev.millrace.base.Clock;
-import dev.millrace.net.BufferPool;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
 import dev.millrace.model.ChunkId;
-import dev.millrace.model.NodeId;
-import dev.millrace.model.Volume;
-import dev.millrace.net.ChunkContext;
+import dev.millrace.model.VolumeId;
+import dev.millrace.net.BufferPool;
 import dev.millrace.net.StorageNodes;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.Optional;
 
 /// Reads sealed frames of a chunk from a member that has them good. Thread-safe.
 final class ChunkReads {
   private final VolumeRows rows;
-private final StorageNodes nodes;
-private final BufferPool pool;
-private final ReadOrder order;
+  private final StorageNodes nodes;
+  private final BufferPool pool;
+  private final ReadOrder order;
 
-ChunkReads(VolumeRows rows, StorageNodes nodes, BufferPool pool) { this.rows = rows; this.nodes = nodes; this.pool = pool; this.order = new ReadOrder(nodes::reach); }
+  ChunkReads(VolumeRows rows, StorageNodes nodes, BufferPool pool) {
+    this.rows = rows;
+    this.nodes = nodes;
+    this.pool = pool;
+    this.order = new ReadOrder(nodes::reach);
+  }
 
-/// Whether this process has a copy of the chunk, as far as it knows.
-boolean isHere(ChunkId chunk) {
- return rows.volume(chunk.volume()).members().stream().anyMatch(member -> nodes.reach(member) == StorageNodes.Reach.SELF);
-}
+  /// Whether this process has a copy of the chunk, as far as it knows.
+  boolean isHere(ChunkId chunk) {
+    return rows.volume(chunk.volume()).members().stream()
+        .anyMatch(member -> nodes.reach(member) == StorageNodes.Reach.SELF);
+  }
 
   /// Takes the frames that a member gave.
   @FunctionalInterface
@@ -46,32 +46,38 @@ boolean isHere(ChunkId chunk) {
   record Run(ChunkId chunk, int firstFrame, int frameCount) {}
 
   /// A run, the buffer for it, and who takes it from there.
-@SuppressWarnings("ArrayRecordComponent") // bulk bytes, lent; never compared
-record Wanted(Run run, byte[] sealed, Taker taker, ReadTally tally) {}
+  @SuppressWarnings("ArrayRecordComponent") // bulk bytes, lent; never compared
+  record Wanted(Run run, byte[] sealed, Taker taker, ReadTally tally) {}
 
-/// Reads a run from the members until its taker accepts it. Taking may begin again
-  /// with another member's frames after it has failed.
+  /// Reads a run from the members until its taker accepts it. Taking may begin again with another
+  /// member's frames after it has failed.
   ///
   /// @throws MillraceException CORRUPT_DATA when no member's copy is good, naming each; UNAVAILABLE
   ///   when that may change
   void read(Wanted wanted) {
- VolumeId volume = wanted.run().chunk().volume();
- Retries retries = new Retries(wanted.run().frameCount() * Limits.FRAME_BYTES);
- for (boolean first = true; ; first = false) {
-  HedgedRead read = new HedgedRead(nodes, order, pool, wanted, retries.patienceNanos());
-  // Repair may have moved the volume since its row was read.
-  if (read.from(rows.volume(volume)) || read.from(rows.refresh(volume))) { return; }
-  List<ErrorCode> codes = read.failures().stream().filter(MemberFailure::remote).map(MemberFailure::code).toList();
-  boolean timedOut = codes.contains(ErrorCode.TIMEOUT);
-  // A slow node is worth waiting for. One that is down gets a second try only.
-  boolean hope = timedOut || codes.contains(ErrorCode.BUSY) || (first && codes.contains(ErrorCode.UNAVAILABLE));
-  Optional<Duration> pause = retries.failed(Clock.system().nanoTime(), timedOut);
-  if (!hope || pause.isEmpty()) {
-   throw noCopy(wanted.run(), read.failures().stream().map(MemberFailure::reason).toList());
+    VolumeId volume = wanted.run().chunk().volume();
+    Retries retries = new Retries(wanted.run().frameCount() * Limits.FRAME_BYTES);
+    for (boolean first = true; ; first = false) {
+      HedgedRead read = new HedgedRead(nodes, order, pool, wanted, retries.patienceNanos());
+      // Repair may have moved the volume since its row was read.
+      if (read.from(rows.volume(volume)) || read.from(rows.refresh(volume))) {
+        return;
+      }
+      List<ErrorCode> codes =
+          read.failures().stream().filter(MemberFailure::remote).map(MemberFailure::code).toList();
+      boolean timedOut = codes.contains(ErrorCode.TIMEOUT);
+      // A slow node is worth waiting for. One that is down gets a second try only.
+      boolean hope =
+          timedOut
+              || codes.contains(ErrorCode.BUSY)
+              || (first && codes.contains(ErrorCode.UNAVAILABLE));
+      Optional<Duration> pause = retries.failed(Clock.system().nanoTime(), timedOut);
+      if (!hope || pause.isEmpty()) {
+        throw noCopy(wanted.run(), read.failures().stream().map(MemberFailure::reason).toList());
+      }
+      Waits.pause("read", pause.get());
+    }
   }
-  Waits.pause("read", pause.get());
- }
-}
 
   private static MillraceException noCopy(Run run, List<MillraceException> failures) {
     StringBuilder reasons = new StringBuilder();

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Decides what follows when members do not take a chunk: which nodes to avoid, how long to pause, and when to give up. Pure; not thread-safe.
+/// Decides what follows when members do not take a chunk: which nodes to avoid, how long to pause,
+/// and when to give up. Pure; not thread-safe.
 final class ChunkWrite {
   /// How often a disk may fail before the write does. Waiting does not help a disk.
   private static final int MAX_DISK_FAULTS = 4;
@@ -23,13 +24,19 @@ final class ChunkWrite {
   private int diskFaults;
   private int fullVolumes;
 
-  ChunkWrite(int bytes) { this.retries = new Retries(bytes); }
+  ChunkWrite(int bytes) {
+    this.retries = new Retries(bytes);
+  }
 
   /// The nodes that have failed this chunk.
-  Set<NodeId> avoid() { return Set.copyOf(avoid); }
+  Set<NodeId> avoid() {
+    return Set.copyOf(avoid);
+  }
 
   /// The time that the members have for the next try.
-  long patienceNanos() { return retries.patienceNanos(); }
+  long patienceNanos() {
+    return retries.patienceNanos();
+  }
 
   /// What a failure says.
   private enum Cause {
@@ -65,15 +72,25 @@ final class ChunkWrite {
     Map<Cause, MillraceException> causes = new EnumMap<>(Cause.class);
     for (MemberFailure failure : failures) {
       Cause cause = Cause.of(failure);
-      if (cause == Cause.CHUNK) { throw failure.reason(); }
-      if (cause == Cause.DISK || (cause == Cause.NODE && isReported(failure))) { avoid.add(failure.member()); }
+      if (cause == Cause.CHUNK) {
+        throw failure.reason();
+      }
+      if (cause == Cause.DISK || (cause == Cause.NODE && isReported(failure))) {
+        avoid.add(failure.member());
+      }
       causes.putIfAbsent(cause, failure.reason());
     }
     MillraceException disk = causes.remove(Cause.DISK);
-    if (disk != null && ++diskFaults >= MAX_DISK_FAULTS) { throw disk; }
+    if (disk != null && ++diskFaults >= MAX_DISK_FAULTS) {
+      throw disk;
+    }
     MillraceException full = causes.remove(Cause.FULL_VOLUME);
-    if (full != null && ++fullVolumes > MAX_FULL_VOLUMES) { throw full; }
-    if (causes.isEmpty()) { return Duration.ZERO; }
+    if (full != null && ++fullVolumes > MAX_FULL_VOLUMES) {
+      throw full;
+    }
+    if (causes.isEmpty()) {
+      return Duration.ZERO;
+    }
     boolean timedOut = failures.stream().anyMatch(failure -> failure.code() == ErrorCode.TIMEOUT);
     return retries.failed(nowNanos, timedOut).orElseThrow(causes.values().iterator()::next);
   }

@@ -4,12 +4,12 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Extent;
+import dev.millrace.model.Manifest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The chunks of one writer that are being sent or were: at most a few at a time, each on a thread
@@ -20,7 +20,7 @@ final class ChunksUnderWay {
   private static final int MAX_UNDER_WAY = 4;
 
   private final ChunkSender sender;
-  private final Consumer<List<Extent>> free;
+  private final ChunkPlaces places;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
 
@@ -34,10 +34,9 @@ final class ChunksUnderWay {
   @GuardedBy("lock")
   private @Nullable MillraceException failure;
 
-  /// @param free frees chunks that will not be named
-  ChunksUnderWay(ChunkSender sender, Consumer<List<Extent>> free) {
-    this.sender = sender;
-    this.free = free;
+  ChunksUnderWay(ChunkPlaces places, Members members) {
+    this.sender = new ChunkSender(places, members);
+    this.places = places;
   }
 
   /// Waits until another chunk may be sent.
@@ -134,7 +133,7 @@ final class ChunksUnderWay {
   }
 
   /// Waits for all chunks.
-  List<Extent> join() {
+  Manifest join() {
     lock.lock();
     try {
       awaitAtMost(0);
@@ -146,7 +145,7 @@ final class ChunksUnderWay {
         }
         arrived.add(extent);
       }
-      return arrived;
+      return places.manifest(arrived);
     } finally {
       lock.unlock();
     }
@@ -172,7 +171,7 @@ final class ChunksUnderWay {
     } finally {
       lock.unlock();
     }
-    free.accept(arrived);
+    places.free(arrived);
   }
 
   /// Returns when no more than so many are under way, or one has failed.

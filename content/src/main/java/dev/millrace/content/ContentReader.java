@@ -1,6 +1,6 @@
 package dev.millrace.content;
-import dev.millrace.model.ReadStats;
 
+import dev.millrace.model.ReadStats;
 import java.io.OutputStream;
 
 /// Reads the content of one version. Holds no file open and needs no closing. Only verified bytes
@@ -19,6 +19,8 @@ public interface ContentReader {
   ///   when the sink fails
   void transferTo(long position, long length, OutputStream sink);
 
-/// Where the bytes came from that were read so far.
-default ReadStats stats() { return ReadStats.NONE; }
+  /// Where the bytes came from that were read so far.
+  default ReadStats stats() {
+    return ReadStats.NONE;
+  }
 }

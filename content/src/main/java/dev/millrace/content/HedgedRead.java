@@ -1,12 +1,15 @@
 package dev.millrace.content;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Volume;
+import dev.millrace.net.BufferPool;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.StorageNodes;
+import dev.millrace.net.StorageNodes.Reach;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -18,11 +21,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.millrace.net.BufferPool;
-import dev.millrace.base.Clock;
-import dev.millrace.net.StorageNodes.Reach;
 
-/// Asks members for a run of frames until one delivers it. When a member is late, the next one is asked at the same time, and the loser is cancelled. Not thread-safe.
+/// Asks members for a run of frames until one delivers it. When a member is late, the next one is
+/// asked at the same time, and the loser is cancelled. Not thread-safe.
 final class HedgedRead {
   private static final Logger LOG = LoggerFactory.getLogger(HedgedRead.class);
 
@@ -34,11 +35,17 @@ final class HedgedRead {
   private final Clock clock = Clock.system();
   private final Deque<NodeId> waiting = new ArrayDeque<>();
   private final List<Attempt> running = new ArrayList<>();
-  private final BlockingQueue<Attempt> ended = new LinkedBlockingQueue<>(); // bounded by the members
+  private final BlockingQueue<Attempt> ended =
+      new LinkedBlockingQueue<>(); // bounded by the members
   private final List<MemberFailure> failures = new ArrayList<>();
 
   /// @param patienceNanos the time that each member has
-  HedgedRead(StorageNodes nodes, ReadOrder order, BufferPool pool, ChunkReads.Wanted wanted, long patienceNanos) {
+  HedgedRead(
+      StorageNodes nodes,
+      ReadOrder order,
+      BufferPool pool,
+      ChunkReads.Wanted wanted,
+      long patienceNanos) {
     this.nodes = nodes;
     this.order = order;
     this.pool = pool;
@@ -47,7 +54,9 @@ final class HedgedRead {
   }
 
   /// Those of all members that were asked so far.
-  List<MemberFailure> failures() { return failures; }
+  List<MemberFailure> failures() {
+    return failures;
+  }
 
   /// Asks the members that have not failed yet. False when none of them has a good copy.
   boolean from(Volume volume) {
@@ -55,13 +64,18 @@ final class HedgedRead {
     failures.forEach(failure -> waiting.remove(failure.member()));
     try {
       while (!waiting.isEmpty() || !running.isEmpty()) {
-        if (running.isEmpty()) { start(volume, wanted.sealed(), false); }
-        if (accept(awaitEnd(volume))) { return true; }
+        if (running.isEmpty()) {
+          start(volume, wanted.sealed(), false);
+        }
+        if (accept(awaitEnd(volume))) {
+          return true;
+        }
       }
       return false;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new MillraceException(ErrorCode.INTERRUPTED, "read: interrupted while waiting for storage: try again", e);
+      throw new MillraceException(
+          ErrorCode.INTERRUPTED, "read: interrupted while waiting for storage: try again", e);
     } finally {
       cancelRunning();
     }
@@ -83,7 +97,10 @@ final class HedgedRead {
     Attempt done = ended.poll();
     long leastNanos = 0;
     while (done == null && !waiting.isEmpty()) {
-      done = ended.poll(Math.max(leastNanos, order.hedgeNanos(running.getLast().member)), TimeUnit.NANOSECONDS);
+      done =
+          ended.poll(
+              Math.max(leastNanos, order.hedgeNanos(running.getLast().member)),
+              TimeUnit.NANOSECONDS);
       if (done == null) {
         Optional<byte[]> spare = pool.tryAcquire(BufferPool.Size.of(wanted.run().frameCount()));
         if (spare.isPresent()) {
@@ -105,14 +122,18 @@ final class HedgedRead {
         return false;
       }
       cancelRunning();
-      if (done.borrowed) { System.arraycopy(done.buffer, 0, wanted.sealed(), 0, done.length); }
+      if (done.borrowed) {
+        System.arraycopy(done.buffer, 0, wanted.sealed(), 0, done.length);
+      }
     } finally {
       done.release();
     }
     try {
       wanted.taker().take(wanted.sealed());
     } catch (MillraceException e) {
-      if (e.code() != ErrorCode.CORRUPT_DATA) { throw e; }
+      if (e.code() != ErrorCode.CORRUPT_DATA) {
+        throw e;
+      }
       failed(done, e);
       return false;
     }
@@ -121,10 +142,19 @@ final class HedgedRead {
   }
 
   private void failed(Attempt attempt, MillraceException reason) {
-    if (reason.code() == ErrorCode.INTERRUPTED) { throw reason; }
-    if (ChunkReads.mayChange(reason.code())) { order.failed(attempt.member, clock.nanoTime()); }
-    LOG.warn("event=copy-bad chunk={} frame={} node={} code={} reason=\"{}\"",
-        wanted.run().chunk(), wanted.run().firstFrame(), attempt.member, reason.code(), reason.getMessage());
+    if (reason.code() == ErrorCode.INTERRUPTED) {
+      throw reason;
+    }
+    if (ChunkReads.mayChange(reason.code())) {
+      order.failed(attempt.member, clock.nanoTime());
+    }
+    LOG.warn(
+        "event=copy-bad chunk={} frame={} node={} code={} reason=\"{}\"",
+        wanted.run().chunk(),
+        wanted.run().firstFrame(),
+        attempt.member,
+        reason.code(),
+        reason.getMessage());
     wanted.tally().replaced();
     failures.add(new MemberFailure(attempt.member, attempt.thread != null, reason));
   }
@@ -167,7 +197,10 @@ final class HedgedRead {
       long began = clock.nanoTime();
       try {
         ChunkContext context = nodes.context(member, epoch, patienceNanos);
-        length = nodes.chunks(member).read(context, run.chunk(), run.firstFrame(), run.frameCount(), buffer);
+        length =
+            nodes
+                .chunks(member)
+                .read(context, run.chunk(), run.firstFrame(), run.frameCount(), buffer);
         order.answered(member, clock.nanoTime() - began);
       } catch (RuntimeException | Error e) {
         failure = e;
@@ -178,7 +211,9 @@ final class HedgedRead {
     }
 
     void release() {
-      if (borrowed) { pool.release(buffer); }
+      if (borrowed) {
+        pool.release(buffer);
+      }
     }
   }
 }

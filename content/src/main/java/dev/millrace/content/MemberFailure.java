@@ -8,11 +8,15 @@ import dev.millrace.model.NodeId;
 ///
 /// @param remote whether the member is another process
 record MemberFailure(NodeId member, boolean remote, MillraceException reason) {
-  ErrorCode code() { return reason.code(); }
+  ErrorCode code() {
+    return reason.code();
+  }
 
   /// The reason for anything that a member's thread has thrown.
   static MillraceException reason(Throwable thrown) {
-    return thrown instanceof MillraceException known ? known
-        : new MillraceException(ErrorCode.BUG, "chunk: a member's thread died (" + thrown + "): report it", thrown);
+    return thrown instanceof MillraceException known
+        ? known
+        : new MillraceException(
+            ErrorCode.BUG, "chunk: a member's thread died (" + thrown + "): report it", thrown);
   }
 }

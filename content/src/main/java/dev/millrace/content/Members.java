@@ -1,17 +1,19 @@
 package dev.millrace.content;
 
-import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.Extent;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Volume;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.StorageNodes;
-import dev.millrace.net.VolumeLease;
+import dev.millrace.net.StorageNodes.Reach;
 import dev.millrace.wire.SealedChunk;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,60 +21,68 @@ import org.slf4j.LoggerFactory;
 final class Members {
   private static final Logger LOG = LoggerFactory.getLogger(Members.class);
 
+  private static final long DELETE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
   private final StorageNodes nodes;
 
   Members(StorageNodes nodes) {
     this.nodes = nodes;
   }
 
-  /// A member that did not take a chunk.
-  record Failure(NodeId member, MillraceException reason) {}
-
-  /// Stores a chunk at all members in parallel; returns when all of them have answered.
+  /// Stores a chunk at all members in parallel; returns when each has answered or passed its
+  /// deadline.
   ///
   /// @return those that failed; when there is one, others may have the chunk
-  List<Failure> put(VolumeLease lease, SealedChunk chunk) {
-    ChunkContext context = lease.context();
-    NodeId first = lease.volume().members().getFirst();
-    List<NodeId> others = lease.volume().members().subList(1, lease.volume().members().size());
+  List<MemberFailure> put(Volume volume, SealedChunk chunk, long patienceNanos) {
     List<FutureTask<Boolean>> puts = new ArrayList<>();
-    for (NodeId member : others) {
-      FutureTask<Boolean> put =
-          new FutureTask<>(() -> nodes.chunks(member).put(context, chunk), Boolean.TRUE);
+    for (NodeId member : volume.members()) {
+      ChunkContext context = nodes.context(member, volume.epoch(), patienceNanos);
+      puts.add(new FutureTask<>(() -> nodes.chunks(member).put(context, chunk), true));
+    }
+    for (Runnable put : puts.subList(1, puts.size())) {
       Thread.ofVirtual().name("millrace-put").start(put);
-      puts.add(put);
     }
-    List<Failure> failures = new ArrayList<>();
-    try {
-      nodes.chunks(first).put(context, chunk);
-    } catch (MillraceException e) {
-      failures.add(new Failure(first, e));
-    }
+    puts.getFirst().run();
+    List<MemberFailure> failures = new ArrayList<>();
     for (int i = 0; i < puts.size(); i++) {
-      NodeId member = others.get(i);
-      switch (Waiting.forEnd(puts.get(i)).orElse(null)) {
-        case null -> {}
-        case MillraceException reason -> failures.add(new Failure(member, reason));
-        case Throwable bug ->
-            failures.add(
-                new Failure(
-                    member,
-                    new MillraceException(
-                        ErrorCode.BUG, "chunk: a member's thread died: see the log", bug)));
-      }
+      NodeId member = volume.members().get(i);
+      Waiting.forEnd(puts.get(i))
+          .ifPresent(thrown ->
+              failures.add(
+                  new MemberFailure(
+                      member, nodes.reach(member) != Reach.SELF, MemberFailure.reason(thrown))));
     }
     return failures;
   }
 
-  /// Frees a chunk that no one names, wherever it can be reached. What stays is swept later.
-  void free(Volume volume, ChunkId chunk) {
-    ChunkContext context = ChunkContext.of(volume.epoch());
+  /// Frees the chunks of extents that no one names.
+  void free(VolumeRows rows, List<Extent> extents) {
+    extents.stream()
+        .map(Extent::chunk)
+        .collect(Collectors.groupingBy(ChunkId::volume))
+        .forEach((volume, chunks) -> free(rows.volume(volume), chunks));
+  }
+
+  /// Frees chunks that no one names. It does not wait for other nodes. What stays is swept later.
+  void free(Volume volume, List<ChunkId> chunks) {
     for (NodeId member : volume.members()) {
-      try {
-        nodes.chunks(member).delete(context, chunk);
-      } catch (MillraceException e) {
-        LOG.info("event=chunk-left chunk={} node={} reason=\"{}\"", chunk, member, e.getMessage());
+      switch (nodes.reach(member)) {
+        case SELF -> delete(member, volume, chunks);
+        case SAME_MACHINE, NETWORK ->
+            Thread.ofVirtual().name("millrace-free").start(() -> delete(member, volume, chunks));
+        case SILENT -> {}
       }
+    }
+  }
+
+  private void delete(NodeId member, Volume volume, List<ChunkId> chunks) {
+    try {
+      for (ChunkId chunk : chunks) {
+        nodes.chunks(member).delete(nodes.context(member, volume.epoch(), DELETE_NANOS), chunk);
+      }
+    } catch (MillraceException e) {
+      LOG.info(
+          "event=chunks-left volume={} node={} reason=\"{}\"", volume.id(), member, e.getMessage());
     }
   }
 }

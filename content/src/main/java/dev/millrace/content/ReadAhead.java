@@ -29,8 +29,6 @@ final class ReadAhead<T> {
     return new ReadAhead<>(task);
   }
 
-  
-
   Optional<T> await() {
     try {
       return task.get();

@@ -2,6 +2,7 @@ package dev.millrace.content;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.model.NodeId;
+import dev.millrace.net.StorageNodes.Reach;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -12,11 +13,12 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import dev.millrace.net.StorageNodes.Reach;
 
-/// Decides which member of a volume is asked first, and when it is late, from what this process has seen of the nodes. Time is passed in. Thread-safe.
+/// Decides which member of a volume is asked first, and when it is late, from what this process has
+/// seen of the nodes. Time is passed in. Thread-safe.
 ///
-/// A request is hedged after the 95th percentile of its node's times, so that about one in twenty is sent twice (Dean and Barroso, "The Tail at Scale", 2013).
+/// A request is hedged after the 95th percentile of its node's times, so that about one in twenty
+/// is sent twice (Dean and Barroso, "The Tail at Scale", 2013).
 final class ReadOrder {
   static final long SHORTEST_HEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -43,44 +45,63 @@ final class ReadOrder {
   @GuardedBy("this")
   private int turn;
 
-  ReadOrder(Function<NodeId, Reach> reach) { this.reach = reach; }
+  ReadOrder(Function<NodeId, Reach> reach) {
+    this.reach = reach;
+  }
 
-  /// The members in the order in which they are asked: the nearest first, then the least busy. Equal ones take turns. Those that are silent or have just failed come last.
+  /// The members in the order in which they are asked: the nearest first, then the least busy.
+  /// Equal ones take turns. Those that are silent or have just failed come last.
   synchronized List<NodeId> order(List<NodeId> members, long nowNanos) {
-    if (members.size() < 2) { return members; }
+    if (members.size() < 2) {
+      return members;
+    }
     List<Rank> ranks = new ArrayList<>();
     for (NodeId member : members) {
       Seen seen = seen(member);
       Reach how = reach.apply(member);
-      boolean failed = seen.failedNanos.isPresent() && nowNanos - seen.failedNanos.getAsLong() < DISTRUST_NANOS;
+      boolean failed =
+          seen.failedNanos.isPresent() && nowNanos - seen.failedNanos.getAsLong() < DISTRUST_NANOS;
       ranks.add(new Rank(member, failed || how == Reach.SILENT, how, seen.underWay));
     }
     Collections.rotate(ranks, turn--);
-    ranks.sort(Comparator.comparing(Rank::doubtful).thenComparing(Rank::reach).thenComparingInt(Rank::underWay));
+    ranks.sort(
+        Comparator.comparing(Rank::doubtful)
+            .thenComparing(Rank::reach)
+            .thenComparingInt(Rank::underWay));
     return ranks.stream().map(Rank::node).toList();
   }
 
   /// How long a request to a node may take before another member is asked, too.
   synchronized long hedgeNanos(NodeId node) {
-    if (reach.apply(node) == Reach.SILENT) { return 0; }
+    if (reach.apply(node) == Reach.SILENT) {
+      return 0;
+    }
     Seen seen = seen(node);
     long[] times = Arrays.copyOf(seen.timesNanos, Math.clamp(seen.answers, 1, SAMPLES));
     Arrays.sort(times);
     return Math.max(SHORTEST_HEDGE_NANOS, times[(int) (times.length * PERCENTILE)]);
   }
 
-  synchronized void began(NodeId node) { seen(node).underWay++; }
+  synchronized void began(NodeId node) {
+    seen(node).underWay++;
+  }
 
   /// Follows each [#began], whatever the outcome.
-  synchronized void ended(NodeId node) { seen(node).underWay--; }
+  synchronized void ended(NodeId node) {
+    seen(node).underWay--;
+  }
 
   synchronized void answered(NodeId node, long tookNanos) {
     Seen seen = seen(node);
     seen.timesNanos[(int) (seen.answers++ % SAMPLES)] = tookNanos;
   }
 
-  synchronized void failed(NodeId node, long nowNanos) { seen(node).failedNanos = OptionalLong.of(nowNanos); }
+  synchronized void failed(NodeId node, long nowNanos) {
+    seen(node).failedNanos = OptionalLong.of(nowNanos);
+  }
 
   @GuardedBy("this")
-  private Seen seen(NodeId node) { return nodes.computeIfAbsent(node, _ -> new Seen()); }
+  private Seen seen(NodeId node) {
+    return nodes.computeIfAbsent(node, _ -> new Seen());
+  }
 }

@@ -17,11 +17,19 @@ final class ReadTally {
   @GuardedBy("this")
   private long replaced;
 
-  synchronized void delivered(NodeId node, long bytes) { bytesByNode.merge(node, bytes, Long::sum); }
+  synchronized void delivered(NodeId node, long bytes) {
+    bytesByNode.merge(node, bytes, Long::sum);
+  }
 
-  synchronized void hedged() { hedges++; }
+  synchronized void hedged() {
+    hedges++;
+  }
 
-  synchronized void replaced() { replaced++; }
+  synchronized void replaced() {
+    replaced++;
+  }
 
-  synchronized ReadStats stats() { return new ReadStats(bytesByNode, hedges, replaced); }
+  synchronized ReadStats stats() {
+    return new ReadStats(bytesByNode, hedges, replaced);
+  }
 }

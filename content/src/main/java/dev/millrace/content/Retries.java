@@ -7,7 +7,9 @@ import java.util.concurrent.TimeUnit;
 
 /// How long one chunk waits for other nodes, and how often it tries again. Pure; not thread-safe.
 ///
-/// A member has 2 s, and 1 s for each 2 MB. That doubles after a time-out: when all nodes are slow, giving up early would only add to their work. Tries go on for 15 s after the first failure. The leading master finds a lost node in less.
+/// A member has 2 s, and 1 s for each 2 MB. That doubles after a time-out: when all nodes are slow,
+/// giving up early would only add to their work. Tries go on for 15 s after the first failure. The
+/// leading master finds a lost node in less.
 final class Retries {
   private static final long BASE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long NANOS_PER_BYTE = 500;
@@ -22,17 +24,23 @@ final class Retries {
   private OptionalLong firstFailureNanos = OptionalLong.empty();
 
   /// @param bytes that each try moves
-  Retries(int bytes) { this.bytes = bytes; }
+  Retries(int bytes) {
+    this.bytes = bytes;
+  }
 
   /// The time that a member has for the next try.
-  long patienceNanos() { return (BASE_NANOS + bytes * NANOS_PER_BYTE) << Math.min(timeouts, MOST_DOUBLINGS); }
+  long patienceNanos() {
+    return (BASE_NANOS + bytes * NANOS_PER_BYTE) << Math.min(timeouts, MOST_DOUBLINGS);
+  }
 
   /// Notes that a try has failed.
   ///
   /// @return the pause before the next one; absent when the time is over
   Optional<Duration> failed(long nowNanos, boolean timedOut) {
     firstFailureNanos = OptionalLong.of(firstFailureNanos.orElse(nowNanos));
-    if (nowNanos - firstFailureNanos.getAsLong() >= BUDGET_NANOS) { return Optional.empty(); }
+    if (nowNanos - firstFailureNanos.getAsLong() >= BUDGET_NANOS) {
+      return Optional.empty();
+    }
     timeouts += timedOut ? 1 : 0;
     Duration pause = Duration.ofMillis(pauseMillis);
     pauseMillis = Math.clamp(2 * pauseMillis, SHORTEST_PAUSE_MILLIS, LONGEST_PAUSE_MILLIS);

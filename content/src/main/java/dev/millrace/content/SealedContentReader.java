@@ -1,7 +1,4 @@
 package dev.millrace.content;
-import dev.millrace.model.ReadStats;
-import java.util.ArrayDeque;
-import java.util.Deque;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
@@ -9,6 +6,7 @@ import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Content;
 import dev.millrace.model.Extent;
+import dev.millrace.model.ReadStats;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.BufferPool.Size;
 import dev.millrace.wire.SealedChunk;
@@ -16,7 +14,9 @@ import dev.millrace.wire.seal.ChunkCipher;
 import dev.millrace.wire.seal.DataKey;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,13 +29,14 @@ final class SealedContentReader implements ContentReader {
   /// A run of a MiB takes a third of this from the page cache.
   private static final long SLOW_NANOS = 1_000_000;
 
-  /// The runs that are held at once: from a disk of this node, and from other nodes. The latter gives each of three members two requests while one run is written.
-private static final int DISK_WINDOW = 2;
+  /// The runs that are held at once: from a disk of this node, and from other nodes. The latter
+  /// gives each of three members two requests while one run is written.
+  private static final int DISK_WINDOW = 2;
 
-private static final int NETWORK_WINDOW = 7;
+  private static final int NETWORK_WINDOW = 7;
 
-private final ReadTally tally = new ReadTally();
-private final ChunkReads reads;
+  private final ReadTally tally = new ReadTally();
+  private final ChunkReads reads;
   private final BufferPool pool;
   private final Clock clock;
   private final DataKey dataKey;
@@ -80,9 +81,12 @@ private final ChunkReads reads;
     return sizeBytes;
   }
 
-  @Override public ReadStats stats() { return tally.stats(); }
+  @Override
+  public ReadStats stats() {
+    return tally.stats();
+  }
 
-private void checkRange(long position, long length) {
+  private void checkRange(long position, long length) {
     if (position < 0 || length < 0 || position > sizeBytes - length) {
       throw new MillraceException(
           ErrorCode.INVALID_RANGE,
@@ -133,71 +137,85 @@ private void checkRange(long position, long length) {
       write(sink, open(inline), (int) position, (int) length);
       return;
     }
-    try (Window window = new Window(position, length)) { window.transferTo(sink); }
-}
-
-/// A piece that is being fetched into a buffer.
-@SuppressWarnings("ArrayRecordComponent") // bulk bytes, lent; never compared
-private record Fetch(Piece piece, byte[] sealed, ReadAhead<MillraceException> outcome) {}
-
-/// The pieces of one transfer that were asked for and are not written yet.
-private final class Window implements AutoCloseable {
- private final long end;
- private final Size size;
- private final Deque<Fetch> fetches = new ArrayDeque<>();
- private final Deque<byte[]> idle = new ArrayDeque<>();
- private @Nullable Piece next;
- private boolean slow;
-
- Window(long position, long length) {
-  byte[] sealed = pool.acquire(framesSpanned(position, length));
-  this.end = position + length;
-  this.size = Size.of(sealed);
-  this.next = first(position, length, sealed);
-  idle.add(sealed);
- }
-
- void transferTo(OutputStream sink) {
-  for (fill(); !fetches.isEmpty(); fill()) {
-   Fetch oldest = fetches.getFirst();
-   write(oldest.piece(), oldest.outcome(), oldest.sealed(), sink);
-   idle.add(fetches.removeFirst().sealed());
+    try (Window window = new Window(position, length)) {
+      window.transferTo(sink);
+    }
   }
- }
 
- private void fill() {
-  for (Piece piece = next; piece != null && hasBufferFor(piece); piece = next) {
-   byte[] sealed = idle.removeFirst();
-   long begin = clock.nanoTime();
-   fetches.add(new Fetch(piece, sealed, slow ? fetchAhead(piece, sealed) : fetchNow(piece, sealed)));
-   slow |= clock.nanoTime() - begin >= SLOW_NANOS;
-   next = next(piece, end, sealed);
+  /// A piece that is being fetched into a buffer.
+  @SuppressWarnings("ArrayRecordComponent") // bulk bytes, lent; never compared
+  private record Fetch(Piece piece, byte[] sealed, ReadAhead<MillraceException> outcome) {}
+
+  /// The pieces of one transfer that were asked for and are not written yet.
+  private final class Window implements AutoCloseable {
+    private final long end;
+    private final Size size;
+    private final Deque<Fetch> fetches = new ArrayDeque<>();
+    private final Deque<byte[]> idle = new ArrayDeque<>();
+    private @Nullable Piece next;
+    private boolean slow;
+
+    Window(long position, long length) {
+      byte[] sealed = pool.acquire(framesSpanned(position, length));
+      this.end = position + length;
+      this.size = Size.of(sealed);
+      this.next = first(position, length, sealed);
+      idle.add(sealed);
+    }
+
+    void transferTo(OutputStream sink) {
+      for (fill(); !fetches.isEmpty(); fill()) {
+        Fetch oldest = fetches.getFirst();
+        write(oldest.piece(), oldest.outcome(), oldest.sealed(), sink);
+        idle.add(fetches.removeFirst().sealed());
+      }
+    }
+
+    private void fill() {
+      for (Piece piece = next; piece != null && hasBufferFor(piece); piece = next) {
+        byte[] sealed = idle.removeFirst();
+        long begin = clock.nanoTime();
+        fetches.add(
+            new Fetch(piece, sealed, slow ? fetchAhead(piece, sealed) : fetchNow(piece, sealed)));
+        slow |= clock.nanoTime() - begin >= SLOW_NANOS;
+        next = next(piece, end, sealed);
+      }
+    }
+
+    private boolean hasBufferFor(Piece piece) {
+      if (idle.isEmpty() && slow && mayGrow(piece)) {
+        pool.tryAcquire(size).ifPresent(idle::add);
+      }
+      return !idle.isEmpty();
+    }
+
+    private boolean mayGrow(Piece piece) {
+      return fetches.size() < DISK_WINDOW
+          || (fetches.size() < NETWORK_WINDOW
+              && pool.hasPlenty()
+              && !reads.isHere(piece.extent().chunk()));
+    }
+
+    @Override
+    public void close() {
+      for (Fetch fetch : fetches) {
+        fetch.outcome().finish();
+        pool.release(fetch.sealed());
+      }
+      idle.forEach(pool::release);
+    }
   }
- }
-
- private boolean hasBufferFor(Piece piece) {
-  if (idle.isEmpty() && slow && mayGrow(piece)) { pool.tryAcquire(size).ifPresent(idle::add); }
-  return !idle.isEmpty();
- }
-
- private boolean mayGrow(Piece piece) {
-  return fetches.size() < DISK_WINDOW || (fetches.size() < NETWORK_WINDOW && pool.hasPlenty() && !reads.isHere(piece.extent().chunk()));
- }
-
- @Override
- public void close() {
-  for (Fetch fetch : fetches) { fetch.outcome().finish(); pool.release(fetch.sealed()); }
-  idle.forEach(pool::release);
- }
-}
 
   /// Opens a piece that was fetched and writes it; when it is not what was written, reads it once
   /// more from the beginning, with every member.
   private void write(
       Piece piece, ReadAhead<MillraceException> fetched, byte[] sealed, OutputStream sink) {
     Optional<MillraceException> failure = fetched.await();
-if (failure.isPresent()) { throw failure.get(); }
-Written written = new Written(sink); if ( !openIfGood(piece, sealed, written)) {
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+    Written written = new Written(sink);
+    if (!openIfGood(piece, sealed, written)) {
       read(piece, sealed, bytes -> openTo(piece, bytes, written));
     }
   }

@@ -4,11 +4,9 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.model.Content;
-import dev.millrace.model.Extent;
 import dev.millrace.model.Stored;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.StorageNodes;
@@ -16,7 +14,6 @@ import dev.millrace.net.VolumeLeases;
 import dev.millrace.wire.seal.MasterKeys;
 import dev.millrace.wire.seal.RecoveryCodec;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -33,7 +30,6 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
 
   private static final long IDLE_SECONDS = 10;
 
-  private final Catalog catalog;
   private final Clock clock;
   private final WritersAtWork writers;
   private final MasterKeys keys;
@@ -41,7 +37,7 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
   private final Members members;
   private final ChunkReads reads;
   private final BufferPool pool;
-  private final ChunkSender sender;
+  private final LeasedPlaces.Tools placing;
   private final SealedContentWriter.Tools tools;
 
   /// A store with a budget that suits the heap.
@@ -61,14 +57,16 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
       IdSource ids,
       Clock clock,
       long bufferBudgetBytes) {
-    this.catalog = catalog;
+
     this.clock = clock;
     this.writers = new WritersAtWork(clock);
     this.keys = keys;
     this.map = new VolumeMap(catalog, nodes, clock);
     this.members = new Members(nodes);
-    this.pool = new BufferPool(bufferBudgetBytes); this.reads = new ChunkReads(map, nodes, pool);
-    this.sender = new ChunkSender(leases, map, members, new RecoveryCodec(keys), ids);
+    this.pool = new BufferPool(bufferBudgetBytes);
+    this.reads = new ChunkReads(map, nodes, pool);
+    this.placing =
+        new LeasedPlaces.Tools(catalog, leases, nodes, map, members, new RecoveryCodec(keys), ids);
     ThreadPoolExecutor md5 = digesters(Runtime.getRuntime().availableProcessors());
     this.tools = new SealedContentWriter.Tools(pool, ids, () -> new Md5Lane(md5), writers);
   }
@@ -109,22 +107,16 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
   public ContentWriter write(WriteOrder order) {
     return new SealedContentWriter(
         tools,
-        order,
+        order.allowInline(),
+        order.md5(),
         keys.unwrap(order.dataKey()),
-        () -> catalog.query(new CatalogQuery.GetBucket(order.bucket())).policy(),
-        new ChunksUnderWay(sender, this::free));
+        new ChunksUnderWay(new LeasedPlaces(placing, order), members));
   }
 
   @Override
   public void discard(Content content) {
     if (content instanceof Content.Chunked chunked) {
-      free(chunked.manifest().extents());
-    }
-  }
-
-  private void free(List<Extent> extents) {
-    for (Extent extent : extents) {
-      members.free(map.volume(extent.chunk().volume()), extent.chunk());
+      members.free(map, chunked.manifest().extents());
     }
   }
 

@@ -4,17 +4,16 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.Limits;
+import dev.millrace.content.ContentWriter.Written;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.ChunkPosition;
 import dev.millrace.model.Content;
 import dev.millrace.model.Manifest;
-import dev.millrace.model.StoragePolicy;
-import dev.millrace.model.WriteOrder;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.BufferPool.Size;
 import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.seal.ChunkCipher;
 import dev.millrace.wire.seal.DataKey;
-import dev.millrace.wire.seal.Recovery;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -40,9 +39,9 @@ final class SealedContentWriter implements ContentWriter {
   record Tools(BufferPool pool, IdSource ids, Supplier<Md5Lane> lanes, WritersAtWork writers) {}
 
   private final Tools tools;
-  private final WriteOrder order;
+  private final boolean allowInline;
   private final DataKey dataKey;
-  private final Supplier<StoragePolicy> policy;
+
   private final @Nullable Md5Lane md5;
   private final ChunksUnderWay underWay;
   private final WritersAtWork.Ticket ticket;
@@ -53,28 +52,22 @@ final class SealedContentWriter implements ContentWriter {
   private int dispatched;
   private long sentBytes;
   private boolean ended;
-  private @Nullable StoragePolicy knownPolicy;
 
-  /// @param policy asked when the first chunk is sent
+  /// @param allowInline as in [dev.millrace.model.WriteOrder]
   SealedContentWriter(
-      Tools tools,
-      WriteOrder order,
-      DataKey dataKey,
-      Supplier<StoragePolicy> policy,
-      ChunksUnderWay underWay) {
+      Tools tools, boolean allowInline, boolean withMd5, DataKey dataKey, ChunksUnderWay underWay) {
     this.tools = tools;
-    this.order = order;
+    this.allowInline = allowInline;
     this.dataKey = dataKey;
-    this.policy = policy;
     this.underWay = underWay;
     this.ticket = tools.writers().begin();
-    this.md5 = order.md5() ? tools.lanes().get() : null;
+    this.md5 = withMd5 ? tools.lanes().get() : null;
   }
 
   @Override
   public void write(byte[] source, int offset, int length) {
     Objects.checkFromIndexSize(offset, length, source.length);
-    Check.that(!ended, "write after the end of %s/%s", order.bucket(), order.key());
+    Check.that(!ended, "write after the end of %d bytes", sentBytes);
     underWay.throwFailure();
     for (int from = offset, end = offset + length; from < end; ) {
       byte[] target = room(end - from);
@@ -150,22 +143,9 @@ final class SealedContentWriter implements ContentWriter {
   }
 
   private void dispatch(byte[] full, boolean lastExtent, boolean lastPiece) {
-    if (knownPolicy == null) {
-      knownPolicy = policy.get();
-    }
-    Recovery recovery =
-        new Recovery(
-            order.bucket(),
-            order.key(),
-            order.version(),
-            order.piece(),
-            dispatched,
-            sentBytes,
-            lastExtent,
-            lastPiece,
-            order.dataKey());
     ChunkSender.Parcel parcel =
-        new ChunkSender.Parcel(full, filled, dataKey, knownPolicy, recovery);
+        new ChunkSender.Parcel(
+            full, dataKey, new ChunkPosition(dispatched, sentBytes, filled, lastExtent, lastPiece));
     underWay.begin();
     CountDownLatch digestDone = digestRest(full);
     buffer = null;
@@ -192,16 +172,16 @@ final class SealedContentWriter implements ContentWriter {
 
   @Override
   public Written finish(boolean lastPiece) {
-    Check.that(!ended, "second end of %s/%s", order.bucket(), order.key());
+    Check.that(!ended, "second end of %d bytes", sentBytes);
     try {
       byte[] held = buffer;
-      if (held != null && order.allowInline() && dispatched == 0 && filled <= Limits.INLINE_BYTES) {
+      if (held != null && allowInline && dispatched == 0 && filled <= Limits.INLINE_BYTES) {
         return inline(held);
       }
       if (held != null) {
         dispatch(held, true, lastPiece);
       }
-      Manifest manifest = new Manifest(underWay.join());
+      Manifest manifest = underWay.join();
       Check.that(
           manifest.sizeBytes() == sentBytes, "%d bytes of %d", manifest.sizeBytes(), sentBytes);
       end();

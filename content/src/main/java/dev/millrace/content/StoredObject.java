@@ -1,6 +1,4 @@
 package dev.millrace.content;
-import dev.millrace.model.ReadStats;
-import java.util.Optional;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -8,7 +6,9 @@ import dev.millrace.base.Text;
 import dev.millrace.client.OpenObject;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ReadStats;
 import java.io.OutputStream;
+import java.util.Optional;
 
 /// A part of a version whose content this process reads itself.
 record StoredObject(ObjectInfo info, ByteRange.Resolved part, ContentReader content)
@@ -26,9 +26,12 @@ record StoredObject(ObjectInfo info, ByteRange.Resolved part, ContentReader cont
     }
   }
 
-  @Override public Optional<ReadStats> stats() { return Optional.of(content.stats()); }
+  @Override
+  public Optional<ReadStats> stats() {
+    return Optional.of(content.stats());
+  }
 
-@Override
+  @Override
   public void close() {
     // Its content holds nothing open.
   }

@@ -1,60 +1,68 @@
 package dev.millrace.content;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.base.Recent;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
 import dev.millrace.net.StorageNodes;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import dev.millrace.base.Clock;
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
-import dev.millrace.model.Volume;
-import dev.millrace.model.VolumeId;
-import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.net.Catalog;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-
 /// Which nodes hold a volume, as this process last read it. Rows change seldom, when repair moves a
 /// volume: a reader that finds no good copy asks again with [#refresh]. Thread-safe.
 final class VolumeMap implements VolumeRows {
-private static final Logger LOG = LoggerFactory.getLogger(VolumeMap.class);
+  private static final Logger LOG = LoggerFactory.getLogger(VolumeMap.class);
 
-private static final int KEPT = 8192;
+  private static final int KEPT = 8192;
 
-/// An older row is still used, and is read again in the background. So readers learn of new members, and never wait for an election.
-private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
+  /// An older row is still used, and is read again in the background. So readers learn of new
+  /// members, and never wait for an election.
+  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-private record Row(Volume volume, long readNanos) {}
+  private record Row(Volume volume, long readNanos) {}
 
-private final Catalog catalog;
-private final StorageNodes nodes;
-private final Clock clock;
-private final Recent<VolumeId, Row> rows = new Recent<>(KEPT);
+  private final Catalog catalog;
+  private final StorageNodes nodes;
+  private final Clock clock;
+  private final Recent<VolumeId, Row> rows = new Recent<>(KEPT);
 
-VolumeMap(Catalog catalog, StorageNodes nodes, Clock clock) { this.catalog = catalog; this.nodes = nodes; this.clock = clock; }
+  VolumeMap(Catalog catalog, StorageNodes nodes, Clock clock) {
+    this.catalog = catalog;
+    this.nodes = nodes;
+    this.clock = clock;
+  }
 
-@Override
-public Volume volume(VolumeId id) {
- Row known = rows.get(id).orElse(null);
- if (known == null) { return refresh(id); }
- if (!nodes.allHere(known.volume()) && clock.nanoTime() - known.readNanos() > FRESH_NANOS) {
-  remember(known.volume()); // One reader asks.
-  Thread.ofVirtual().name("millrace-volume-row").start(() -> tryRefresh(id));
- }
- return known.volume();
-}
+  @Override
+  public Volume volume(VolumeId id) {
+    Row known = rows.get(id).orElse(null);
+    if (known == null) {
+      return refresh(id);
+    }
+    if (!nodes.allHere(known.volume()) && clock.nanoTime() - known.readNanos() > FRESH_NANOS) {
+      remember(known.volume()); // One reader asks.
+      Thread.ofVirtual().name("millrace-volume-row").start(() -> tryRefresh(id));
+    }
+    return known.volume();
+  }
 
-private void tryRefresh(VolumeId id) {
- try { refresh(id); } catch (MillraceException e) {
-  LOG.debug("event=volume-row-kept volume={} reason=\"{}\"", id, e.getMessage());
- }
-}
+  private void tryRefresh(VolumeId id) {
+    try {
+      refresh(id);
+    } catch (MillraceException e) {
+      LOG.debug("event=volume-row-kept volume={} reason=\"{}\"", id, e.getMessage());
+    }
+  }
 
   /// The row as the catalog has it now.
   ///
   /// @throws MillraceException CORRUPT_CATALOG when there is none
-  @Override public Volume refresh(VolumeId id) {
+  @Override
+  public Volume refresh(VolumeId id) {
     Volume row =
         catalog
             .query(new CatalogQuery.GetVolume(id))

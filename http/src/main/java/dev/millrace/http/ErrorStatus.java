@@ -20,7 +20,7 @@ import dev.millrace.base.ErrorCode;
 /// | 501 Not Implemented | `UNSUPPORTED` |
 /// | 503 Service Unavailable | `UNAVAILABLE`, `NOT_LEADER`, `NO_SUCH_SESSION`, `INTERRUPTED`, `STALE_EPOCH`, `BUSY` |
 /// | 504 Gateway Timeout | `TIMEOUT` |
-/// | 507 Insufficient Storage | `DISK_FULL`, `VOLUME_FULL`, `READ_ONLY` |
+/// | 507 Insufficient Storage | `DISK_FULL`, `VOLUME_FULL`, `READ_ONLY`, `TOO_FEW_COPIES` |
 ///
 /// In addition, the server itself answers 404 for an unknown route, 405 for a method that the route
 /// does not have, 411 for an object without length or transfer coding, 421 for an unknown `Host`,
@@ -61,7 +61,7 @@ public final class ErrorStatus {
       case UNSUPPORTED -> 501;
       case UNAVAILABLE, NOT_LEADER, NO_SUCH_SESSION, INTERRUPTED, STALE_EPOCH, BUSY -> 503;
       case TIMEOUT -> 504;
-      case DISK_FULL, VOLUME_FULL, READ_ONLY -> 507;
+      case DISK_FULL, VOLUME_FULL, READ_ONLY, TOO_FEW_COPIES -> 507;
     };
   }
 }

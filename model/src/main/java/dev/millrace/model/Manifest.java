@@ -2,10 +2,19 @@ package dev.millrace.model;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Lists the chunks that contain a version's bytes, in order, with the number of bytes in each. To
 /// concatenate files, concatenate their manifests: no bytes are copied.
-public record Manifest(List<Extent> extents) {
+///
+/// @param shortfall of the chunk with the fewest copies when they were written; repair does not
+///   change it
+public record Manifest(List<Extent> extents, Optional<Shortfall> shortfall) {
+  /// Chunks that were written with all their copies.
+  public Manifest(List<Extent> extents) {
+    this(extents, Optional.empty());
+  }
+
   public Manifest {
     extents = List.copyOf(extents);
   }

@@ -10,5 +10,7 @@ import java.util.Map;
 public record ReadStats(Map<NodeId, Long> bytesByNode, long hedges, long replaced) {
   public static final ReadStats NONE = new ReadStats(Map.of(), 0, 0);
 
-  public ReadStats { bytesByNode = Map.copyOf(bytesByNode); }
+  public ReadStats {
+    bytesByNode = Map.copyOf(bytesByNode);
+  }
 }

@@ -1,6 +1,9 @@
 package dev.millrace.model;
 
 import dev.millrace.base.Check;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Says that bytes are written with fewer copies than their policy asks for.
 ///
@@ -14,5 +17,10 @@ public record Shortfall(int copies, int target, String reason) {
   @Override
   public String toString() {
     return copies + " of " + target + " copies: " + reason;
+  }
+
+  /// The one with the fewest copies.
+  public static Optional<Shortfall> worst(Stream<Shortfall> all) {
+    return all.min(Comparator.comparingInt(Shortfall::copies));
   }
 }

@@ -7,6 +7,7 @@ package dev.millrace.model;
 /// @param piece position of this piece in the version, from 0; a plain file is one piece
 /// @param allowInline whether the result for content of up to 4 KiB may be `Content.Inline`
 /// @param md5 whether to compute the MD5 of the plaintext
+/// @param requireFull whether to fail rather than store fewer copies than the policy asks for
 public record WriteOrder(
     BucketName bucket,
     ObjectKey key,
@@ -14,4 +15,17 @@ public record WriteOrder(
     WrappedKey dataKey,
     int piece,
     boolean allowInline,
-    boolean md5) {}
+    boolean md5,
+    boolean requireFull) {
+  /// An order that leaves it to the bucket whether all copies are required.
+  public WriteOrder(
+      BucketName bucket,
+      ObjectKey key,
+      VersionId version,
+      WrappedKey dataKey,
+      int piece,
+      boolean allowInline,
+      boolean md5) {
+    this(bucket, key, version, dataKey, piece, allowInline, md5, false);
+  }
+}

@@ -1,6 +1,6 @@
 package dev.millrace.net;
-import dev.millrace.base.Bytes;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Volume;
@@ -38,10 +38,12 @@ public interface StorageNodes {
     return true;
   }
 
-/// The context of a call that begins now.
-///
-/// @param patienceNanos how long it may take when the node is another process
-default ChunkContext context(NodeId node, long epoch, long patienceNanos) {
- return reach(node) == Reach.SELF ? ChunkContext.of(epoch) : new ChunkContext(Clock.system().nanoTime() + patienceNanos, Bytes.EMPTY, epoch);
-}
+  /// The context of a call that begins now.
+  ///
+  /// @param patienceNanos how long it may take when the node is another process
+  default ChunkContext context(NodeId node, long epoch, long patienceNanos) {
+    return reach(node) == Reach.SELF
+        ? ChunkContext.of(epoch)
+        : new ChunkContext(Clock.system().nanoTime() + patienceNanos, Bytes.EMPTY, epoch);
+  }
 }

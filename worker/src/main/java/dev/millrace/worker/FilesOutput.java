@@ -14,6 +14,7 @@ import dev.millrace.model.Extent;
 import dev.millrace.model.JobVersions;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.TaskFile;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.WriteOrder;
@@ -55,6 +56,7 @@ final class FilesOutput extends TaskOutput {
   private final Deque<Ending> ending = new ArrayDeque<>();
   private final List<TaskFile> ended = new ArrayList<>();
   private final List<Extent> extents = new ArrayList<>();
+  private final Set<Shortfall> shortfalls = new HashSet<>();
   private @Nullable Begun open;
   private long tableBytes = FileTable.HEAD_BYTES;
 
@@ -128,6 +130,7 @@ final class FilesOutput extends TaskOutput {
     }
     Manifest manifest = manifest(written);
     extents.addAll(manifest.extents());
+    manifest.shortfall().ifPresent(shortfalls::add);
     TaskFile file =
         new TaskFile(
             first.file().name(),
@@ -167,7 +170,9 @@ final class FilesOutput extends TaskOutput {
     while (!ending.isEmpty()) {
       takeFirst();
     }
-    Part part = new Part(new Manifest(extents), FileTable.write(ended));
+    Part part =
+        new Part(
+            new Manifest(extents, Shortfall.worst(shortfalls.stream())), FileTable.write(ended));
     extents.clear(); // they belong to the result now
     return part;
   }

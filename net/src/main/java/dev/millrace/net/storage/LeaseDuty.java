@@ -7,6 +7,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.net.Registration;
 import dev.millrace.net.Term;
@@ -81,8 +82,8 @@ public final class LeaseDuty implements Registration {
       return new LeaseAnswer(
           Optional.of(lease.volume()),
           Duration.ofNanos(lease.untilNanos() - clock.nanoTime()),
-          0,
-          "");
+          lease.shortfall().map(Shortfall::target).orElse(lease.volume().members().size()),
+          lease.shortfall().map(Shortfall::reason).orElse(""));
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.UNAVAILABLE) {
         throw e;

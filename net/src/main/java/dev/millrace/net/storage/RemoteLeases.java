@@ -79,7 +79,10 @@ public final class RemoteLeases implements VolumeLeases {
       LeaseAnswer answer = peers.callLeader(TransferCalls.LEASE, request, LeaseDuty.PATIENCE);
       if (answer.volume().isPresent()) {
         return new VolumeLease(
-            answer.volume().get(), Bytes.EMPTY, clock.nanoTime() + answer.life().toNanos());
+            answer.volume().get(),
+            Bytes.EMPTY,
+            clock.nanoTime() + answer.life().toNanos(),
+            answer.shortfall());
       }
       if (clock.nanoTime() - endNanos >= 0) {
         throw new MillraceException(ErrorCode.UNAVAILABLE, answer.reason());

@@ -4,6 +4,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
@@ -36,7 +37,13 @@ public final class TransferCalls {
   /// @param volume absent when none takes writes now
   /// @param target the copies that the policy asks for
   /// @param reason why there are fewer members, or no volume
-  public record LeaseAnswer(Optional<Volume> volume, Duration life, int target, String reason) {}
+  public record LeaseAnswer(Optional<Volume> volume, Duration life, int target, String reason) {
+    public Optional<Shortfall> shortfall() {
+      return volume
+          .filter(row -> row.members().size() < target)
+          .map(row -> new Shortfall(row.members().size(), target, reason));
+    }
+  }
 
   /// A member did not take a chunk.
   public record WriteFailure(Volume volume, NodeId member, ErrorCode reason) {}

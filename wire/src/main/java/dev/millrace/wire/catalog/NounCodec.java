@@ -15,6 +15,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.VersionId;
@@ -24,6 +25,7 @@ import dev.millrace.wire.proto.InlineRow;
 import dev.millrace.wire.proto.ManifestRow;
 import dev.millrace.wire.proto.ObjectRefRow;
 import dev.millrace.wire.proto.Policy;
+import dev.millrace.wire.proto.ShortfallRow;
 import dev.millrace.wire.proto.StoredRow;
 import dev.millrace.wire.proto.WrappedKeyRow;
 import java.util.ArrayList;
@@ -95,6 +97,14 @@ public final class NounCodec {
       row.addLocal(extent.chunk().local());
       row.addLengthBytes(extent.lengthBytes());
     }
+    if (manifest.shortfall().isPresent()) {
+      Shortfall shortfall = manifest.shortfall().get();
+      row.setShortfall(
+          ShortfallRow.newBuilder()
+              .setCopies(shortfall.copies())
+              .setTarget(shortfall.target())
+              .setReason(shortfall.reason()));
+    }
     return row.build();
   }
 
@@ -108,7 +118,14 @@ public final class NounCodec {
       extents.add(
           new Extent(new ChunkId(row.getVolumeNumber(i), row.getLocal(i)), row.getLengthBytes(i)));
     }
-    return new Manifest(extents);
+    if (!row.hasShortfall()) {
+      return new Manifest(extents);
+    }
+    ShortfallRow shortfall = row.getShortfall();
+    return new Manifest(
+        extents,
+        Optional.of(
+            new Shortfall(shortfall.getCopies(), shortfall.getTarget(), shortfall.getReason())));
   }
 
   static InlineRow write(Content.Inline inline) {
