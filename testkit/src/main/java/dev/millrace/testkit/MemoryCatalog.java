@@ -18,6 +18,7 @@ import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.model.cluster.Lease;
 import dev.millrace.net.Catalog;
 import dev.millrace.wire.catalog.RowCodec;
@@ -56,6 +57,9 @@ public final class MemoryCatalog implements Catalog {
 
   @GuardedBy("this")
   private int repliesToLose;
+
+  @GuardedBy("this")
+  private StoredRegistry registry = StoredRegistry.NONE;
 
   @GuardedBy("this")
   private final TreeMap<String, Lease> leases = new TreeMap<>();
@@ -186,6 +190,11 @@ public final class MemoryCatalog implements Catalog {
         leases.merge(lease.name(), lease, (old, _) -> old.epoch() < lease.epoch() ? lease : old);
         yield Done.DONE;
       }
+      case CatalogCommand.SetRegistry c -> {
+        registry.require(c.expectedRevision());
+        registry = c.next();
+        yield Done.DONE;
+      }
       case CatalogCommand.AcceptJob c -> jobs.accept(c, now);
       case CatalogCommand.RecordTasks c -> jobs.record(c);
       case CatalogCommand.PublishJob c -> jobs.publish(c, now);
@@ -242,6 +251,7 @@ public final class MemoryCatalog implements Catalog {
         yield Set.copyOf(known);
       }
       case CatalogQuery.ListLeases _ -> List.copyOf(leases.values());
+      case CatalogQuery.GetRegistry _ -> registry;
       case CatalogQuery.GetJob q -> jobs.get(q.id());
       case CatalogQuery.ListJobs q -> jobs.list(q);
       case CatalogQuery.GetTasks q -> jobs.tasks(q);

@@ -1,5 +1,6 @@
 package dev.millrace.testkit;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.base.Id128;
 import dev.millrace.base.Limits;
 import dev.millrace.model.JobState;
@@ -12,7 +13,9 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.model.cluster.Lease;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -42,6 +45,11 @@ public final class RandomCalls {
         unanswered);
   }
 
+  private StoredRegistry registry() {
+    return new StoredRegistry(
+        nouns.smallNatural(), Bytes.copyOf(nouns.text().getBytes(StandardCharsets.UTF_8)));
+  }
+
   /// One command of each kind.
   public List<CatalogCommand<?>> commands() {
     return List.of(
@@ -66,6 +74,7 @@ public final class RandomCalls {
         new CatalogCommand.SealVolume(nouns.volumeId()),
         new CatalogCommand.ForgetChunks(nouns.some(4, nouns::chunk)),
         new CatalogCommand.CondemnChunks(nouns.some(4, nouns::chunk)),
+        new CatalogCommand.SetRegistry(nouns.smallNatural(), registry()),
         new CatalogCommand.RewrapKeys(
             nouns.some(
                 3,
@@ -128,6 +137,7 @@ public final class RandomCalls {
     return List.of(
         new CatalogQuery.GetBucket(nouns.bucketName()),
         new CatalogQuery.ListBuckets(nouns.maybe(nouns::bucketName)),
+        new CatalogQuery.GetRegistry(),
         new CatalogQuery.GetVersion(nouns.ref()),
         new CatalogQuery.ListObjects(
             new ListRequest(
@@ -180,6 +190,7 @@ public final class RandomCalls {
           case CatalogCommand.CreateVolume _ -> nouns.volume();
           case CatalogCommand.SealVolume _, CatalogCommand.ChangeVolume _ -> Done.DONE;
           case CatalogCommand.ForgetChunks _ -> Done.DONE;
+          case CatalogCommand.SetRegistry _ -> Done.DONE;
           case CatalogCommand.CondemnChunks _ -> new HashSet<>(nouns.some(4, nouns::chunk));
           case CatalogCommand.RewrapKeys _ -> nouns.smallNatural();
           case CatalogCommand.SetLease _ -> Done.DONE;
@@ -202,6 +213,7 @@ public final class RandomCalls {
     return (R)
         switch (query) {
           case CatalogQuery.GetBucket _ -> nouns.bucket();
+          case CatalogQuery.GetRegistry _ -> registry();
           case CatalogQuery.ListBuckets _ -> page(nouns::bucket);
           case CatalogQuery.GetVersion _ -> nouns.version();
           case CatalogQuery.ListObjects _ ->

@@ -227,6 +227,7 @@ final class FreeSpace {
       case CatalogCommand.SealVolume c -> true;
       case CatalogCommand.ChangeVolume c -> true;
       case CatalogCommand.SetBucketPolicy c -> true;
+      case CatalogCommand.SetRegistry c -> true; // or no node could start
       case CatalogCommand.EndJob c -> true;
       case CatalogCommand.SetLease c -> true;
       case CatalogCommand.ForgetJob c -> true;

@@ -11,6 +11,7 @@ import dev.millrace.model.Sha256;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.Volume;
+import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.model.cluster.Lease;
 import java.util.List;
 
@@ -45,6 +46,8 @@ sealed interface CatalogRecord {
   record ChunksOffered(List<ChunkId> chunks) implements CatalogRecord {}
 
   record LeaseSet(Lease lease) implements CatalogRecord {}
+
+  record RegistrySet(StoredRegistry registry) implements CatalogRecord {}
 
   /// A new or changed job.
   record JobSet(Job job) implements CatalogRecord {}

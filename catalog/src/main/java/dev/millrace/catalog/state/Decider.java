@@ -68,6 +68,7 @@ final class Decider {
       case CatalogCommand.CondemnChunks condemn -> condemn(condemn);
       case CatalogCommand.RewrapKeys rewrap -> rewrap(rewrap);
       case CatalogCommand.SetLease set -> LeaseRows.decide(rows.view(), set.lease(), records);
+      case CatalogCommand.SetRegistry set -> RegistryRow.decide(rows.view(), set, records);
       case CatalogCommand.AcceptJob accept -> jobs().accept(accept);
       case CatalogCommand.RecordTasks tasks -> jobs().recordTasks(tasks);
       case CatalogCommand.PublishJob publish -> jobs().publish(publish);

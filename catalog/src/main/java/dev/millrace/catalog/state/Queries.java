@@ -52,6 +52,7 @@ public final class Queries {
               chunks(Table.CHUNKS, Keys.volume(list.volume()), list.after(), Limits.PAGE_ENTRIES);
           case CatalogQuery.KnownChunks known -> known(known.chunks());
           case CatalogQuery.ListLeases _ -> LeaseRows.all(rows.view());
+          case CatalogQuery.GetRegistry _ -> RegistryRow.read(rows.view());
           case CatalogQuery.GetJob get -> rows.requireJob(get.id());
           case CatalogQuery.ListJobs list -> jobs(list);
           case CatalogQuery.GetTasks get -> tasks(get);

@@ -77,6 +77,7 @@ final class Replay {
       case CatalogRecord.ChunksCondemned condemned -> condemn(condemned);
       case CatalogRecord.ChunksOffered offered -> offered.chunks().forEach(this::offer);
       case CatalogRecord.LeaseSet set -> LeaseRows.put(tables, set.lease());
+      case CatalogRecord.RegistrySet set -> RegistryRow.write(tables, set.registry());
       case CatalogRecord.JobSet set -> {
         tables.put(Table.JOBS, Keys.job(set.job().id()), RowCodec.write(set.job()));
         set.job().reusedFrom().ifPresent(origin -> descend(origin, set.job().id().value()));

@@ -72,6 +72,7 @@ record ShortResult(long number, long millis) {
           CatalogCommand.SealVolume _,
           CatalogCommand.ChangeVolume _,
           CatalogCommand.ForgetChunks _,
+          CatalogCommand.SetRegistry _,
           CatalogCommand.RecordTasks _,
           CatalogCommand.SetLease _,
           CatalogCommand.ForgetJob _,

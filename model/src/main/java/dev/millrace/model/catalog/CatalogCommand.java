@@ -281,4 +281,8 @@ public sealed interface CatalogCommand<R> {
 
   /// Changes nothing. It only adds an entry to the log.
   record Touch(Optional<String> reason) implements CatalogCommand<Done> {}
+
+  /// Replaces the registry of the cluster. PRECONDITION_FAILED when it has another revision than
+  /// the expected one.
+  record SetRegistry(long expectedRevision, StoredRegistry next) implements CatalogCommand<Done> {}
 }

@@ -146,6 +146,9 @@ public sealed interface CatalogQuery<R> {
   /// How many sessions of commands were opened so far; see [CommandId].
   record CountSessions() implements CatalogQuery<Integer> {}
 
+  /// The registry of the cluster; [StoredRegistry#NONE] in the catalog of one machine.
+  record GetRegistry() implements CatalogQuery<StoredRegistry> {}
+
   private static void checkPage(int entries) {
     Check.that(entries >= 0 && entries <= Limits.PAGE_ENTRIES, "page of %d entries", entries);
   }

@@ -20,6 +20,29 @@ public record ClusterMap(
     return members.stream().filter(member -> member.id().equals(id)).findFirst();
   }
 
+  /// A reminder when the machine of a member has several addresses. Machines that were cloned from
+  /// one image have the same id, and count as one failure domain.
+  public Optional<Problem> sharedMachine(Member member) {
+    List<String> hosts =
+        members.stream()
+            .filter(other -> other.domain().equals(member.domain()))
+            .map(other -> other.addresses().host())
+            .distinct()
+            .toList();
+    if (hosts.size() < 2) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Problem(
+            "the nodes at "
+                + String.join(" and ", hosts)
+                + " count as one machine, '"
+                + member.machine()
+                + "'",
+            "if they are different machines, start each with its own --label machine=NAME",
+            true));
+  }
+
   /// The members that have a role, in any state.
   public List<Member> with(Role role) {
     return members.stream().filter(member -> member.has(role)).toList();

@@ -29,6 +29,18 @@ public record Member(
     return roles.contains(role);
   }
 
+  public Member withRoles(Set<Role> other) {
+    return new Member(id, curveKey, other, labels, addresses, generation, standing, liveness);
+  }
+
+  public Member with(Standing other) {
+    return new Member(id, curveKey, roles, labels, addresses, generation, other, liveness);
+  }
+
+  public Member with(Liveness other) {
+    return new Member(id, curveKey, roles, labels, addresses, generation, standing, other);
+  }
+
   public String machine() {
     return labels.getOrDefault("machine", id.toString());
   }

@@ -64,6 +64,18 @@ final class Dial {
     return address;
   }
 
+  boolean isOpen() {
+    return patience.isOpen();
+  }
+
+  /// Goes on with a new session on the same connection.
+  void beginSession() {
+    if (connection != null) {
+      Socket socket = connection.socket();
+      speak(socket, connection.line().end("node " + peer.node() + ": a new session begins"));
+    }
+  }
+
   void ask(Question question) {
     if (connection == null) {
       question.fail("node " + peer.node() + " at " + address + ": not connected");
@@ -99,11 +111,15 @@ final class Dial {
   private void connect() {
     List<Question> unsent = hangUp("silent for too long");
     Socket socket = sockets.dealer(peer);
-    Line line = new Line(sessions.getAsLong(), frames -> Sockets.send(socket, frames), desk);
-    connection = new Connection(socket, line);
     socket.setEventHook(
         (ZEvent event) -> inbox.offer(() -> changed(socket, event.getEvent())), LOST | GREETED);
     Sockets.connect(socket, address);
+    speak(socket, unsent);
+  }
+
+  private void speak(Socket socket, List<Question> unsent) {
+    Line line = new Line(sessions.getAsLong(), frames -> Sockets.send(socket, frames), desk);
+    connection = new Connection(socket, line);
     line.askAlive();
     unsent.forEach(line::ask);
   }

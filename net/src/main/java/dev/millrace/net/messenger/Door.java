@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.zeromq.ZMQ.Socket;
 import org.zeromq.ZMQException;
 import zmq.Msg;
@@ -34,6 +35,9 @@ final class Door {
   private static final int UNREAD = 2 * (2 * Messenger.CREDIT + 16);
 
   private static final int FAREWELL_BYTES = 32;
+
+  private static final Set<MessageType> BEFORE_SESSION =
+      Set.of(MessageType.ALIVE, MessageType.HELLO, MessageType.MAP);
 
   private final Socket socket;
   private final Gate gate;
@@ -94,7 +98,12 @@ final class Door {
     }
     long strangers =
         guests.values().stream().filter(guest -> members.withKey(guest.key).isEmpty()).count();
-    return members.mayOthersJoin() && strangers < STRANGERS;
+    return (members.mayOthersJoin() || members.wasRemoved(key)) && strangers < STRANGERS;
+  }
+
+  boolean reaches(Identity peer) {
+    Line line = last.get(peer);
+    return line != null && !line.hasEnded();
   }
 
   void ask(Identity peer, Question question) {
@@ -146,11 +155,17 @@ final class Door {
     Guest guest =
         guests.computeIfAbsent(
             route, _ -> new Guest(key, new Line(envelope.call().session(), outlet(route), desk)));
+    if (guest.line.session() == Self.NO_SESSION && envelope.call().session() != Self.NO_SESSION) {
+      end(guest.line, "its session begins");
+      guest.line = new Line(envelope.call().session(), outlet(route), desk);
+    }
     Optional<Identity> member = members.withKey(key);
     if (member.isEmpty()) {
       receiveStranger(route, guest, envelope);
     } else if (!member.get().node().equals(envelope.sender())) {
       desk.drop(Dropped.FORGED);
+    } else if (envelope.call().session() == Self.NO_SESSION) {
+      receive(guest.line, new Desk.Sender(member.get(), true), beforeSession(envelope));
     } else if (takesOver(route, guest, member.get(), envelope.call().session())) {
       receive(guest.line, new Desk.Sender(member.get(), true), envelope);
     } else {
@@ -161,6 +176,22 @@ final class Door {
   private static void receive(Line line, Desk.Sender sender, Envelope.Addressed envelope) {
     line.receive(sender, envelope);
     endIfLost(line);
+  }
+
+  /// Refuses what a process does not need in order to have its start granted.
+  private static Envelope.Addressed beforeSession(Envelope.Addressed envelope) {
+    if (envelope instanceof Envelope.Whole whole
+        && !BEFORE_SESSION.contains(whole.message().type())) {
+      return new Envelope.Refused(
+          envelope.sender(),
+          envelope.call(),
+          new MillraceException(
+              ErrorCode.UNAVAILABLE,
+              "node "
+                  + envelope.sender().brief()
+                  + ": its start is not granted yet: say HELLO first"));
+    }
+    return envelope;
   }
 
   private static void endIfLost(Line line) {

@@ -27,6 +27,8 @@ final class Inbox {
     try {
       pipe = Pipe.open();
       pipe.source().configureBlocking(false);
+      // A blocking channel is closed when an interrupted thread writes to it.
+      pipe.sink().configureBlocking(false);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -12,4 +12,9 @@ public interface Members {
   /// Whether others may connect to say HELLO. Better not while no token waits for one: a stranger
   /// who connects can take memory of this process.
   boolean mayOthersJoin();
+
+  /// Whether this is the key of a removed node. It may connect, so that it can be told.
+  default boolean wasRemoved(Bytes curveKey) {
+    return false;
+  }
 }

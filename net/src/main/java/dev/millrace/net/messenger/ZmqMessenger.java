@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /// A [Messenger] over ZeroMQ with CURVE. One thread, the loop, owns all sockets of the process;
 /// others hand it what they want sent. A peer is reached by the connection that this process made
-/// to it, else by the one that the peer made.
+/// to it while that is open, else by the one that the peer made.
 public final class ZmqMessenger implements Messenger {
   /// How long a message that no one waits for may take.
   private static final Duration TELL_WITHIN = Duration.ofSeconds(10);
@@ -49,7 +49,7 @@ public final class ZmqMessenger implements Messenger {
       Receiver receiver,
       Clock clock) {
     this.clock = clock;
-    this.nextSession = self.firstSession();
+    this.nextSession = Self.firstSession(self.generation());
     this.desk = new Desk(self.identity().node(), receiver, clock, inbox);
     this.sockets = new Sockets(self, inbox.bell());
     try {
@@ -99,8 +99,21 @@ public final class ZmqMessenger implements Messenger {
       wanted.forEach((peer, address) ->
           dials
               .computeIfAbsent(
-                  peer, _ -> new Dial(peer, address, sockets, desk, inbox, () -> nextSession++))
+                  peer, _ -> new Dial(peer, address, sockets, desk, inbox, this::newSession))
               .step());
+    });
+  }
+
+  private long newSession() {
+    return nextSession == Self.NO_SESSION ? Self.NO_SESSION : nextSession++;
+  }
+
+  /// Gives a generation to a process that began with [Self#NOT_GRANTED]. Its connections stay, and
+  /// begin their sessions. Requests that were sent and not answered yet fail.
+  public void granted(int generation) {
+    inbox.put(() -> {
+      nextSession = Self.firstSession(generation);
+      dials.values().forEach(Dial::beginSession);
     });
   }
 
@@ -135,7 +148,7 @@ public final class ZmqMessenger implements Messenger {
 
   private void ask(Identity peer, Question question) {
     Dial dial = dials.get(peer);
-    if (dial != null) {
+    if (dial != null && (dial.isOpen() || door == null || !door.reaches(peer))) {
       dial.ask(question);
     } else if (door != null) {
       door.ask(peer, question);

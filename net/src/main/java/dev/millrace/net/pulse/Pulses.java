@@ -97,9 +97,13 @@ public final class Pulses implements AutoCloseable {
     nodes.put(node, new Partner(address, key));
   }
 
-  /// Ends the sessions with a node.
-  public void forget(NodeId node) {
-    masters.remove(node);
+  /// Sends no more pulses to a node.
+  public void stopSending(NodeId master) {
+    masters.remove(master);
+  }
+
+  /// Hears no more pulses of a node.
+  public void stopListening(NodeId node) {
     nodes.remove(node);
   }
 

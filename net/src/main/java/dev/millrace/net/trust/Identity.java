@@ -7,6 +7,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.ClusterId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Member;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.cert.X509Certificate;
@@ -58,6 +59,10 @@ public record Identity(ClusterId cluster, NodeId node, Bytes curveKey) {
     } catch (IllegalArgumentException e) {
       throw notOfANode(certificate, e);
     }
+  }
+
+  public static Identity of(ClusterId cluster, Member member) {
+    return new Identity(cluster, member.id(), member.curveKey());
   }
 
   /// Whether the map has this node with this key.

@@ -121,7 +121,7 @@ final class PulsesTest {
       send(wire, master, pulse(NODE, 9, 8), key(1));
       send(wire, master, pulse(NODE, 1, 9), key(2));
       assertThat(atMaster.pulses.take().roundTripMicros()).isEqualTo(9);
-      master.forget(NODE);
+      master.stopListening(NODE);
       send(wire, master, pulse(NODE, 2, 10), key(2));
       master.listenTo(NODE, loopback(wire.getLocalPort()), key(3));
       send(wire, master, pulse(NODE, 1, 11), key(3));

@@ -72,6 +72,7 @@ public final class AnswerCodec {
               CatalogCommand.SealVolume _,
               CatalogCommand.ChangeVolume _,
               CatalogCommand.ForgetChunks _,
+              CatalogCommand.SetRegistry _,
               CatalogCommand.RecordTasks _,
               CatalogCommand.SetLease _,
               CatalogCommand.ForgetJob _,
@@ -93,6 +94,7 @@ public final class AnswerCodec {
           case CatalogQuery.ListGarbage _, CatalogQuery.ListChunks _ -> AnswerForm.CHUNKS;
           case CatalogQuery.KnownChunks _ -> AnswerForm.CHUNK_SET;
           case CatalogQuery.ListLeases _ -> LeaseCodec.listForm();
+          case CatalogQuery.GetRegistry _ -> AnswerForm.REGISTRY;
           case CatalogQuery.GetJob _ -> AnswerForm.JOB;
           case CatalogQuery.ListJobs _ -> AnswerForm.JOBS;
           case CatalogQuery.GetTasks _ -> AnswerForm.TASKS;

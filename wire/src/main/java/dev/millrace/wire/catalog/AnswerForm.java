@@ -15,6 +15,7 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.wire.proto.Answer;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +63,19 @@ record AnswerForm<R>(
           Answer.KindCase.VOLUME,
           (answer, volume) -> answer.setVolume(RowCodec.message(volume)),
           answer -> RowCodec.noun(answer.getVolume()));
+
+  static final AnswerForm<StoredRegistry> REGISTRY =
+      new AnswerForm<>(
+          Answer.KindCase.REGISTRY,
+          (answer, registry) ->
+              answer.setRegistry(
+                  Answer.Registry.newBuilder()
+                      .setRevision(registry.revision())
+                      .setContent(NounCodec.write(registry.content()))),
+          answer ->
+              new StoredRegistry(
+                  answer.getRegistry().getRevision(),
+                  NounCodec.read(answer.getRegistry().getContent())));
 
   static final AnswerForm<Job> JOB =
       new AnswerForm<>(

@@ -11,6 +11,7 @@ import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
 import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.wire.proto.Command;
 import dev.millrace.wire.proto.CommandIdRow;
 import java.util.ArrayList;
@@ -94,6 +95,12 @@ public final class CommandCodec {
       case CatalogCommand.SealVolume seal ->
           message.setSealVolume(Command.SealVolume.newBuilder().setId(seal.id().value()));
       case CatalogCommand.ForgetChunks forget -> message.setForgetChunks(message(forget));
+      case CatalogCommand.SetRegistry(long expected, StoredRegistry next) ->
+          message.setSetRegistry(
+              Command.SetRegistry.newBuilder()
+                  .setExpectedRevision(expected)
+                  .setRevision(next.revision())
+                  .setContent(NounCodec.write(next.content())));
       case CatalogCommand.CondemnChunks condemn -> message.setCondemnChunks(message(condemn));
       case CatalogCommand.RewrapKeys rewrap -> message.setRewrapKeys(message(rewrap));
       case CatalogCommand.SetLease set -> message.setSetLease(LeaseCodec.field(set.lease()));
@@ -278,6 +285,12 @@ public final class CommandCodec {
               chunks(
                   message.getForgetChunks().getVolumeNumberList(),
                   message.getForgetChunks().getLocalList()));
+      case SET_REGISTRY -> {
+        Command.SetRegistry set = message.getSetRegistry();
+        yield new CatalogCommand.SetRegistry(
+            set.getExpectedRevision(),
+            new StoredRegistry(set.getRevision(), NounCodec.read(set.getContent())));
+      }
       case CONDEMN_CHUNKS ->
           new CatalogCommand.CondemnChunks(
               chunks(

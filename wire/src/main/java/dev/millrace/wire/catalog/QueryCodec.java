@@ -24,6 +24,8 @@ public final class QueryCodec {
     switch (query) {
       case CatalogQuery.GetBucket get ->
           message.setGetBucket(Query.GetBucket.newBuilder().setName(get.name().value()));
+      case CatalogQuery.GetRegistry _ ->
+          message.setGetRegistry(Query.GetRegistry.getDefaultInstance());
       case CatalogQuery.ListBuckets list -> {
         Query.ListBuckets.Builder buckets = Query.ListBuckets.newBuilder();
         list.after().ifPresent(name -> buckets.setAfter(name.value()));
@@ -114,6 +116,7 @@ public final class QueryCodec {
     return switch (message.getKindCase()) {
       case GET_BUCKET ->
           new CatalogQuery.GetBucket(new BucketName(message.getGetBucket().getName()));
+      case GET_REGISTRY -> new CatalogQuery.GetRegistry();
       case LIST_BUCKETS ->
           new CatalogQuery.ListBuckets(
               message.getListBuckets().hasAfter()

@@ -124,7 +124,8 @@ public final class MessageCodec {
           new Header.WorkerStatus(new JobId(id(fields)), Byte.toUnsignedInt(fields.get()));
       case FILE_REQUEST -> new Header.FileRequest(new VersionId(id(fields)));
       case FILE_RESPONSE -> new Header.FileResponse(new VersionId(id(fields)), fields.getLong());
-      case ERROR, DONE, ALIVE, HELLO, WELCOME, READY, OPEN, CALL -> new Header.Plain(type);
+      case ERROR, DONE, ALIVE, HELLO, WELCOME, READY, OPEN, INTRODUCE, PROBE, MAP, CALL ->
+          new Header.Plain(type);
     };
   }
 

@@ -12,11 +12,17 @@ public enum MessageType {
   /// Asks whether the other end of a connection is there. Answered by itself.
   ALIVE(3, Header.GENERIC_BYTES),
 
-  /// A process that isn't a member asks to join.
+  /// A process asks to join, or a member asks for a session.
   HELLO(8, Header.GENERIC_BYTES),
   WELCOME(9, Header.GENERIC_BYTES),
   READY(10, Header.GENERIC_BYTES),
   OPEN(11, Header.GENERIC_BYTES),
+  /// A master passes the [#HELLO] of a joining node on to the leader.
+  INTRODUCE(12, Header.GENERIC_BYTES),
+  /// The leader announces its map, and asks how a node is.
+  PROBE(13, Header.GENERIC_BYTES),
+  /// Asks for the parts of the cluster map that the sender lacks.
+  MAP(14, Header.GENERIC_BYTES),
 
   /// Calls a procedure. Answered by [#DONE], with the answer as its body.
   CALL(16, Header.GENERIC_BYTES),

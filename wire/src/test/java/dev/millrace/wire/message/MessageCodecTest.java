@@ -64,7 +64,8 @@ final class MessageCodecTest {
       case WORKER_STATUS -> new Header.WorkerStatus(new JobId(ID), 0xf0);
       case FILE_REQUEST -> new Header.FileRequest(new VersionId(ID));
       case FILE_RESPONSE -> new Header.FileResponse(new VersionId(ID), 1L << 32);
-      case ERROR, DONE, ALIVE, HELLO, WELCOME, READY, OPEN, CALL -> new Header.Plain(type);
+      case ERROR, DONE, ALIVE, HELLO, WELCOME, READY, OPEN, INTRODUCE, PROBE, MAP, CALL ->
+          new Header.Plain(type);
     };
   }
 

@@ -1,0 +1,42 @@
+package dev.millrace.base;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+
+/// A small file that only its owner can read, and that is replaced completely or not at all.
+public final class PrivateFile {
+  private PrivateFile() {}
+
+  /// Replaces or creates the file, durably. One thread at a time may do so.
+  public static void replace(Path file, byte[] content) throws IOException {
+    Path fresh = file.resolveSibling(file.getFileName() + ".new");
+    Files.deleteIfExists(fresh);
+    try (FileChannel channel =
+        FileChannel.open(
+            fresh,
+            Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+      ByteBuffer bytes = ByteBuffer.wrap(content);
+      while (bytes.hasRemaining()) {
+        channel.write(bytes);
+      }
+      channel.force(true);
+    }
+    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    syncName(file);
+  }
+
+  /// Makes the name of a file or folder durable in the folder above it.
+  public static void syncName(Path path) throws IOException {
+    try (FileChannel folder = FileChannel.open(path.toAbsolutePath().resolveSibling("."))) {
+      folder.force(true);
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package dev.millrace.catalog.state;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.catalog.StoredRegistry;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/// The row of [Table#META] with the registry of the cluster: the revision in 8 bytes, then the
+/// content.
+final class RegistryRow {
+  private static final byte[] KEY = "registry".getBytes(StandardCharsets.UTF_8);
+
+  private RegistryRow() {}
+
+  static StoredRegistry read(CatalogView view) {
+    byte[] row = view.get(Table.META, KEY);
+    return row == null
+        ? StoredRegistry.NONE
+        : new StoredRegistry(
+            Keys.number(row), Bytes.copyOf(row, Long.BYTES, row.length - Long.BYTES));
+  }
+
+  static Done decide(
+      CatalogView view, CatalogCommand.SetRegistry set, List<CatalogRecord> records) {
+    read(view).require(set.expectedRevision());
+    records.add(new CatalogRecord.RegistrySet(set.next()));
+    return Done.DONE;
+  }
+
+  static void write(Overlay tables, StoredRegistry registry) {
+    tables.put(
+        Table.META, KEY, Keys.join(Keys.number(registry.revision()), registry.content().toArray()));
+  }
+}

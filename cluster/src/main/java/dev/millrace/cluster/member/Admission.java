@@ -1,0 +1,234 @@
+package dev.millrace.cluster.member;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Addresses;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.Standing;
+import dev.millrace.net.trust.Identity;
+import dev.millrace.wire.member.Hello;
+import dev.millrace.wire.member.NodeStart;
+import dev.millrace.wire.member.Registry;
+import dev.millrace.wire.member.Registry.Row;
+import dev.millrace.wire.member.SignedMap;
+import dev.millrace.wire.message.Call;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/// The decision about one HELLO. It is pure: a refusal is thrown, and changes nothing.
+///
+/// @param from its key is proven
+/// @param running those of its [#rivals] that have just answered a probe
+/// @param nowMillis the leader's time when the HELLO came
+record Admission(Identity from, Hello hello, Set<NodeId> running, long nowMillis) {
+  /// The largest difference between the clocks of a starting node and of the leader.
+  static final Duration CLOCKS_DIFFER = Duration.ofSeconds(30);
+
+  private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|::1|(0:){7}1");
+
+  /// The members that must not be running when a process starts: its own node, and those with one
+  /// of its ports. The address of a node that is off may be used again.
+  static List<Member> rivals(List<Member> members, Identity from, Hello hello) {
+    return isStarting(hello)
+        ? members.stream()
+            .filter(member ->
+                member.curveKey().equals(from.curveKey())
+                    || sharesPort(member.addresses(), hello.addresses()))
+            .toList()
+        : List.of();
+  }
+
+  private static boolean isStarting(Hello hello) {
+    return !(hello.claim() instanceof Hello.Return member && member.start().granted());
+  }
+
+  private static boolean sharesPort(Addresses one, Addresses other) {
+    return !Collections.disjoint(
+        List.of(one.control(), one.data()), List.of(other.control(), other.data()));
+  }
+
+  /// The registry with the node in it.
+  Registry decide(Registry registry) {
+    if (hello.lowestVersion() > Call.VERSION || hello.highestVersion() < Call.VERSION) {
+      throw refusal(
+          ErrorCode.UNSUPPORTED,
+          "it speaks versions %d to %d of the protocol, and the cluster version %d: update the older one"
+              .formatted(hello.lowestVersion(), hello.highestVersion(), Call.VERSION));
+    }
+    if (hello.claim() instanceof Hello.Return member && member.lineage() > registry.lineage()) {
+      throw new MillraceException(
+          ErrorCode.NOT_LEADER, "master: the cluster was recovered without it: ask another one");
+    }
+    if (registry.removedKeys().contains(from.curveKey())) {
+      throw refusal(
+          ErrorCode.ACCESS_DENIED,
+          "it was removed from the cluster: join with a new token and an empty home");
+    }
+    Optional<Row> own =
+        registry.row(from.node()).filter(row -> row.member().curveKey().equals(from.curveKey()));
+    return switch (hello.claim()) {
+      // A node that has a row has missed its WELCOME, and needs no second use of the token.
+      case Hello.Join join -> own.isPresent() ? registry : join(registry, join);
+      case Hello.Return member ->
+          grant(
+              registry,
+              own.orElseThrow(() ->
+                  refusal(
+                      ErrorCode.UNAUTHENTICATED,
+                      "not a member of this cluster: join with a token and an empty home")),
+              member.start());
+    };
+  }
+
+  private Registry join(Registry registry, Hello.Join join) {
+    Registry.Ticket token = TokenRules.check(registry, join, nowMillis);
+    if (registry.members().stream()
+        .anyMatch(
+            other -> other.id().equals(from.node()) || other.curveKey().equals(from.curveKey()))) {
+      throw refusal(
+          ErrorCode.HOME_IN_USE, "another member has its id or its key: join with an empty home");
+    }
+    Set<Role> roles = join.roles().isEmpty() ? token.info().roles() : join.roles();
+    Member member =
+        new Member(
+            from.node(),
+            from.curveKey(),
+            roles,
+            hello.labels(),
+            hello.addresses(),
+            0,
+            Standing.SERVING,
+            Liveness.JOINING);
+    return enter(TokenRules.use(registry, token), new Row(member, Bytes.EMPTY, nowMillis));
+  }
+
+  private Registry grant(Registry registry, Row row, NodeStart start) {
+    Member known = row.member();
+    String other =
+        known.addresses().control()
+            + " at "
+            + Instant.ofEpochMilli(row.startedMillis()).truncatedTo(ChronoUnit.SECONDS);
+    if (running.contains(known.id())) {
+      throw refusal(
+          ErrorCode.HOME_IN_USE,
+          "this home is a copy, and the node is running (started on "
+              + other
+              + "): join with a token and an empty home");
+    }
+    boolean again = start.nonce().equals(row.nonce());
+    int generation;
+    if (again) {
+      generation = known.generation();
+    } else if (row.nonce().length() == 0 && !start.granted()) {
+      generation = Math.max(start.generation(), known.generation() + 1);
+    } else if (start.generation() > known.generation()
+        || (row.nonce().length() == 0 && start.generation() == known.generation())) {
+      generation = start.generation();
+    } else {
+      throw refusal(
+          ErrorCode.HOME_IN_USE,
+          "this home is an older copy (the node was last started on "
+              + other
+              + "): start the newest home, or run 'millrace remove "
+              + known.id().brief()
+              + " --lost' and join with an empty one");
+    }
+    Map<String, String> labels = new HashMap<>(known.labels());
+    labels.putAll(hello.labels());
+    Member member =
+        new Member(
+            known.id(),
+            known.curveKey(),
+            known.roles(),
+            labels,
+            hello.addresses(),
+            generation,
+            known.standing(),
+            known.liveness());
+    return enter(registry, new Row(member, start.nonce(), again ? row.startedMillis() : nowMillis));
+  }
+
+  private Registry enter(Registry registry, Row row) {
+    Registry next = registry.with(row);
+    if (isStarting(hello)) {
+      checkClock();
+      checkAddress(next.members());
+    }
+    if (!next.equals(registry)) {
+      checkSize(row.member(), next.members());
+    }
+    return next;
+  }
+
+  private void checkClock() {
+    Duration ahead = Duration.ofMillis(hello.clockMillis()).minusMillis(nowMillis);
+    if (ahead.abs().compareTo(CLOCKS_DIFFER) > 0) {
+      throw refusal(
+          ErrorCode.CONFIGURATION,
+          "its clock differs from the leading master's by "
+              + ahead.abs().toSeconds()
+              + " s: set the clocks of both machines, best by NTP");
+    }
+  }
+
+  private void checkAddress(List<Member> members) {
+    for (Member other : members) {
+      if (running.contains(other.id())) {
+        throw refusal(
+            ErrorCode.CONFIGURATION,
+            "node "
+                + other.id().brief()
+                + " is running at its address "
+                + other.addresses().control()
+                + ": choose another address with --listen, or other ports");
+      }
+    }
+    if (isLoopback(hello.addresses())
+        && members.stream()
+            .noneMatch(other -> other.has(Role.MASTER) && isLoopback(other.addresses()))) {
+      throw refusal(
+          ErrorCode.CONFIGURATION,
+          "other machines can't reach it at "
+              + hello.addresses().host()
+              + ": give --listen its address in the network");
+    }
+  }
+
+  private static boolean isLoopback(Addresses addresses) {
+    return LOOPBACK.matcher(addresses.host()).matches();
+  }
+
+  private void checkSize(Member member, List<Member> all) {
+    if (SignedMap.entry(member).length() > SignedMap.ENTRY_BYTES) {
+      throw refusal(
+          ErrorCode.TOO_LARGE,
+          "its labels make its entry in the map larger than "
+              + ByteUnits.format(SignedMap.ENTRY_BYTES)
+              + ": shorten them");
+    }
+    if (all.size() > SignedMap.MEMBERS
+        || all.stream().mapToInt(other -> SignedMap.entry(other).length()).sum()
+            > SignedMap.MAP_BYTES) {
+      throw refusal(
+          ErrorCode.TOO_LARGE,
+          "the cluster map is full: remove nodes that are gone, or shorten labels");
+    }
+  }
+
+  private MillraceException refusal(ErrorCode code, String whyAndRemedy) {
+    return new MillraceException(code, "node " + from.node().brief() + ": " + whyAndRemedy);
+  }
+}

@@ -1,0 +1,316 @@
+package dev.millrace.cluster.member;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cluster.JoinTokens;
+import dev.millrace.cluster.Roster;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.StoredRegistry;
+import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.Standing;
+import dev.millrace.model.cluster.TokenInfo;
+import dev.millrace.net.Periodic;
+import dev.millrace.net.Registration;
+import dev.millrace.net.Term;
+import dev.millrace.net.member.Entropy;
+import dev.millrace.net.member.Membership;
+import dev.millrace.net.member.Reception;
+import dev.millrace.net.member.Registrar;
+import dev.millrace.net.trust.Identity;
+import dev.millrace.wire.member.Hello;
+import dev.millrace.wire.member.JoinToken;
+import dev.millrace.wire.member.Ready;
+import dev.millrace.wire.member.Registry;
+import dev.millrace.wire.member.SignedMap;
+import dev.millrace.wire.message.Beat;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The leading master's duty for the members, within one term. It admits nodes, grants their
+/// starts, watches them, and publishes the map. Thread-safe.
+///
+/// Each change reads the registry from the catalog, applies a pure rule to it, and writes it back
+/// if it still has that revision. The read is linearizable, so a leader that was replaced neither
+/// admits nor refuses a node.
+public final class NodeKeeper implements Roster, JoinTokens, Registration {
+  private static final Duration STEP = Duration.ofMillis(100);
+  private static final Duration SETTLE_EVERY = Duration.ofSeconds(1);
+  private static final int TOKEN_ID_DIGITS = 12;
+  private static final Logger LOG = LoggerFactory.getLogger(NodeKeeper.class);
+
+  private final Term term;
+  private final NodeId self;
+  private final Clock clock;
+  private final NodeWatch watch;
+  private final Registration parts;
+
+  /// As the map shows it. Written under this object's lock.
+  private volatile Registry registry;
+
+  @GuardedBy("this")
+  private long revision;
+
+  /// The last write failed, but may have been executed.
+  @GuardedBy("this")
+  private boolean inDoubt;
+
+  /// Publishes the first map of the term, and begins.
+  ///
+  /// @param membership has been started
+  /// @throws MillraceException what the catalog throws
+  public NodeKeeper(Term term, Membership membership, Duration lostAfter, Clock clock) {
+    Reception reception = membership.reception();
+    this.term = term;
+    this.self = membership.self();
+    this.clock = clock;
+    this.watch = new NodeWatch(term, self, reception, lostAfter, clock);
+    StoredRegistry stored = registryOfLineage(term, reception, clock);
+    this.registry = read(stored);
+    this.revision = stored.revision();
+    watch.show(registry, revision);
+    this.parts =
+        Registration.of(
+            reception.lead(new Admissions()),
+            watch,
+            new Periodic("nodes", STEP, watch::step),
+            new Periodic("registry", SETTLE_EVERY, this::settle));
+  }
+
+  /// The registry in the catalog. The first leader of a lineage writes it.
+  private static StoredRegistry registryOfLineage(Term term, Reception reception, Clock clock) {
+    SignedMap.Notice own = reception.notice();
+    StoredRegistry stored = term.catalog().query(new CatalogQuery.GetRegistry());
+    Registry old = read(stored);
+    if (stored.revision() > 0 && old.lineage() == term.lineage()) {
+      return stored;
+    }
+    // Other secrets are those of a cluster that this catalog belonged to before.
+    boolean mapIsNewer =
+        own.revision() > stored.revision() || !old.secrets().equals(reception.secrets());
+    Registry first =
+        RosterRules.beginLineage(
+            old,
+            term.lineage(),
+            mapIsNewer ? own.map().members() : old.members(),
+            reception.secrets(),
+            clock.currentMillis());
+    StoredRegistry next = write(first, Math.max(own.revision(), stored.revision()) + 1);
+    term.catalog().execute(new CatalogCommand.SetRegistry(stored.revision(), next));
+    return next;
+  }
+
+  private static Registry read(StoredRegistry stored) {
+    return Registry.CODEC.read(stored.content().toArray());
+  }
+
+  private static StoredRegistry write(Registry registry, long revision) {
+    return new StoredRegistry(revision, Bytes.copyOf(Registry.CODEC.write(registry)));
+  }
+
+  private synchronized Registry change(UnaryOperator<Registry> rule) {
+    show(ask(() -> term.catalog().query(new CatalogQuery.GetRegistry())));
+    Registry changed = rule.apply(registry);
+    // A write in doubt can't be executed any more when the revision has moved on.
+    if (inDoubt || !changed.equals(registry)) {
+      CatalogCommand.SetRegistry command =
+          new CatalogCommand.SetRegistry(revision, write(changed, revision + 1));
+      inDoubt = true;
+      ask(() -> term.catalog().execute(command));
+      inDoubt = false;
+      show(command.next());
+    }
+    return registry;
+  }
+
+  /// A node must not take a refusal by the catalog for a refusal of itself.
+  private static <R> R ask(Supplier<R> catalog) {
+    try {
+      return catalog.get();
+    } catch (MillraceException e) {
+      throw e.code().kind() == ErrorCode.Kind.USER
+          ? new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e)
+          : e;
+    }
+  }
+
+  @GuardedBy("this")
+  private void show(StoredRegistry stored) {
+    if (stored.revision() != revision) {
+      revision = stored.revision();
+      registry = read(stored);
+      watch.show(registry, revision);
+    }
+  }
+
+  private synchronized void settle() {
+    if (inDoubt) {
+      change(UnaryOperator.identity());
+    }
+  }
+
+  @Override
+  public List<NodeStatus> nodes() {
+    return watch.map().members().stream().map(watch::status).toList();
+  }
+
+  @Override
+  public boolean networkFault() {
+    return watch.networkFault();
+  }
+
+  @Override
+  public void setStanding(NodeId node, Standing standing) {
+    change(old -> RosterRules.change(old, node, member -> member.with(standing)));
+    LOG.info("event=node-standing node={} standing={}", node, standing);
+  }
+
+  @Override
+  public void setRoles(NodeId node, Set<Role> roles) {
+    if (!roles.contains(Role.MASTER)) {
+      requireOther(node);
+    }
+    change(old -> RosterRules.change(old, node, member -> member.withRoles(roles)));
+    LOG.info("event=node-roles node={} roles=\"{}\"", node, new TreeSet<>(roles));
+  }
+
+  @Override
+  public void remove(NodeId node) {
+    requireOther(node);
+    change(old -> RosterRules.remove(old, node));
+    LOG.info("event=node-removed node={}", node);
+  }
+
+  private void requireOther(NodeId node) {
+    if (node.equals(self)) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "node "
+              + node.brief()
+              + ": it is the leading master: run 'millrace masters remove' for it first");
+    }
+  }
+
+  @Override
+  public List<Problem> problems() {
+    Set<Problem> problems = new LinkedHashSet<>();
+    if (networkFault()) {
+      problems.add(NodeProblems.NETWORK_FAULT);
+    }
+    for (NodeStatus node : nodes()) {
+      problems.addAll(NodeProblems.of(node, watch.clockAhead(node.member().id())));
+      watch.map().sharedMachine(node.member()).ifPresent(problems::add);
+    }
+    return List.copyOf(problems);
+  }
+
+  @Override
+  public String create(Set<Role> roles, int uses, Duration life) {
+    long now = clock.currentMillis();
+    Bytes secret = Entropy.secret();
+    TokenInfo info =
+        new TokenInfo(
+            Text.hex(Entropy.secret().toArray()).substring(0, TOKEN_ID_DIGITS),
+            roles,
+            uses,
+            now + life.toMillis());
+    change(old -> TokenRules.add(old, info, secret, now));
+    LOG.info("event=token-made id={} uses={}", info.id(), uses);
+    ClusterMap map = watch.map();
+    List<JoinToken.Entrance> masters =
+        map.with(Role.MASTER).stream()
+            .sorted(Comparator.comparing(master -> !master.id().equals(self)))
+            .map(master ->
+                new JoinToken.Entrance(
+                    master.id(), master.curveKey(), master.addresses().control()))
+            .toList();
+    return new JoinToken(map.cluster(), masters, info.id(), secret, info.expiresMillis()).text();
+  }
+
+  @Override
+  public List<TokenInfo> list() {
+    return TokenRules.usable(change(UnaryOperator.identity()), clock.currentMillis());
+  }
+
+  @Override
+  public void revoke(String id) {
+    change(old -> TokenRules.revoke(old, id));
+    LOG.info("event=token-revoked id={}", id);
+  }
+
+  @Override
+  public void close() {
+    parts.close();
+  }
+
+  private final class Admissions implements Registrar {
+    @Override
+    public Member admit(Identity node, Hello hello) {
+      long now = clock.currentMillis();
+      Registry before = registry;
+      Set<NodeId> running =
+          Admission.rivals(before.members(), node, hello).stream()
+              .filter(watch::isRunning)
+              .map(Member::id)
+              .collect(Collectors.toSet());
+      try {
+        Member member =
+            change(new Admission(node, hello, running, now)::decide)
+                .row(node.node())
+                .orElseThrow()
+                .member();
+        if (!before.members().contains(member)) {
+          LOG.info(
+              "event=node-admitted node={} generation={} address={}",
+              member.id(),
+              member.generation(),
+              member.addresses().control());
+        }
+        return member;
+      } catch (MillraceException e) {
+        if (e.code().kind() == ErrorCode.Kind.USER) {
+          LOG.warn("event=hello-refused node={} reason=\"{}\"", node.node(), e.getMessage());
+        }
+        throw e;
+      }
+    }
+
+    @Override
+    public Bytes secrets() {
+      return registry.secrets();
+    }
+
+    @Override
+    public boolean wasRemoved(Bytes curveKey) {
+      return registry.removedKeys().contains(curveKey);
+    }
+
+    @Override
+    public void opened(NodeId node, Ready ready) {
+      watch.opened(node, ready);
+    }
+
+    @Override
+    public void pulsed(NodeId node, Beat.Pulse pulse) {
+      watch.pulsed(node, pulse);
+    }
+  }
+}

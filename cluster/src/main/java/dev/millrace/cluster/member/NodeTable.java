@@ -1,0 +1,183 @@
+package dev.millrace.cluster.member;
+
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Liveness;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/// Who is alive, as one leader sees it. Knows neither sockets nor the clock. Not thread-safe.
+///
+/// ```
+///          answer          silent for 1 s            silent for lost-after
+/// JOINING ───────► OPEN ◄───────────────► SUSPECT ─────────────────────────► LOST
+///                   ▲        heard again                                       │
+///                   └──────────────────────────────────────────────────────────┘
+///                                      answer in a new session
+/// ```
+///
+/// A node is heard by its pulses (UDP) and by its answers (ZeroMQ). Answers alone keep it open.
+/// Pulses alone do so for [#PULSE_CREDIT] more, because a node that takes no orders is of no use.
+///
+/// The table has a time of its own, which stands still while it is not stepped. So a leader that
+/// was paused does not blame the others for its own deafness.
+final class NodeTable {
+  static final Duration SUSPECT_AFTER = Duration.ofSeconds(1);
+
+  /// Long enough to replace a control connection that has gone silent.
+  static final Duration PULSE_CREDIT = Duration.ofSeconds(4);
+
+  /// The most that one step counts for.
+  private static final long LONGEST_STEP_NANOS = Duration.ofMillis(300).toNanos();
+
+  /// Two pulses are missing.
+  private static final long PULSE_OVERDUE_NANOS = Duration.ofMillis(500).toNanos();
+
+  private static final class Entry {
+    Liveness liveness;
+
+    /// Whether its present generation has been in session since it was last lost.
+    boolean present;
+
+    long pulseNanos;
+    long answerNanos;
+    long lostNanos;
+
+    Entry(Liveness liveness, long now) {
+      this.liveness = liveness;
+      this.present = liveness == Liveness.OPEN;
+      this.pulseNanos = now;
+      this.answerNanos = now;
+    }
+  }
+
+  private final long lostAfterNanos;
+  private final Map<NodeId, Entry> entries = new HashMap<>();
+  private long lastStepNanos;
+  private long time;
+
+  NodeTable(Duration lostAfter, long nowNanos) {
+    this.lostAfterNanos = lostAfter.toNanos();
+    this.lastStepNanos = nowNanos;
+  }
+
+  /// Starts the timers of a node, unless it is known.
+  void add(NodeId node, Liveness first) {
+    entries.computeIfAbsent(node, _ -> new Entry(first, time));
+  }
+
+  /// Forgets all other nodes.
+  void retain(Set<NodeId> nodes) {
+    entries.keySet().retainAll(nodes);
+  }
+
+  /// The node has a new generation, which has no session yet.
+  void restarted(NodeId node) {
+    change(
+        node,
+        entry -> {
+          entry.present = false;
+          entry.liveness = entry.liveness == Liveness.OPEN ? Liveness.SUSPECT : entry.liveness;
+        });
+  }
+
+  void pulsed(NodeId node) {
+    change(node, entry -> entry.pulseNanos = time);
+  }
+
+  /// The node has opened a session, or has answered in it.
+  void answered(NodeId node) {
+    change(
+        node,
+        entry -> {
+          entry.present = true;
+          entry.answerNanos = time;
+        });
+  }
+
+  private void change(NodeId node, Consumer<Entry> change) {
+    entry(node).ifPresent(change);
+  }
+
+  private Optional<Entry> entry(NodeId node) {
+    return Optional.ofNullable(entries.get(node));
+  }
+
+  /// Lets time pass.
+  ///
+  /// @return the nodes whose state has changed, with their new states
+  Map<NodeId, Liveness> step(long nowNanos) {
+    time += Math.min(nowNanos - lastStepNanos, LONGEST_STEP_NANOS);
+    lastStepNanos = nowNanos;
+    Map<NodeId, Liveness> changes = new TreeMap<>();
+    entries.forEach((node, entry) -> {
+      Liveness next = judge(entry);
+      if (next != entry.liveness) {
+        entry.liveness = next;
+        changes.put(node, next);
+        if (next == Liveness.LOST) {
+          entry.present = false;
+          entry.lostNanos = time;
+        }
+      }
+    });
+    return changes;
+  }
+
+  private Liveness judge(Entry entry) {
+    if (!entry.present && entry.liveness != Liveness.SUSPECT) {
+      return entry.liveness;
+    }
+    long silence =
+        time
+            - Math.clamp(
+                entry.pulseNanos, entry.answerNanos, entry.answerNanos + PULSE_CREDIT.toNanos());
+    if (silence >= lostAfterNanos) {
+      return Liveness.LOST;
+    }
+    return entry.present && silence < SUSPECT_AFTER.toNanos() ? Liveness.OPEN : Liveness.SUSPECT;
+  }
+
+  /// An unknown node is lost.
+  Liveness liveness(NodeId node) {
+    return entry(node).map(entry -> entry.liveness).orElse(Liveness.LOST);
+  }
+
+  /// The time since the last sign of life.
+  Duration age(NodeId node) {
+    return Duration.ofNanos(
+        time - entry(node).map(entry -> Math.max(entry.pulseNanos, entry.answerNanos)).orElse(0L));
+  }
+
+  /// Whether only answers can keep the node open now.
+  boolean pulseIsOverdue(NodeId node) {
+    return entry(node).filter(entry -> time - entry.pulseNanos >= PULSE_OVERDUE_NANOS).isPresent();
+  }
+
+  /// Whether the node went on answering after its pulses had stopped.
+  boolean answersOnly(NodeId node) {
+    return entry(node)
+        .filter(entry -> entry.answerNanos - entry.pulseNanos > SUSPECT_AFTER.toNanos())
+        .isPresent();
+  }
+
+  /// Whether more than half of these nodes were lost within one `lost-after`, and still are.
+  boolean vanishedTogether(List<NodeId> nodes) {
+    long[] losses =
+        nodes.stream()
+            .flatMap(node -> entry(node).stream())
+            .filter(entry -> entry.liveness == Liveness.LOST)
+            .mapToLong(entry -> entry.lostNanos)
+            .sorted()
+            .toArray();
+    int half = nodes.size() / 2;
+    return IntStream.range(half, losses.length)
+        .anyMatch(last -> losses[last] - losses[last - half] <= lostAfterNanos);
+  }
+}

@@ -1,0 +1,266 @@
+package dev.millrace.cluster.member;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.model.cluster.NodeUsage;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.Standing;
+import dev.millrace.net.Registration;
+import dev.millrace.net.Term;
+import dev.millrace.net.member.Errands;
+import dev.millrace.net.member.Reception;
+import dev.millrace.wire.member.MapVersion;
+import dev.millrace.wire.member.Probe;
+import dev.millrace.wire.member.Ready;
+import dev.millrace.wire.member.Registry;
+import dev.millrace.wire.member.SignedMap;
+import dev.millrace.wire.message.Beat;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Probes the members, steps the [NodeTable], and publishes a map after each change. Thread-safe.
+final class NodeWatch implements Registration {
+  private static final long PROBE_EVERY_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /// For a node whose pulses do not come, or that lacks the newest map.
+  private static final long URGENT_PROBE_EVERY_NANOS = Duration.ofMillis(150).toNanos();
+
+  private static final Duration PROBE_WITHIN = Duration.ofSeconds(3);
+  private static final Logger LOG = LoggerFactory.getLogger(NodeWatch.class);
+
+  /// What a node has said last.
+  private static final class Heard {
+    volatile @Nullable Ready ready;
+    volatile NodeUsage usage = NodeUsage.UNKNOWN;
+    volatile Duration roundTrip = Duration.ZERO;
+    volatile Duration clockAhead = Duration.ZERO;
+    volatile int busy;
+    volatile long mapEpoch;
+
+    // The last probe.
+    volatile long probedNanos;
+    volatile long probedEpoch;
+
+    /// Stays set for the term, because orders may be under way on that connection.
+    volatile boolean summoned;
+
+    void said(Ready said) {
+      ready = said;
+      usage = said.usage();
+    }
+  }
+
+  private final Term term;
+  private final NodeId self;
+  private final Reception reception;
+  private final Clock clock;
+  private final Errands probes = new Errands("probe");
+  private final Map<NodeId, Heard> heard = new ConcurrentHashMap<>();
+
+  @GuardedBy("this")
+  private final NodeTable table;
+
+  /// The last map, which is the previous leader's at first. Written under this object's lock.
+  private volatile SignedMap.Notice notice;
+
+  /// Begins with the term in its upper half, so that it grows from one leader to the next.
+  @GuardedBy("this")
+  private long epoch;
+
+  NodeWatch(Term term, NodeId self, Reception reception, Duration lostAfter, Clock clock) {
+    this.term = term;
+    this.self = self;
+    this.reception = reception;
+    this.clock = clock;
+    this.table = new NodeTable(lostAfter, clock.nanoTime());
+    this.notice = reception.notice();
+    long first = term.number() << Integer.SIZE;
+    ClusterMap last = notice.map();
+    // The duties of a term are made again when one of them fails to start.
+    boolean resumed =
+        last.lineage() == term.lineage() && last.epoch() >> Integer.SIZE == term.number();
+    this.epoch = resumed ? last.epoch() : first;
+  }
+
+  /// Publishes the members of a new registry.
+  void show(Registry registry, long revision) {
+    List<Member> members = registry.members();
+    Set<NodeId> ids = members.stream().map(Member::id).collect(Collectors.toSet());
+    synchronized (this) {
+      table.retain(ids);
+      heard.keySet().retainAll(ids);
+      members.forEach(this::track);
+      draw(members, revision, TokenRules.joinUntilMillis(registry));
+    }
+    reception.publish(notice);
+  }
+
+  private synchronized void track(Member member) {
+    Optional<Member> before = notice.map().member(member.id());
+    Optional<Ready> session = reception.session(member);
+    if (heard.putIfAbsent(member.id(), new Heard()) == null) {
+      session.ifPresent(of(member.id())::said);
+      boolean open =
+          session.isPresent() && before.filter(old -> old.liveness() == Liveness.OPEN).isPresent();
+      Liveness absent = member.generation() == 0 ? Liveness.JOINING : Liveness.SUSPECT;
+      table.add(member.id(), open ? Liveness.OPEN : absent);
+    } else if (session.isEmpty()) {
+      table.restarted(member.id());
+    }
+  }
+
+  @GuardedBy("this")
+  private void draw(List<Member> members, long revision, long joinUntilMillis) {
+    List<Member> judged = new ArrayList<>();
+    for (Member member : members) {
+      judged.add(member.with(table.liveness(member.id())));
+    }
+    ClusterMap map =
+        new ClusterMap(notice.map().cluster(), term.lineage(), ++epoch, Optional.of(self), judged);
+    notice = new SignedMap.Notice(map, revision, joinUntilMillis);
+  }
+
+  /// What is said by or about a node that was just removed is not kept.
+  private Heard of(NodeId node) {
+    return Objects.requireNonNullElseGet(heard.get(node), Heard::new);
+  }
+
+  /// Lets time pass, and sends the probes that are due.
+  void step() {
+    Map<NodeId, Liveness> changes;
+    synchronized (this) {
+      changes = table.step(clock.nanoTime());
+      if (!changes.isEmpty()) {
+        draw(notice.map().members(), notice.revision(), notice.joinUntilMillis());
+      }
+    }
+    changes.forEach((node, liveness) -> {
+      LOG.info("event=node-state node={} state={}", node, liveness);
+      if (liveness == Liveness.LOST) {
+        reception.end(node);
+      }
+    });
+    SignedMap.Notice last = notice;
+    if (MapVersion.of(last.map()).isAfter(MapVersion.of(reception.notice().map()))) {
+      reception.publish(last);
+    }
+    ClusterMap map = last.map();
+    for (Member member : map.members()) {
+      if (isProbeDue(member, map.epoch())) {
+        probes.start(member.id(), () -> probe(member, MapVersion.of(map)));
+      }
+    }
+    reception.summon(map.members().stream().filter(member -> of(member.id()).summoned).toList());
+  }
+
+  private synchronized boolean isProbeDue(Member member, long mapEpoch) {
+    Heard node = of(member.id());
+    boolean urgent =
+        member.liveness() != Liveness.LOST
+            && (table.pulseIsOverdue(member.id()) || node.mapEpoch != mapEpoch);
+    return node.probedEpoch != mapEpoch
+        || clock.nanoTime() - node.probedNanos
+            >= (urgent ? URGENT_PROBE_EVERY_NANOS : PROBE_EVERY_NANOS);
+  }
+
+  private void probe(Member member, MapVersion map) {
+    Heard node = of(member.id());
+    node.probedEpoch = map.epoch();
+    node.probedNanos = clock.nanoTime();
+    Probe.Report report;
+    try {
+      report = reception.probe(member, map, PROBE_WITHIN);
+    } catch (MillraceException e) {
+      if (node.ready == null && member.liveness() != Liveness.JOINING) {
+        node.summoned = true; // It has not come in this term.
+      }
+      throw e;
+    }
+    if (report.generation() == member.generation() && reception.session(member).isPresent()) {
+      node.usage = report.usage();
+      node.busy = report.busy();
+      node.clockAhead = Duration.ofMillis(report.clockMillis()).minusMillis(clock.currentMillis());
+      synchronized (this) {
+        table.answered(member.id());
+        if (table.answersOnly(member.id())) {
+          node.roundTrip = Duration.ofNanos(clock.nanoTime() - node.probedNanos);
+        }
+      }
+    }
+  }
+
+  /// Whether a process with a granted start answers as this member now.
+  boolean isRunning(Member member) {
+    try {
+      return reception.session(member).isPresent()
+          && reception.probe(member, MapVersion.of(notice.map()), PROBE_WITHIN).generation() > 0;
+    } catch (MillraceException _) {
+      return false;
+    }
+  }
+
+  synchronized void opened(NodeId node, Ready ready) {
+    of(node).said(ready);
+    table.answered(node);
+    table.pulsed(node); // Its first pulse is not overdue yet.
+  }
+
+  synchronized void pulsed(NodeId id, Beat.Pulse pulse) {
+    Heard node = of(id);
+    node.busy = pulse.condition().requests();
+    node.mapEpoch = pulse.condition().mapEpoch();
+    node.roundTrip = Duration.of(pulse.roundTripMicros(), ChronoUnit.MICROS);
+    table.pulsed(id);
+  }
+
+  ClusterMap map() {
+    return notice.map();
+  }
+
+  synchronized NodeStatus status(Member member) {
+    Heard node = of(member.id());
+    NodeStatus.Contact contact =
+        new NodeStatus.Contact(
+            table.age(member.id()), !table.answersOnly(member.id()), node.roundTrip, node.busy);
+    Ready ready = node.ready;
+    return ready == null
+        ? new NodeStatus(member, 0, "", 0, contact, node.usage)
+        : new NodeStatus(member, ready.pid(), ready.version(), ready.format(), contact, node.usage);
+  }
+
+  /// How far the clock of a node was ahead of this one at its last answer.
+  Duration clockAhead(NodeId node) {
+    return of(node).clockAhead;
+  }
+
+  synchronized boolean networkFault() {
+    return table.vanishedTogether(
+        map().with(Role.STORAGE).stream()
+            .filter(member ->
+                member.standing() != Standing.DRAINED && member.liveness() != Liveness.JOINING)
+            .map(Member::id)
+            .toList());
+  }
+
+  @Override
+  public void close() {
+    probes.close();
+  }
+}

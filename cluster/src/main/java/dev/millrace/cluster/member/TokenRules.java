@@ -1,0 +1,146 @@
+package dev.millrace.cluster.member;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.TokenInfo;
+import dev.millrace.wire.member.Hello;
+import dev.millrace.wire.member.JoinToken;
+import dev.millrace.wire.member.Registry;
+import dev.millrace.wire.member.Registry.Ticket;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// The life of join tokens, as pure functions of the registry. Times are since 1970.
+final class TokenRules {
+  private static final int TOKENS = 1024;
+
+  /// After a token has expired, its holder can still connect for this long and is told so.
+  private static final long EXPLAINED_MILLIS = Duration.ofHours(1).toMillis();
+
+  private TokenRules() {}
+
+  /// Adds a token, and forgets those that expired long ago.
+  static Registry add(Registry registry, TokenInfo info, Bytes secret, long nowMillis) {
+    if (info.roles().isEmpty() || info.usesLeft() < 1 || info.expiresMillis() <= nowMillis) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "join token: no node could use it: give it a role, a use and some time");
+    }
+    List<Ticket> tokens = new ArrayList<>(registry.tokens());
+    boolean full = tokens.size() >= TOKENS;
+    tokens.removeIf(token ->
+        full
+            ? !isUsable(token, nowMillis)
+            : token.info().expiresMillis() + EXPLAINED_MILLIS < nowMillis);
+    if (tokens.size() >= TOKENS) {
+      throw new MillraceException(
+          ErrorCode.LIMIT_HIT,
+          "join token: there are " + TOKENS + " already: revoke some with 'millrace token revoke'");
+    }
+    tokens.add(new Ticket(info, JoinToken.hash(secret), false));
+    return registry.withTokens(tokens);
+  }
+
+  static List<TokenInfo> usable(Registry registry, long nowMillis) {
+    return registry.tokens().stream()
+        .filter(token -> isUsable(token, nowMillis))
+        .map(Ticket::info)
+        .toList();
+  }
+
+  private static boolean isUsable(Ticket token, long nowMillis) {
+    return flaw(token, nowMillis).isEmpty();
+  }
+
+  private static Optional<String> flaw(Ticket token, long nowMillis) {
+    if (token.revoked()) {
+      return Optional.of("it was revoked");
+    } else if (token.info().usesLeft() == 0) {
+      return Optional.of("it is used up");
+    } else if (token.info().expiresMillis() <= nowMillis) {
+      return Optional.of("it expired at " + Instant.ofEpochMilli(token.info().expiresMillis()));
+    }
+    return Optional.empty();
+  }
+
+  /// Until when strangers may connect to the masters.
+  static long joinUntilMillis(Registry registry) {
+    return registry.tokens().stream()
+        .mapToLong(token -> token.info().expiresMillis() + EXPLAINED_MILLIS)
+        .max()
+        .orElse(0);
+  }
+
+  static Registry revoke(Registry registry, String id) {
+    Ticket token =
+        find(registry, id)
+            .orElseThrow(() ->
+                new MillraceException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "join token '"
+                        + Text.printable(id)
+                        + "': no such token: see 'millrace token ls'"));
+    return replace(registry, new Ticket(token.info(), token.secretHash(), true));
+  }
+
+  /// The token that a node shows, if it allows what the node asks for. Only the holder of its
+  /// secret learns anything about it.
+  static Ticket check(Registry registry, Hello.Join join, long nowMillis) {
+    byte[] hash = JoinToken.hash(join.secret()).toArray();
+    Ticket token =
+        find(registry, join.tokenId())
+            .filter(known -> MessageDigest.isEqual(known.secretHash().toArray(), hash))
+            .orElseThrow(() -> refusal("the cluster does not know it"));
+    Optional<String> flaw = flaw(token, nowMillis);
+    if (flaw.isPresent()) {
+      throw refusal(flaw.get());
+    }
+    if (!token.info().roles().containsAll(join.roles())) {
+      String roles =
+          token.info().roles().stream()
+              .sorted()
+              .map(Role::toString)
+              .collect(Collectors.joining(","));
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "join token: it is only for the roles "
+              + roles
+              + ": ask for these, or make another with 'millrace token --roles'");
+    }
+    return token;
+  }
+
+  static Registry use(Registry registry, Ticket token) {
+    TokenInfo info = token.info();
+    return replace(
+        registry,
+        new Ticket(
+            new TokenInfo(info.id(), info.roles(), info.usesLeft() - 1, info.expiresMillis()),
+            token.secretHash(),
+            false));
+  }
+
+  private static Optional<Ticket> find(Registry registry, String id) {
+    return registry.tokens().stream().filter(token -> token.info().id().equals(id)).findFirst();
+  }
+
+  private static Registry replace(Registry registry, Ticket next) {
+    return registry.withTokens(
+        registry.tokens().stream()
+            .map(token -> token.secretHash().equals(next.secretHash()) ? next : token)
+            .toList());
+  }
+
+  private static MillraceException refusal(String why) {
+    return new MillraceException(
+        ErrorCode.UNAUTHENTICATED, "join token: " + why + ": make another with 'millrace token'");
+  }
+}

@@ -1,0 +1,23 @@
+package dev.millrace.model.catalog;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+
+/// The nodes, join tokens and sealed authorities of a cluster, as the catalog keeps them. The
+/// leading master reads and writes the content; the catalog only compares revisions.
+///
+/// @param revision grows with each change
+public record StoredRegistry(long revision, Bytes content) {
+  /// Before the first change.
+  public static final StoredRegistry NONE = new StoredRegistry(0, Bytes.EMPTY);
+
+  /// Fails with PRECONDITION_FAILED unless this is the expected revision.
+  public void require(long expectedRevision) {
+    if (revision != expectedRevision) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "registry of the cluster: it has changed meanwhile: try again");
+    }
+  }
+}

@@ -1,0 +1,257 @@
+package dev.millrace.net.member;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.NodeUsage;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.Registration;
+import dev.millrace.net.trust.Der;
+import dev.millrace.wire.member.Hello;
+import dev.millrace.wire.member.NodeStart;
+import dev.millrace.wire.member.Probe;
+import dev.millrace.wire.member.Ready;
+import dev.millrace.wire.member.SignedMap;
+import dev.millrace.wire.message.Beat;
+import dev.millrace.wire.message.Call;
+import dev.millrace.wire.seal.PulseKey;
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A node's side of the sessions: it keeps one open with every master, and keeps its map new.
+/// Thread-safe.
+///
+/// The leader probes each node every second. A node that misses these probes goes a *round*: it
+/// connects to the masters again, says HELLO to them, and asks them and a few other members for
+/// their maps. So it finds masters that it has never heard of, and learns that it was removed.
+final class Attendance implements Registration {
+  /// Between two rounds, and before the first. A new connection needs less, also on a busy machine.
+  private static final long ROUND_NANOS = Duration.ofSeconds(4).toNanos();
+
+  /// After this long without an echo, the next one means that a partition has healed.
+  private static final long ECHO_GAP_NANOS = Duration.ofMillis(2500).toNanos();
+
+  private static final long SESSION_LIFE_NANOS = Duration.ofHours(24).toNanos();
+  private static final Duration ASK_WITHIN = Duration.ofSeconds(10);
+
+  /// Members that are asked in a round beside the masters.
+  private static final int ASKED_MEMBERS = 3;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Attendance.class);
+
+  /// @param generation of the master
+  private record Session(int generation, long openedNanos) {}
+
+  private final MemberSettings settings;
+  private final Papers papers;
+  private final KnownMap maps;
+  private final ControlPort port;
+  private final Supplier<NodeUsage> usage;
+  private final Consumer<MillraceException> refused;
+  private final Clock clock;
+  private final Errands handshakes = new Errands("session");
+  private final Errands fetches = new Errands("map");
+  private final Map<NodeId, Session> sessions = new ConcurrentHashMap<>();
+
+  /// For each master that gets pulses.
+  private final Map<NodeId, Long> lastEchoNanos = new ConcurrentHashMap<>();
+
+  private volatile long lastProbeNanos;
+
+  @GuardedBy("this")
+  private long lastRoundNanos;
+
+  @GuardedBy("this")
+  private int roundCount;
+
+  Attendance(
+      MemberSettings settings,
+      Papers papers,
+      KnownMap maps,
+      ControlPort port,
+      Supplier<NodeUsage> usage,
+      Consumer<MillraceException> refused,
+      Clock clock) {
+    this.settings = settings;
+    this.papers = papers;
+    this.maps = maps;
+    this.port = port;
+    this.usage = usage;
+    this.refused = refused;
+    this.clock = clock;
+    this.lastProbeNanos = clock.nanoTime();
+    this.lastRoundNanos = lastProbeNanos;
+  }
+
+  /// Starts what is due.
+  synchronized void step() {
+    long now = clock.nanoTime();
+    ClusterMap map = maps.map();
+    List<Member> masters = map.with(Role.MASTER);
+    port.want(ControlPort.Purpose.SESSIONS, masters);
+    port.connect();
+    if (now - lastRoundNanos >= ROUND_NANOS) {
+      lastRoundNanos = now;
+      round(map, now - lastProbeNanos >= ROUND_NANOS);
+    }
+    if (maps.isMaster(settings.node()) && !papers.certificates().hasSecrets()) {
+      map.leader().ifPresent(sessions::remove); // its WELCOME has them
+    }
+    for (Member master : masters) {
+      if (!hasSession(master)) {
+        handshakes.start(master.id(), () -> open(master));
+      }
+    }
+    lastEchoNanos.keySet().stream().filter(node -> !maps.isMaster(node)).forEach(this::leave);
+  }
+
+  private boolean hasSession(Member master) {
+    Session session = sessions.get(master.id());
+    return session != null
+        && session.generation() >= master.generation()
+        && clock.nanoTime() - session.openedNanos() < SESSION_LIFE_NANOS;
+  }
+
+  private void leave(NodeId master) {
+    lastEchoNanos.remove(master);
+    sessions.remove(master);
+    port.pulses().stopSending(master);
+  }
+
+  @GuardedBy("this")
+  private void round(ClusterMap map, boolean leaderless) {
+    if (leaderless || papers.isDue()) {
+      sessions.clear();
+    }
+    List<Member> masters = map.with(Role.MASTER);
+    masters.stream().filter(master -> !hasSession(master)).forEach(port::hurry);
+    List<Member> others = leaderless ? nextToAsk(map) : List.of();
+    port.want(ControlPort.Purpose.SEARCH, others);
+    if (leaderless) {
+      port.connect();
+      others.forEach(port::hurry);
+      Stream.concat(masters.stream(), others.stream()).forEach(this::fetchMap);
+    }
+  }
+
+  @GuardedBy("this")
+  private List<Member> nextToAsk(ClusterMap map) {
+    List<Member> others = new ArrayList<>(map.members());
+    others.removeIf(member -> member.has(Role.MASTER) || member.id().equals(settings.node()));
+    Collections.rotate(others, ASKED_MEMBERS * roundCount++);
+    return others.stream().limit(ASKED_MEMBERS).toList();
+  }
+
+  /// HELLO, WELCOME, READY, OPEN.
+  private void open(Member master) {
+    Hello.Welcome welcome = hello(master);
+    try {
+      papers.accept(welcome, port.messenger()::granted);
+    } catch (MillraceException e) {
+      LOG.warn("event=welcome-not-kept reason=\"{}\"", e.getMessage());
+      return;
+    }
+    Bytes salt = Entropy.secret();
+    Ready ready =
+        new Ready(
+            salt,
+            port.pulses().port(),
+            ProcessHandle.current().pid(),
+            settings.version(),
+            settings.format(),
+            usage.get());
+    Ready.Open open = port.ask(master, Ready.DIALOG, ready, ASK_WITHIN);
+    // The master's own start may have changed its address in the map meanwhile.
+    String host = maps.map().member(master.id()).orElse(master).addresses().host();
+    port.pulses()
+        .sendTo(
+            master.id(),
+            new InetSocketAddress(host, open.udpPort()),
+            PulseKey.derive(welcome.secret(), salt, settings.node(), welcome.generation()));
+    sessions.put(master.id(), new Session(open.generation(), clock.nanoTime()));
+    if (lastEchoNanos.put(master.id(), clock.nanoTime()) == null) {
+      LOG.info("event=session-opened master={} generation={}", master.id(), welcome.generation());
+    }
+  }
+
+  private Hello.Welcome hello(Member master) {
+    NodeStart start = papers.start();
+    Hello hello =
+        new Hello(
+            Call.VERSION,
+            Call.VERSION,
+            clock.currentMillis(),
+            papers.keys().tlsPublic(),
+            settings.addresses(),
+            settings.labels(),
+            new Hello.Return(start, maps.map().lineage()));
+    try {
+      return port.ask(master, Hello.DIALOG, hello, ASK_WITHIN);
+    } catch (MillraceException e) {
+      // When another master has granted the start meanwhile, this one took it for a second one.
+      if (e.code().kind() == ErrorCode.Kind.USER && start.equals(papers.start())) {
+        refused.accept(e);
+      }
+      throw e;
+    }
+  }
+
+  /// A member says that it leads.
+  void probed(Member sender, Probe probe) {
+    if (probe.map().isAfter(maps.version())) {
+      fetchMap(sender);
+    }
+    if (maps.map().leader().equals(Optional.of(sender.id()))) {
+      lastProbeNanos = clock.nanoTime();
+      if (!probe.inSession()) {
+        sessions.remove(sender.id());
+      }
+    }
+  }
+
+  void echoed(Member master, Beat.Echo echo) {
+    long now = clock.nanoTime();
+    Long last = lastEchoNanos.replace(master.id(), now);
+    if (last != null && now - last > ECHO_GAP_NANOS) {
+      port.hurry(master);
+    }
+    if (echo.mapEpoch() > maps.map().epoch()) {
+      fetchMap(master);
+    }
+  }
+
+  private void fetchMap(Member from) {
+    X509Certificate masters = Der.certificate(papers.certificates().masters());
+    fetches.start(
+        from.id(),
+        () ->
+            maps.offer(
+                KnownMap.fetch(
+                    maps.signed().entries(),
+                    masters,
+                    digests -> port.ask(from, SignedMap.FETCH, digests, ASK_WITHIN))));
+  }
+
+  @Override
+  public void close() {
+    handshakes.close();
+    fetches.close();
+  }
+}

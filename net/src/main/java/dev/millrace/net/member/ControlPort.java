@@ -1,0 +1,133 @@
+package dev.millrace.net.member;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.net.Registration;
+import dev.millrace.net.messenger.Members;
+import dev.millrace.net.messenger.Receiver;
+import dev.millrace.net.messenger.Self;
+import dev.millrace.net.messenger.ZmqMessenger;
+import dev.millrace.net.pulse.Pulses;
+import dev.millrace.net.pulse.Watcher;
+import dev.millrace.net.trust.Identity;
+import dev.millrace.wire.member.Dialog;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// This node's messenger and pulses, and the members that it keeps connections to. Thread-safe.
+final class ControlPort implements Registration {
+  /// Why connections to some members are kept.
+  enum Purpose {
+    /// Sessions with the masters.
+    SESSIONS,
+    /// No leader is heard, and other members may have a newer map.
+    SEARCH,
+    /// This node leads, and these members have not come by themselves.
+    SUMMONS
+  }
+
+  private final Identity self;
+  private final Receiver receiver;
+  private final ZmqMessenger messenger;
+  private final Pulses pulses;
+  private final Map<Purpose, List<Member>> wanted = new ConcurrentHashMap<>();
+
+  @GuardedBy("this")
+  private Map<Identity, InetSocketAddress> connected = Map.of();
+
+  /// Binds both ports.
+  ControlPort(
+      MemberSettings settings,
+      Papers papers,
+      Members members,
+      Receiver receiver,
+      Watcher watcher,
+      Clock clock) {
+    InetSocketAddress listen =
+        new InetSocketAddress(settings.bind(), settings.addresses().controlPort());
+    if (listen.isUnresolved()) {
+      throw new MillraceException(
+          ErrorCode.CONFIGURATION,
+          "address '"
+              + Text.printable(settings.bind())
+              + "': no such host: give --listen an address of this machine");
+    }
+    this.self = papers.identity();
+    this.receiver = receiver;
+    this.messenger =
+        new ZmqMessenger(
+            new Self(self, papers.keys().curveSecret(), Self.NOT_GRANTED),
+            Optional.of(listen),
+            members,
+            receiver,
+            clock);
+    try {
+      this.pulses = new Pulses(listen.getAddress(), self.node(), watcher, clock);
+    } catch (RuntimeException e) {
+      messenger.close();
+      throw e;
+    }
+  }
+
+  ZmqMessenger messenger() {
+    return messenger;
+  }
+
+  Pulses pulses() {
+    return pulses;
+  }
+
+  /// Asks a member, which may be this node. Fails as [Messenger#ask].
+  <Q, A> A ask(Member member, Dialog<Q, A> dialog, Q request, Duration within) {
+    Identity peer = Identity.of(self.cluster(), member);
+    return dialog.ask(
+        request,
+        message ->
+            peer.equals(self)
+                ? receiver.answer(self, message, within)
+                : messenger.ask(peer, message, within));
+  }
+
+  /// Connects again at once if the connection to a member is down or silent.
+  void hurry(Member member) {
+    messenger.isBack(Identity.of(self.cluster(), member));
+  }
+
+  /// Replaces the members for one purpose, from the next [#connect] on.
+  void want(Purpose purpose, List<Member> members) {
+    wanted.put(purpose, members);
+  }
+
+  /// Looks the wanted members up, which may block, and connects to them and to no others.
+  synchronized void connect() {
+    Map<Identity, InetSocketAddress> peers = new HashMap<>();
+    for (Member member : wanted.values().stream().flatMap(List::stream).toList()) {
+      Identity peer = Identity.of(self.cluster(), member);
+      InetSocketAddress found = member.addresses().control().resolve();
+      // A name server that fails must not end a connection that works.
+      InetSocketAddress address = found.isUnresolved() ? connected.get(peer) : found;
+      if (address != null && !peer.equals(self)) {
+        peers.put(peer, address);
+      }
+    }
+    if (!peers.equals(connected)) {
+      connected = peers;
+      messenger.connect(peers);
+    }
+  }
+
+  @Override
+  public void close() {
+    pulses.close();
+    messenger.close();
+  }
+}

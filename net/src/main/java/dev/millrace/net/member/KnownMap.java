@@ -1,0 +1,135 @@
+package dev.millrace.net.member;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.Registration;
+import dev.millrace.net.trust.Identity;
+import dev.millrace.wire.member.MapVersion;
+import dev.millrace.wire.member.SignedMap;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The newest cluster map that this node has. It never goes back. Thread-safe.
+final class KnownMap {
+  private static final Logger LOG = LoggerFactory.getLogger(KnownMap.class);
+
+  private record Held(SignedMap signed, SignedMap.Notice notice, Map<Bytes, Identity> byKey) {
+    static Held of(SignedMap signed) {
+      SignedMap.Notice notice = signed.notice().orElseThrow();
+      ClusterMap map = notice.map();
+      return new Held(
+          signed,
+          notice,
+          map.members().stream()
+              .collect(
+                  Collectors.toMap(
+                      Member::curveKey, member -> Identity.of(map.cluster(), member))));
+    }
+  }
+
+  private final Path folder;
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+  /// Written under this object's lock.
+  private volatile Held held;
+
+  KnownMap(Path folder) {
+    this.folder = folder;
+    this.held = Held.of(MemberFile.MAP.read(folder));
+  }
+
+  /// Gets the whole map of another node, part by part.
+  ///
+  /// @param own entries that need not be sent
+  /// @param masters the authority that signs maps
+  /// @param other asks the other node
+  /// @throws MillraceException UNAUTHENTICATED for a forged map; UNAVAILABLE when it stays
+  ///   incomplete
+  static SignedMap fetch(
+      List<Bytes> own, X509Certificate masters, Function<Set<Bytes>, SignedMap> other) {
+    SignedMap map = new SignedMap(Bytes.EMPTY, Bytes.EMPTY, own);
+    for (int part = 0; part <= SignedMap.PARTS; part++) {
+      map = other.apply(map.digests()).filledFrom(map.entries());
+      if (!Authorities.isSigned(map, masters)) {
+        throw new MillraceException(
+            ErrorCode.UNAUTHENTICATED,
+            "cluster map: no master has signed it: check the node that sent it");
+      }
+      if (map.notice().isPresent()) {
+        return map;
+      }
+    }
+    throw new MillraceException(
+        ErrorCode.UNAVAILABLE, "cluster map: parts of it did not come: try again");
+  }
+
+  ClusterMap map() {
+    return held.notice().map();
+  }
+
+  MapVersion version() {
+    return MapVersion.of(map());
+  }
+
+  SignedMap.Notice notice() {
+    return held.notice();
+  }
+
+  SignedMap signed() {
+    return held.signed();
+  }
+
+  Optional<Identity> withKey(Bytes curveKey) {
+    return Optional.ofNullable(held.byKey().get(curveKey));
+  }
+
+  boolean isMaster(NodeId node) {
+    return map().member(node).filter(member -> member.has(Role.MASTER)).isPresent();
+  }
+
+  /// Takes a whole map with a good signature, if it is newer. A change of liveness alone is not
+  /// written to the disk.
+  void offer(SignedMap signed) {
+    Held next = Held.of(signed);
+    ClusterMap map = next.notice().map();
+    synchronized (this) {
+      if (!MapVersion.of(map).isAfter(version())) {
+        return;
+      }
+      if (next.notice().revision() != notice().revision() || map.lineage() != map().lineage()) {
+        MemberFile.MAP.writeIfPossible(folder, signed);
+      }
+      held = next;
+    }
+    tellListeners();
+  }
+
+  Registration onChange(Runnable listener) {
+    listeners.add(listener);
+    return () -> listeners.remove(listener);
+  }
+
+  void tellListeners() {
+    for (Runnable listener : listeners) {
+      try {
+        listener.run();
+      } catch (RuntimeException e) {
+        LOG.error("event=map-listener-failed", e);
+      }
+    }
+  }
+}

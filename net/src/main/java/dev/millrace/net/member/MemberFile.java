@@ -1,0 +1,75 @@
+package dev.millrace.net.member;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.PrivateFile;
+import dev.millrace.wire.member.Certificates;
+import dev.millrace.wire.member.NodeKeys;
+import dev.millrace.wire.member.NodeStart;
+import dev.millrace.wire.member.SignedMap;
+import dev.millrace.wire.peer.Codec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A file in the folder of a member. It is replaced as a whole and durably, so another process can
+/// read it at any time.
+///
+/// @param <T> its content
+record MemberFile<T>(String name, Codec<T> codec) {
+  static final MemberFile<NodeKeys> KEYS = new MemberFile<>("node-keys", NodeKeys.FILE);
+  static final MemberFile<Certificates> CERTIFICATES =
+      new MemberFile<>("certificates", Certificates.FILE);
+  static final MemberFile<NodeStart> START = new MemberFile<>("start", NodeStart.FILE);
+
+  /// Written last when a node founds or joins a cluster.
+  static final MemberFile<SignedMap> MAP = new MemberFile<>("map", SignedMap.FILE);
+
+  private static final Logger LOG = LoggerFactory.getLogger(MemberFile.class);
+
+  boolean isIn(Path folder) {
+    return Files.exists(folder.resolve(name));
+  }
+
+  /// @throws MillraceException CORRUPT_DATA
+  T read(Path folder) {
+    Path file = folder.resolve(name);
+    try {
+      return codec.read(Files.readAllBytes(file));
+    } catch (IOException | MillraceException e) {
+      throw new MillraceException(
+          ErrorCode.CORRUPT_DATA,
+          "file "
+              + file
+              + ": it is missing or damaged: put your copy back, or remove this node with 'millrace remove' and join with an empty home",
+          e);
+    }
+  }
+
+  /// @throws MillraceException IO_ERROR
+  void write(Path folder, T content) {
+    Path file = folder.resolve(name);
+    try {
+      if (!Files.isDirectory(folder)) {
+        PrivateFile.syncName(Files.createDirectories(folder));
+      }
+      PrivateFile.replace(file, codec.write(content));
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR,
+          "file " + file + ": it can't be written (" + e + "): check the disk",
+          e);
+    }
+  }
+
+  /// Writes what the cluster can give again. A full disk must not stop a node that runs.
+  void writeIfPossible(Path folder, T content) {
+    try {
+      write(folder, content);
+    } catch (MillraceException e) {
+      LOG.warn("event=member-file-not-written reason=\"{}\"", e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,360 @@
+package dev.millrace.net.member;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.NodeUsage;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.Periodic;
+import dev.millrace.net.Registration;
+import dev.millrace.net.messenger.Members;
+import dev.millrace.net.messenger.Messenger;
+import dev.millrace.net.messenger.Receiver;
+import dev.millrace.net.peer.Procedures;
+import dev.millrace.net.pulse.Watcher;
+import dev.millrace.net.trust.Der;
+import dev.millrace.net.trust.Identity;
+import dev.millrace.net.trust.OwnKey;
+import dev.millrace.wire.member.Hello;
+import dev.millrace.wire.member.NodeStart;
+import dev.millrace.wire.member.Probe;
+import dev.millrace.wire.member.Ready;
+import dev.millrace.wire.member.SignedMap;
+import dev.millrace.wire.message.Beat;
+import dev.millrace.wire.message.Condition;
+import dev.millrace.wire.message.Message;
+import dev.millrace.wire.seal.MasterKeys;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// This node as a member of its cluster. Thread-safe.
+///
+/// [#open] needs no other node: it gives the map and the certificate that the home has, and a
+/// master certifies itself. So the data port and Raft can start. [#start] then meets the masters.
+public final class Membership implements ClusterView, AutoCloseable {
+  private static final Duration STEP = Duration.ofMillis(100);
+  private static final Duration MEASURE_EVERY = Duration.ofSeconds(1);
+  private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+
+  private record Running(ControlPort port, Reception reception, Attendance attendance) {}
+
+  /// The leader's time at a moment of this node's monotonic clock.
+  private record LeaderTime(long millis, long atNanos) {}
+
+  private final MemberSettings settings;
+  private final Supplier<MasterKeys> masterKeys;
+  private final Clock clock;
+  private final Papers papers;
+  private final KnownMap maps;
+  private final CountDownLatch decided = new CountDownLatch(1);
+  private final CompletableFuture<MillraceException> refusal = new CompletableFuture<>();
+  private final AtomicReference<Registration> parts = new AtomicReference<>(() -> {});
+  private volatile @Nullable Running running;
+  private volatile @Nullable LeaderTime leaderTime;
+  private volatile NodeUsage usage = NodeUsage.UNKNOWN;
+
+  private Membership(MemberSettings settings, Supplier<MasterKeys> masterKeys, Clock clock) {
+    this.settings = settings;
+    this.masterKeys = masterKeys;
+    this.clock = clock;
+    this.maps = new KnownMap(settings.folder());
+    this.papers = new Papers(settings.folder(), clock);
+  }
+
+  /// Opens the folder that [Enrollment] has filled. Binds no port and starts no thread.
+  ///
+  /// @param masterKeys asked only at a master; throws a MillraceException while it has none
+  /// @throws MillraceException CORRUPT_DATA, IO_ERROR; KEY_WRONG; CONFIGURATION for the folder of
+  ///   another node
+  public static Membership open(
+      MemberSettings settings, Supplier<MasterKeys> masterKeys, Clock clock) {
+    Membership membership = new Membership(settings, masterKeys, clock);
+    NodeId owner = membership.papers.identity().node();
+    if (!owner.equals(settings.node())) {
+      throw new MillraceException(
+          ErrorCode.CONFIGURATION,
+          "folder "
+              + settings.folder()
+              + ": it belongs to node "
+              + owner.brief()
+              + ": put this home's own folder back");
+    }
+    if (!membership.maps.isMaster(owner)) {
+      membership.papers.dropSecrets();
+    }
+    membership.certifyIfMaster();
+    return membership;
+  }
+
+  /// Binds the control port and the port for pulses, and begins to open sessions. Call it once.
+  ///
+  /// @param procedures answers the calls that come to the control port
+  /// @param measure asked now, and then every second
+  /// @param busy the number of requests under way; must not block
+  /// @param refused told once, on a thread of its own, when the cluster refuses this node for good
+  /// @throws MillraceException CONFIGURATION when the control port can't be bound
+  public void start(
+      Procedures procedures,
+      Supplier<NodeUsage> measure,
+      IntSupplier busy,
+      Consumer<MillraceException> refused) {
+    Check.that(running == null, "started twice");
+    usage = measure.get();
+    Incoming incoming = new Incoming(procedures, busy);
+    ControlPort port = new ControlPort(settings, papers, incoming, incoming, incoming, clock);
+    Attendance attendance =
+        new Attendance(settings, papers, maps, port, () -> usage, this::refuse, clock);
+    running = new Running(port, new Reception(papers, maps, port, clock), attendance);
+    var _ = refusal.thenAcceptAsync(refused, Thread.ofVirtual().name("millrace-refused")::start);
+    parts.set(
+        Registration.of(
+            port,
+            attendance,
+            maps.onChange(this::mapChanged),
+            new Periodic("usage", MEASURE_EVERY, () -> usage = measure.get()),
+            new Periodic("master-certificate", STEP.multipliedBy(2), this::certifyIfMaster),
+            new Periodic(
+                "sessions",
+                STEP,
+                () -> {
+                  if (!refusal.isDone()) {
+                    attendance.step();
+                  }
+                })));
+  }
+
+  /// Waits until a map has shown this start of the node as open.
+  ///
+  /// @return false when the time is over
+  /// @throws MillraceException the reason why the cluster has refused this node; INTERRUPTED
+  public boolean awaitOpen(Duration within) {
+    try {
+      boolean open = decided.await(within.toNanos(), TimeUnit.NANOSECONDS);
+      if (refusal.isDone()) {
+        throw refusal.resultNow();
+      }
+      return open;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new MillraceException(
+          ErrorCode.INTERRUPTED,
+          "node: interrupted while waiting for the masters: start it again",
+          e);
+    }
+  }
+
+  private void mapChanged() {
+    reception().endRemoved();
+    NodeStart start = papers.start();
+    Member own = map().member(self()).orElse(null);
+    if (own == null || !start.granted()) {
+      return; // The leader's answer to HELLO decides.
+    }
+    if (own.generation() > start.generation()) {
+      refuse(
+          new MillraceException(
+              ErrorCode.HOME_IN_USE,
+              "node "
+                  + self().brief()
+                  + ": a copy of its home was started at "
+                  + own.addresses().control()
+                  + " and has taken its place: use only that one"));
+    } else if (own.generation() == start.generation() && own.liveness() == Liveness.OPEN) {
+      decided.countDown();
+    }
+  }
+
+  private void refuse(MillraceException reason) {
+    if (refusal.complete(reason)) {
+      LOG.error("event=node-refused reason=\"{}\"", reason.getMessage());
+      decided.countDown();
+    }
+  }
+
+  private void certifyIfMaster() {
+    if (!papers.certificates().hasSecrets() || (papers.hasAuthorities() && !papers.isDue())) {
+      return;
+    }
+    MasterKeys keys;
+    try {
+      keys = masterKeys.get();
+    } catch (MillraceException e) {
+      LOG.debug("event=master-keys-awaited reason=\"{}\"", e.getMessage());
+      return;
+    }
+    papers.certifyAsMaster(keys);
+    maps.tellListeners();
+  }
+
+  /// Whether this node has the role and the certificate of a master. The listeners of [#onChange]
+  /// are told when that changes.
+  public boolean isMaster() {
+    return papers.hasAuthorities() && maps.isMaster(self());
+  }
+
+  /// This node's key for TLS. Its certificate is renewed while the node runs.
+  public OwnKey ownKey() {
+    return papers.ownKey();
+  }
+
+  /// The authority above the certificates of all members.
+  public X509Certificate root() {
+    return Der.certificate(papers.certificates().root());
+  }
+
+  /// The authority above the certificates of masters.
+  public X509Certificate mastersAuthority() {
+    return Der.certificate(papers.certificates().masters());
+  }
+
+  /// The masters' secret for chunk tokens. UNAVAILABLE at other nodes.
+  public Bytes tokenSecret() {
+    return papers.authorities().secrets().tokenSecret();
+  }
+
+  /// UNAVAILABLE before [#start].
+  public Messenger messenger() {
+    return running().port().messenger();
+  }
+
+  /// UNAVAILABLE before [#start].
+  public Reception reception() {
+    return running().reception();
+  }
+
+  private Running running() {
+    Running started = running;
+    if (started == null) {
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE,
+          "node " + self().brief() + ": it is starting: try again in a moment");
+    }
+    return started;
+  }
+
+  @Override
+  public NodeId self() {
+    return settings.node();
+  }
+
+  @Override
+  public ClusterMap map() {
+    return maps.map();
+  }
+
+  @Override
+  public long leaderMillis() {
+    LeaderTime last = leaderTime;
+    return last == null
+        ? clock.currentMillis()
+        : last.millis() + TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - last.atNanos());
+  }
+
+  @Override
+  public Registration onChange(Runnable listener) {
+    return maps.onChange(listener);
+  }
+
+  @Override
+  public void close() {
+    parts.getAndSet(() -> {}).close();
+  }
+
+  /// Passes what comes to the two ports on to the part that it is for.
+  private final class Incoming implements Members, Receiver, Watcher {
+    private final Procedures procedures;
+    private final IntSupplier busy;
+
+    Incoming(Procedures procedures, IntSupplier busy) {
+      this.procedures = procedures;
+      this.busy = busy;
+    }
+
+    @Override
+    public Optional<Identity> withKey(Bytes curveKey) {
+      return maps.withKey(curveKey);
+    }
+
+    @Override
+    public boolean mayOthersJoin() {
+      return isMaster() && clock.currentMillis() < maps.notice().joinUntilMillis();
+    }
+
+    @Override
+    public boolean wasRemoved(Bytes curveKey) {
+      return running != null
+          && reception().registrar().filter(leader -> leader.wasRemoved(curveKey)).isPresent();
+    }
+
+    @Override
+    public Message greet(Identity claimed, Message request) {
+      return Hello.DIALOG.answer(request, hello -> reception().hello(claimed, hello));
+    }
+
+    @Override
+    public Message answer(Identity from, Message request, Duration within) {
+      return switch (request.type()) {
+        case HELLO -> greet(from, request);
+        case INTRODUCE ->
+            Hello.INTRODUCE.answer(request, other -> reception().introduced(from, other));
+        case READY -> Ready.DIALOG.answer(request, ready -> reception().ready(from.node(), ready));
+        case PROBE -> Probe.DIALOG.answer(request, probe -> report(from.node(), probe));
+        case MAP -> SignedMap.FETCH.answer(request, maps.signed()::without);
+        case CALL -> procedures.answer(from.node(), request);
+        default ->
+            throw new MillraceException(
+                ErrorCode.UNSUPPORTED,
+                "message "
+                    + request.type()
+                    + ": not a request that this node answers: see docs/protocol.md");
+      };
+    }
+
+    private Probe.Report report(NodeId sender, Probe probe) {
+      map().member(sender).ifPresent(member -> running().attendance().probed(member, probe));
+      noteTime(sender, probe.clockMillis());
+      NodeStart start = papers.start();
+      return new Probe.Report(
+          start.granted() ? start.generation() : 0, clock.currentMillis(), busy.getAsInt(), usage);
+    }
+
+    private void noteTime(NodeId sender, long millis) {
+      if (map().leader().equals(Optional.of(sender))) {
+        leaderTime = new LeaderTime(millis, clock.nanoTime());
+      }
+    }
+
+    @Override
+    public Condition condition() {
+      return new Condition(usage.freeBytes(), map().epoch(), busy.getAsInt(), 0);
+    }
+
+    @Override
+    public void pulsed(NodeId node, Beat.Pulse pulse) {
+      reception().registrar().ifPresent(leader -> leader.pulsed(node, pulse));
+    }
+
+    @Override
+    public void echoed(NodeId master, Beat.Echo echo) {
+      map().member(master).ifPresent(member -> running().attendance().echoed(member, echo));
+      noteTime(master, echo.timeMillis());
+    }
+  }
+}

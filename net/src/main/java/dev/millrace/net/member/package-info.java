@@ -1,0 +1,5 @@
+/// A node as a member of its cluster: its keys, its map, and its sessions with the masters.
+@NullMarked
+package dev.millrace.net.member;
+
+import org.jspecify.annotations.NullMarked;

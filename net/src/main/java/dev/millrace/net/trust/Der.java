@@ -1,0 +1,61 @@
+package dev.millrace.net.trust;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import java.io.ByteArrayInputStream;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PublicKey;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.X509EncodedKeySpec;
+import java.util.List;
+
+/// Certificates and keys as bytes. Reading fails with INVALID_ARGUMENT.
+public final class Der {
+  private Der() {}
+
+  public static Bytes of(X509Certificate certificate) {
+    try {
+      return Bytes.copyOf(certificate.getEncoded());
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("bug: a certificate that can't be encoded", e);
+    }
+  }
+
+  public static X509Certificate certificate(Bytes bytes) {
+    try {
+      return (X509Certificate)
+          CertificateFactory.getInstance("X.509")
+              .generateCertificate(new ByteArrayInputStream(bytes.toArray()));
+    } catch (GeneralSecurityException e) {
+      throw unreadable("certificate", e);
+    }
+  }
+
+  public static PublicKey publicKey(Bytes bytes) {
+    try {
+      return KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(bytes.toArray()));
+    } catch (GeneralSecurityException e) {
+      throw unreadable("public key", e);
+    }
+  }
+
+  /// A private key in PKCS #8, with its certificates.
+  public static Credential credential(Bytes key, List<Bytes> chain) {
+    try {
+      return new Credential(
+          KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(key.toArray())),
+          chain.stream().map(Der::certificate).toList());
+    } catch (GeneralSecurityException e) {
+      throw unreadable("private key", e);
+    }
+  }
+
+  private static MillraceException unreadable(String what, GeneralSecurityException cause) {
+    return new MillraceException(
+        ErrorCode.INVALID_ARGUMENT, what + ": it can't be read: see docs/protocol.md", cause);
+  }
+}

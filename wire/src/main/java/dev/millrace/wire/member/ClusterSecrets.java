@@ -1,0 +1,70 @@
+package dev.millrace.wire.member;
+
+import com.google.protobuf.ByteString;
+import dev.millrace.base.Bytes;
+import dev.millrace.model.WrappedKey;
+import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.catalog.NounCodec;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.proto.MemberProto;
+import dev.millrace.wire.seal.ChunkCipher;
+import dev.millrace.wire.seal.MasterKeys;
+import java.util.Arrays;
+
+/// What only masters know. It is sealed under the master key wherever it is kept or sent.
+///
+/// @param root the certificate of the root authority, in DER
+/// @param rootKey its private key, in PKCS #8
+/// @param masters the certificate of the masters' authority
+/// @param tokenSecret from which the keys of chunk tokens are derived
+public record ClusterSecrets(
+    Bytes root, Bytes rootKey, Bytes masters, Bytes mastersKey, Bytes tokenSecret) {
+  private static final Codec<ClusterSecrets> PLAIN =
+      Codec.of(
+          MemberProto.Secrets.parser(),
+          secrets ->
+              MemberProto.Secrets.newBuilder()
+                  .setRoot(NounCodec.write(secrets.root))
+                  .setRootKey(NounCodec.write(secrets.rootKey))
+                  .setMasters(NounCodec.write(secrets.masters))
+                  .setMastersKey(NounCodec.write(secrets.mastersKey))
+                  .setTokenSecret(NounCodec.write(secrets.tokenSecret))
+                  .build(),
+          message ->
+              new ClusterSecrets(
+                  NounCodec.read(message.getRoot()),
+                  NounCodec.read(message.getRootKey()),
+                  NounCodec.read(message.getMasters()),
+                  NounCodec.read(message.getMastersKey()),
+                  NounCodec.read(message.getTokenSecret())));
+
+  /// The sealed form. Reading it fails as [MasterKeys#unwrap] does.
+  public static Codec<ClusterSecrets> sealedBy(MasterKeys keys) {
+    return Codec.of(
+        MemberProto.Sealed.parser(), secrets -> secrets.seal(keys), sealed -> open(sealed, keys));
+  }
+
+  private MemberProto.Sealed seal(MasterKeys keys) {
+    byte[] plain = PLAIN.write(this);
+    WrappedKey key = keys.newDataKey();
+    byte[] frame = new byte[SealedChunk.SEALED_FRAME_BYTES];
+    int length =
+        new ChunkCipher(keys.unwrap(key), ChunkCipher.inlineId(0), plain.length)
+            .sealFrame(0, plain, 0, frame, 0);
+    return MemberProto.Sealed.newBuilder()
+        .setKey(NounCodec.write(key))
+        .setPlainBytes(plain.length)
+        .setFrame(ByteString.copyFrom(frame, 0, length))
+        .build();
+  }
+
+  private static ClusterSecrets open(MemberProto.Sealed sealed, MasterKeys keys) {
+    byte[] frame = sealed.getFrame().toByteArray();
+    new ChunkCipher(
+            keys.unwrap(NounCodec.read(sealed.getKey())),
+            ChunkCipher.inlineId(0),
+            sealed.getPlainBytes())
+        .openInPlace(frame);
+    return PLAIN.read(Arrays.copyOf(frame, sealed.getPlainBytes()));
+  }
+}

@@ -1,0 +1,141 @@
+package dev.millrace.wire.member;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Addresses;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.wire.catalog.NounCodec;
+import dev.millrace.wire.message.MessageType;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.proto.MemberProto;
+import java.util.Map;
+import java.util.Set;
+
+/// The first thing that a node says to a master.
+///
+/// @param lowestVersion of the protocol, that the node speaks
+/// @param clockMillis the node's time since 1970
+/// @param tlsKey the public key to be certified, in the DER of X.509
+public record Hello(
+    int lowestVersion,
+    int highestVersion,
+    long clockMillis,
+    Bytes tlsKey,
+    Addresses addresses,
+    Map<String, String> labels,
+    Claim claim) {
+  private static final Codec<Welcome> WELCOME =
+      Codec.of(
+          MemberProto.Welcome.parser(),
+          welcome ->
+              MemberProto.Welcome.newBuilder()
+                  .setCertificates(welcome.certificates().message())
+                  .setGeneration(welcome.generation())
+                  .setSecret(NounCodec.write(welcome.secret()))
+                  .build(),
+          message ->
+              new Welcome(
+                  Certificates.read(message.getCertificates()),
+                  message.getGeneration(),
+                  NounCodec.read(message.getSecret())));
+
+  public static final Dialog<Hello, Welcome> DIALOG =
+      new Dialog<>(
+          MessageType.HELLO,
+          Codec.of(MemberProto.Hello.parser(), Hello::message, Hello::read),
+          MessageType.WELCOME,
+          WELCOME);
+
+  public static final Dialog<Introduction, Welcome> INTRODUCE =
+      new Dialog<>(
+          MessageType.INTRODUCE,
+          Codec.of(
+              MemberProto.Introduction.parser(),
+              other ->
+                  MemberProto.Introduction.newBuilder()
+                      .setNode(NounCodec.write(other.node().value()))
+                      .setCurveKey(NounCodec.write(other.curveKey()))
+                      .setHello(other.hello().message())
+                      .build(),
+              message ->
+                  new Introduction(
+                      new NodeId(NounCodec.read(message.getNode())),
+                      NounCodec.read(message.getCurveKey()),
+                      read(message.getHello()))),
+          MessageType.WELCOME,
+          WELCOME);
+
+  /// Why the master should let the node in.
+  public sealed interface Claim {}
+
+  /// The node has a token.
+  ///
+  /// @param roles empty for all that the token allows
+  public record Join(String tokenId, Bytes secret, Set<Role> roles) implements Claim {}
+
+  /// The node is a member.
+  ///
+  /// @param lineage the highest that it has seen
+  public record Return(NodeStart start, long lineage) implements Claim {}
+
+  /// The HELLO of a node whose key a master has checked.
+  public record Introduction(NodeId node, Bytes curveKey, Hello hello) {}
+
+  /// The answer.
+  ///
+  /// @param generation that the node has from now on; 0 for a [Join]
+  /// @param secret from which the key of the session is derived; empty for a [Join]
+  public record Welcome(Certificates certificates, int generation, Bytes secret) {}
+
+  public Hello {
+    labels = Map.copyOf(labels);
+    // Every node has both ports. Their endpoints check them.
+    Check.that(!addresses.control().equals(addresses.data()), "one port for control and data");
+  }
+
+  private MemberProto.Hello message() {
+    MemberProto.Hello.Builder message = MemberProto.Hello.newBuilder();
+    switch (claim) {
+      case Join join ->
+          message
+              .getJoinBuilder()
+              .setTokenId(join.tokenId())
+              .setSecret(NounCodec.write(join.secret()))
+              .addAllRoles(MemberNouns.names(join.roles()));
+      case Return member ->
+          message
+              .getReturnBuilder()
+              .setStart(member.start().message())
+              .setLineage(member.lineage());
+    }
+    return message
+        .setLowestVersion(lowestVersion)
+        .setHighestVersion(highestVersion)
+        .setClockMillis(clockMillis)
+        .setTlsKey(NounCodec.write(tlsKey))
+        .setAddresses(MemberNouns.write(addresses))
+        .putAllLabels(labels)
+        .build();
+  }
+
+  private static Hello read(MemberProto.Hello message) {
+    MemberProto.Hello.Join join = message.getJoin();
+    Claim claim =
+        message.hasJoin()
+            ? new Join(
+                join.getTokenId(),
+                NounCodec.read(join.getSecret()),
+                MemberNouns.roles(join.getRolesList()))
+            : new Return(
+                NodeStart.read(message.getReturn().getStart()), message.getReturn().getLineage());
+    return new Hello(
+        message.getLowestVersion(),
+        message.getHighestVersion(),
+        message.getClockMillis(),
+        NounCodec.read(message.getTlsKey()),
+        MemberNouns.read(message.getAddresses()),
+        message.getLabelsMap(),
+        claim);
+  }
+}

@@ -1,0 +1,107 @@
+package dev.millrace.wire.member;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.ClusterId;
+import dev.millrace.model.Endpoint;
+import dev.millrace.model.NodeId;
+import dev.millrace.wire.catalog.NounCodec;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.proto.MemberProto;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// All that a node needs to join. It has the keys of the masters, so the node knows whom it talks
+/// to before it says anything.
+///
+/// @param id names the token; not secret
+/// @param expiresMillis since 1970; only for messages, because the cluster has its own record
+public record JoinToken(
+    ClusterId cluster, List<Entrance> masters, String id, Bytes secret, long expiresMillis) {
+  private static final String PREFIX = "mrj1:";
+
+  private static final Codec<JoinToken> CODEC =
+      MemberNouns.checked(
+          Codec.of(MemberProto.JoinToken.parser(), JoinToken::message, JoinToken::read));
+
+  /// The control port of a master.
+  public record Entrance(NodeId node, Bytes curveKey, Endpoint address) {}
+
+  public JoinToken {
+    masters = List.copyOf(masters);
+    Check.that(!masters.isEmpty(), "a token without a master");
+  }
+
+  /// What the cluster keeps of a secret.
+  public static Bytes hash(Bytes secret) {
+    return Bytes.copyOf(MemberNouns.sha256(secret));
+  }
+
+  /// `mrj1:`, the first master's address for people, `:`, and the token in base64url.
+  public String text() {
+    return PREFIX
+        + masters.getFirst().address()
+        + ":"
+        + Base64.getUrlEncoder().withoutPadding().encodeToString(CODEC.write(this));
+  }
+
+  /// Reads what [#text] wrote.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT for anything else; the message does not repeat it
+  public static JoinToken parse(String text) {
+    String whole = text.strip();
+    int last = whole.lastIndexOf(':');
+    JoinToken token;
+    try {
+      token = CODEC.read(Base64.getUrlDecoder().decode(whole.substring(last + 1)));
+    } catch (IllegalArgumentException | MillraceException e) {
+      throw damaged(e);
+    }
+    if (!whole.startsWith(PREFIX + token.masters.getFirst().address() + ":")) {
+      throw damaged(null);
+    }
+    return token;
+  }
+
+  private static MillraceException damaged(@Nullable Exception cause) {
+    return new MillraceException(
+        ErrorCode.INVALID_ARGUMENT,
+        "join token: it is damaged or incomplete: copy all that 'millrace token' printed",
+        cause);
+  }
+
+  private MemberProto.JoinToken message() {
+    MemberProto.JoinToken.Builder message = MemberProto.JoinToken.newBuilder();
+    for (Entrance master : masters) {
+      message
+          .addMastersBuilder()
+          .setNode(NounCodec.write(master.node().value()))
+          .setCurveKey(NounCodec.write(master.curveKey()))
+          .setAddress(master.address().toString());
+    }
+    return message
+        .setCluster(NounCodec.write(cluster.value()))
+        .setId(id)
+        .setSecret(NounCodec.write(secret))
+        .setExpiresMillis(expiresMillis)
+        .build();
+  }
+
+  private static JoinToken read(MemberProto.JoinToken message) {
+    return new JoinToken(
+        new ClusterId(NounCodec.read(message.getCluster())),
+        message.getMastersList().stream()
+            .map(master ->
+                new Entrance(
+                    new NodeId(NounCodec.read(master.getNode())),
+                    NounCodec.read(master.getCurveKey()),
+                    Endpoint.parse(master.getAddress())))
+            .toList(),
+        message.getId(),
+        NounCodec.read(message.getSecret()),
+        message.getExpiresMillis());
+  }
+}

@@ -1,0 +1,23 @@
+package dev.millrace.wire.member;
+
+import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.wire.proto.MemberProto;
+
+/// The place of a [ClusterMap] in the order of all maps of its cluster.
+public record MapVersion(long lineage, long epoch) {
+  public static MapVersion of(ClusterMap map) {
+    return new MapVersion(map.lineage(), map.epoch());
+  }
+
+  public boolean isAfter(MapVersion other) {
+    return lineage != other.lineage ? lineage > other.lineage : epoch > other.epoch;
+  }
+
+  MemberProto.MapVersion message() {
+    return MemberProto.MapVersion.newBuilder().setLineage(lineage).setEpoch(epoch).build();
+  }
+
+  static MapVersion read(MemberProto.MapVersion message) {
+    return new MapVersion(message.getLineage(), message.getEpoch());
+  }
+}

@@ -1,0 +1,37 @@
+package dev.millrace.wire.member;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
+import dev.millrace.wire.catalog.NounCodec;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.proto.MemberProto;
+
+/// One start of a node. The node writes it down before it presents it, and presents the same one
+/// until it is granted. Two homes that present one generation differ by their nonces.
+///
+/// @param granted whether the node knows that the cluster has granted it
+public record NodeStart(int generation, Bytes nonce, boolean granted) {
+  public static final int NONCE_BYTES = 32;
+
+  public static final Codec<NodeStart> FILE =
+      MemberNouns.checked(
+          Codec.of(MemberProto.Start.parser(), NodeStart::message, NodeStart::read));
+
+  public NodeStart {
+    Check.that(generation > 0, "generation %d", generation);
+    Check.that(nonce.length() == NONCE_BYTES, "a nonce of %d bytes", nonce.length());
+  }
+
+  MemberProto.Start message() {
+    return MemberProto.Start.newBuilder()
+        .setGeneration(generation)
+        .setNonce(NounCodec.write(nonce))
+        .setGranted(granted)
+        .build();
+  }
+
+  static NodeStart read(MemberProto.Start message) {
+    return new NodeStart(
+        message.getGeneration(), NounCodec.read(message.getNonce()), message.getGranted());
+  }
+}

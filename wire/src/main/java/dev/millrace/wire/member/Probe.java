@@ -1,0 +1,51 @@
+package dev.millrace.wire.member;
+
+import dev.millrace.model.cluster.NodeUsage;
+import dev.millrace.wire.message.MessageType;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.proto.MemberProto;
+
+/// The leader's question how a node is. It also announces the newest map.
+///
+/// @param clockMillis the leader's time since 1970
+/// @param inSession false when the leader has no session with the node, which then opens one
+public record Probe(MapVersion map, long clockMillis, boolean inSession) {
+  public static final Dialog<Probe, Report> DIALOG =
+      new Dialog<>(
+          MessageType.PROBE,
+          Codec.of(
+              MemberProto.Probe.parser(),
+              probe ->
+                  MemberProto.Probe.newBuilder()
+                      .setMap(probe.map.message())
+                      .setClockMillis(probe.clockMillis)
+                      .setInSession(probe.inSession)
+                      .build(),
+              message ->
+                  new Probe(
+                      MapVersion.read(message.getMap()),
+                      message.getClockMillis(),
+                      message.getInSession())),
+          MessageType.DONE,
+          Codec.of(
+              MemberProto.Report.parser(),
+              report ->
+                  MemberProto.Report.newBuilder()
+                      .setGeneration(report.generation())
+                      .setClockMillis(report.clockMillis())
+                      .setBusy(report.busy())
+                      .setUsage(MemberNouns.write(report.usage()))
+                      .build(),
+              message ->
+                  new Report(
+                      message.getGeneration(),
+                      message.getClockMillis(),
+                      message.getBusy(),
+                      MemberNouns.read(message.getUsage()))));
+
+  /// The answer.
+  ///
+  /// @param generation of the process that answers; 0 while its start is not granted
+  /// @param busy requests under way
+  public record Report(int generation, long clockMillis, int busy, NodeUsage usage) {}
+}

@@ -1,0 +1,60 @@
+package dev.millrace.wire.member;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
+import dev.millrace.model.cluster.NodeUsage;
+import dev.millrace.wire.catalog.NounCodec;
+import dev.millrace.wire.message.MessageType;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.proto.MemberProto;
+
+/// What a node says after the WELCOME, to open its session.
+///
+/// @param salt of the session's key
+/// @param udpPort where it gets its echoes
+/// @param version of Millrace
+/// @param format the highest feature format that it knows
+public record Ready(
+    Bytes salt, int udpPort, long pid, String version, int format, NodeUsage usage) {
+  public static final Dialog<Ready, Open> DIALOG =
+      new Dialog<>(
+          MessageType.READY,
+          Codec.of(
+              MemberProto.Ready.parser(),
+              ready ->
+                  MemberProto.Ready.newBuilder()
+                      .setSalt(NounCodec.write(ready.salt))
+                      .setUdpPort(ready.udpPort)
+                      .setPid(ready.pid)
+                      .setVersion(ready.version)
+                      .setFormat(ready.format)
+                      .setUsage(MemberNouns.write(ready.usage))
+                      .build(),
+              message ->
+                  new Ready(
+                      NounCodec.read(message.getSalt()),
+                      message.getUdpPort(),
+                      message.getPid(),
+                      message.getVersion(),
+                      message.getFormat(),
+                      MemberNouns.read(message.getUsage()))),
+          MessageType.OPEN,
+          Codec.of(
+              MemberProto.Open.parser(),
+              open ->
+                  MemberProto.Open.newBuilder()
+                      .setUdpPort(open.udpPort())
+                      .setGeneration(open.generation())
+                      .build(),
+              message -> new Open(message.getUdpPort(), message.getGeneration())));
+
+  /// The answer.
+  ///
+  /// @param udpPort where the master gets pulses
+  /// @param generation of the master. The session ends with it
+  public record Open(int udpPort, int generation) {}
+
+  public Ready {
+    Check.that(udpPort > 0 && udpPort <= 0xffff, "port %d", udpPort);
+  }
+}

@@ -1,0 +1,166 @@
+package dev.millrace.wire.member;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.model.ClusterId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.wire.catalog.NounCodec;
+import dev.millrace.wire.message.MessageType;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.proto.MemberProto;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// A cluster map, or a part of one, that any member can pass on and none can change.
+///
+/// The leader signs the head, which names the entry of each member by its digest. A node that wants
+/// the map sends the digests that it has, and gets the head and the other entries. So no one keeps
+/// a history of differences.
+///
+/// @param entries each is one member
+public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
+  public static final int MEMBERS = 1024;
+
+  /// All entries together.
+  public static final int MAP_BYTES = 256 * 1024;
+
+  public static final int ENTRY_BYTES = 2048;
+
+  /// Of the entries in one message. The head of the largest map takes 19 KiB more.
+  private static final int PART_BYTES = 40 * 1024;
+
+  /// The parts that make the largest map.
+  public static final int PARTS = Math.ceilDiv(MAP_BYTES, PART_BYTES - ENTRY_BYTES);
+
+  private static final int DIGEST_BYTES = 16;
+
+  private static final Codec<MemberProto.MapHead> HEAD =
+      Codec.of(MemberProto.MapHead.parser(), head -> head, head -> head);
+
+  private static final Codec<SignedMap> CODEC =
+      Codec.of(
+          MemberProto.SignedMap.parser(),
+          map ->
+              MemberProto.SignedMap.newBuilder()
+                  .setHead(NounCodec.write(map.head))
+                  .setSignature(NounCodec.write(map.signature))
+                  .addAllEntries(MemberNouns.writeAll(map.entries))
+                  .build(),
+          message ->
+              new SignedMap(
+                  NounCodec.read(message.getHead()),
+                  NounCodec.read(message.getSignature()),
+                  MemberNouns.readAll(message.getEntriesList())));
+
+  public static final Codec<SignedMap> FILE = MemberNouns.checked(CODEC);
+
+  /// From [#digests] to [#without].
+  public static final Dialog<Set<Bytes>, SignedMap> FETCH =
+      new Dialog<>(
+          MessageType.MAP,
+          Codec.of(
+              MemberProto.MapRequest.parser(),
+              digests ->
+                  MemberProto.MapRequest.newBuilder()
+                      .addAllDigests(MemberNouns.writeAll(digests))
+                      .build(),
+              message -> Set.copyOf(MemberNouns.readAll(message.getDigestsList()))),
+          MessageType.DONE,
+          CODEC);
+
+  /// What the leader says.
+  ///
+  /// @param revision of the registry that the map was made from
+  /// @param joinUntilMillis until then masters let strangers connect, because there is a join token
+  public record Notice(ClusterMap map, long revision, long joinUntilMillis) {}
+
+  public SignedMap {
+    entries = List.copyOf(entries);
+  }
+
+  /// Writes a notice.
+  ///
+  /// @param signer makes the signature of a head
+  public static SignedMap of(Notice notice, UnaryOperator<Bytes> signer) {
+    ClusterMap map = notice.map();
+    List<Bytes> entries = map.members().stream().map(SignedMap::entry).toList();
+    MemberProto.MapHead.Builder message =
+        MemberProto.MapHead.newBuilder()
+            .setCluster(NounCodec.write(map.cluster().value()))
+            .setVersion(MapVersion.of(map).message())
+            .setRevision(notice.revision())
+            .setJoinUntilMillis(notice.joinUntilMillis());
+    map.leader().ifPresent(leader -> message.setLeader(NounCodec.write(leader.value())));
+    entries.forEach(entry -> message.addDigests(NounCodec.write(digest(entry))));
+    Bytes head = Bytes.copyOf(HEAD.write(message.build()));
+    return new SignedMap(head, signer.apply(head), entries);
+  }
+
+  public static Bytes entry(Member member) {
+    return Bytes.copyOf(MemberNouns.MEMBER.write(member));
+  }
+
+  private static Bytes digest(Bytes entry) {
+    return Bytes.copyOf(MemberNouns.sha256(entry), 0, DIGEST_BYTES);
+  }
+
+  /// The digests of the entries that are here.
+  public Set<Bytes> digests() {
+    return entries.stream().map(SignedMap::digest).collect(Collectors.toUnmodifiableSet());
+  }
+
+  /// The head, and as many entries with other digests as fit into a message.
+  public SignedMap without(Set<Bytes> digests) {
+    List<Bytes> part = new ArrayList<>();
+    int room = PART_BYTES;
+    for (Bytes entry : entries) {
+      if (entry.length() <= room && !digests.contains(digest(entry))) {
+        part.add(entry);
+        room -= entry.length();
+      }
+    }
+    return new SignedMap(head, signature, part);
+  }
+
+  /// The head, and the entries that it names, as far as they are here or among the others.
+  public SignedMap filledFrom(List<Bytes> others) {
+    Map<Bytes, Bytes> known = new HashMap<>();
+    Stream.concat(entries.stream(), others.stream())
+        .forEach(entry -> known.put(digest(entry), entry));
+    List<Bytes> named = MemberNouns.readAll(HEAD.read(head.toArray()).getDigestsList());
+    return new SignedMap(
+        head, signature, named.stream().map(known::get).filter(Objects::nonNull).toList());
+  }
+
+  /// Reads the map. The caller checks the signature.
+  ///
+  /// @return empty unless the entries are exactly those that the head names
+  public Optional<Notice> notice() {
+    MemberProto.MapHead message = HEAD.read(head.toArray());
+    if (!entries.stream()
+        .map(SignedMap::digest)
+        .toList()
+        .equals(MemberNouns.readAll(message.getDigestsList()))) {
+      return Optional.empty();
+    }
+    ClusterMap map =
+        new ClusterMap(
+            new ClusterId(NounCodec.read(message.getCluster())),
+            message.getVersion().getLineage(),
+            message.getVersion().getEpoch(),
+            message.hasLeader()
+                ? Optional.of(new NodeId(NounCodec.read(message.getLeader())))
+                : Optional.empty(),
+            entries.stream().map(entry -> MemberNouns.MEMBER.read(entry.toArray())).toList());
+    return Optional.of(new Notice(map, message.getRevision(), message.getJoinUntilMillis()));
+  }
+}

@@ -1,0 +1,30 @@
+package dev.millrace.wire.seal;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.model.NodeId;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.SecretKeySpec;
+
+/// The key of a session between a node and a master. It authenticates their pulses and echoes.
+public final class PulseKey {
+  private static final byte[] PURPOSE = "millrace session v1".getBytes(StandardCharsets.US_ASCII);
+
+  private PulseKey() {}
+
+  /// HKDF-SHA256 of the master's secret and the node's salt. The info is `millrace session v1`, the
+  /// node's id and its generation in 4 bytes, big-endian.
+  public static SecretKey derive(Bytes secret, Bytes salt, NodeId node, int generation) {
+    byte[] info =
+        ByteBuffer.allocate(PURPOSE.length + 2 * Long.BYTES + Integer.BYTES)
+            .put(PURPOSE)
+            .putLong(node.value().high())
+            .putLong(node.value().low())
+            .putInt(generation)
+            .array();
+    return new SecretKeySpec(
+        Primitives.hkdf(secret.toArray(), salt.toArray(), info, Primitives.KEY_BYTES),
+        "HmacSHA256");
+  }
+}
