@@ -167,8 +167,25 @@ final class CommandLineTest {
   }
 
   @Test
+  void oneMachineIsHealthyAndSaysHowToBecomeACluster() {
+    shell.store("lab", "a", "1");
+    assertThat(shell.run("health").out())
+        .contains("reminder: this home is on one machine")
+        .endsWith("\nhealthy\n");
+    assertThat(shell.run("policy", "lab").out()).startsWith("lab: replicated(1)");
+    for (String line : List.of("token", "masters", "drain 1", "remove 1", "policy lab auto")) {
+      assertThat(shell.run(line.split(" ", -1)).err())
+          .as(line)
+          .contains("not a part of a cluster", "up --cluster");
+    }
+  }
+
+  @Test
   void makesListsAndRemovesBuckets() {
-    assertThat(shell.run("mb", "one", "mr://two", "--policy", "replicated(2)").status()).isZero();
+    assertThat(shell.run("mb", "one", "--policy", "replicated(2)").err())
+        .contains("1 machine", "--force");
+    assertThat(shell.run("mb", "one", "mr://two", "--policy", "replicated(2)", "--force").status())
+        .isZero();
     assertThat(shell.run("ls").out().lines())
         .containsExactly(
             "BUCKET  POLICY         CREATED",

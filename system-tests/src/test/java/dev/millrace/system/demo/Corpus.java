@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 ///
 /// The folders `corpus` and `vitals` must be in the folder of the property `millrace.data`. The
 /// default is `shared/data`, next to the repository.
-final class Corpus {
+public final class Corpus {
   static final String PROPERTY = "millrace.data";
 
   private Corpus() {}
@@ -38,7 +38,7 @@ final class Corpus {
   }
 
   /// Unpacks one folder or file into `target`; with no name, everything.
-  static void unpack(Path target, String part) throws IOException {
+  public static void unpack(Path target, String part) throws IOException {
     Path corpus = folder("corpus");
     for (Path file : filesOf(corpus.resolve(part))) {
       String name = file.getFileName().toString();

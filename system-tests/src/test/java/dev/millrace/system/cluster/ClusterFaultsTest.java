@@ -1,0 +1,322 @@
+package dev.millrace.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.client.Files.PutRequest;
+import dev.millrace.client.Millrace;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.testkit.Seeds;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// One cluster of three machines with all roles goes through one fault after the other.
+///
+/// These properties make a campaign of it: `millrace.cluster.leaders` (kills of the leader),
+/// `millrace.cluster.kills` (of any node), `millrace.cluster.cuts` (of the power), and
+/// `millrace.cluster.stopped` (seconds of SIGSTOP). Times are printed, and not asserted.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(value = 2, unit = TimeUnit.HOURS)
+final class ClusterFaultsTest {
+  private static final BucketName LAB = new BucketName("lab");
+
+  private ThreeMachines machines;
+  private Cluster cluster;
+  private Path files;
+
+  @BeforeAll
+  void found(@TempDir Path work) throws Exception {
+    machines = new ThreeMachines("faults", work);
+    cluster = machines.found("master,storage,gateway,worker");
+    cluster.await("three masters", status -> status.masters().size() == 3);
+    files = Homes.sampleFiles(work);
+    cluster.ok("mb", "lab");
+    cluster.ok("put", files + "/", "lab/files/");
+  }
+
+  @BeforeEach
+  void beginHealthy(TestInfo test) throws Exception {
+    System.out.println("--- " + test.getDisplayName());
+    recover();
+  }
+
+  @AfterAll
+  void switchOff() throws IOException {
+    machines.close();
+  }
+
+  private void recover() throws Exception {
+    machines.network().heal();
+    machines.startAll();
+    cluster.awaitHealth();
+  }
+
+  @Test
+  void theLeaderIsKilledUnderLoad() throws Exception {
+    List<Long> gaps = new ArrayList<>();
+    try (Load load = new Load(cluster, "leader-killed")) {
+      for (int round = 0; round < Integer.getInteger("millrace.cluster.leaders", 1); round++) {
+        load.awaitProgress();
+        machines.leader().kill();
+        gaps.add(load.awaitProgress());
+        machines.startAll();
+      }
+      assertThat(load.verify()).isEmpty();
+    }
+    Collections.sort(gaps);
+    System.out.println(
+        "gaps between writes, in ms, with T = " + Cluster.ELECTION_MILLIS + " ms: " + gaps);
+  }
+
+  @Test
+  void aLeaderThatWasStoppedComesBackAsAFollower() throws Exception {
+    try (Load load = new Load(cluster, "leader-stopped")) {
+      load.awaitProgress();
+      Machine leader = machines.leader();
+      ObjectInfo newest;
+      leader.node().signal("STOP");
+      try {
+        load.awaitProgress();
+        Waits.pause("stop", Duration.ofSeconds(Long.getLong("millrace.cluster.stopped", 0)));
+        newest = putAt(machines.others(leader).getFirst(), "stopped");
+      } finally {
+        leader.node().signal("CONT");
+      }
+      assertThat(statAt(leader, "stopped").id()).isEqualTo(newest.id());
+      load.awaitProgress();
+      assertThat(load.verify()).isEmpty();
+      assertThat(cluster.awaitHealth().seat(leader.id())).isPresent();
+    }
+  }
+
+  @Test
+  void aLeaderThatIsCutOffAnswersNothingStaleAndNamesWhoIsMissing() throws Exception {
+    try (Load load = new Load(cluster, "leader-cut-off")) {
+      load.awaitProgress();
+      Machine leader = machines.leader();
+      Machine other = machines.others(leader).getFirst();
+      putAt(leader, "cut");
+      machines.network().drop(leader.number(), "");
+      ObjectInfo newest =
+          Await.until("a write on the other side", () -> putAt(other, "cut"), _ -> true);
+      assertUnavailable(leader, "cut");
+      load.awaitProgress();
+      recover(load);
+      assertThat(statAt(leader, "cut").id()).isEqualTo(newest.id());
+    }
+  }
+
+  @Test
+  void withoutAMajorityNothingIsAnsweredUntilItIsBack() throws Exception {
+    Machine survivor = machines.leader();
+    machines.others(survivor).forEach(Machine::kill);
+    try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+      Future<String> health = thread.submit(() -> cluster.refused("health"));
+      assertUnavailable(survivor, "files/small");
+      assertThat(health.get()).contains("no majority", "masters recover");
+    }
+    recover();
+    assertThat(statAt(survivor, "files/small").sizeBytes())
+        .isEqualTo(Files.size(files.resolve("small")));
+  }
+
+  private void assertUnavailable(Machine alone, String key) throws IOException {
+    List<Machine> missing = machines.others(alone);
+    long startNanos = Clock.system().nanoTime();
+    assertThatThrownBy(() -> statAt(alone, key))
+        .hasMessageContainingAll(missing.getFirst().id().brief(), missing.getLast().id().brief())
+        .isInstanceOfSatisfying(
+            MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE));
+    System.out.println("unavailable: after " + Await.millisSince(startNanos) + " ms");
+  }
+
+  @Test
+  void withOneOfThreeGoneWritesSayThatTheyHaveTwoCopies() throws Exception {
+    Machine gone = machines.follower();
+    String small = files.resolve("small").toString();
+    gone.kill();
+    cluster.awaitState(gone.id(), Liveness.LOST);
+
+    assertThat(cluster.ok("put", small, "lab/two")).contains("2 of 3 copies", gone.id().brief());
+    assertThat(cluster.refused("put", "--require-full", small, "lab/none"))
+        .contains(gone.id().brief());
+    assertThat(cluster.ok("ls", "lab/")).contains("two").doesNotContain("none");
+    Cluster.assertStored(cluster.cli(), "lab/files/", files);
+    cluster.await("counted", status -> status.redundancy().belowTarget() > 0);
+    assertThat(cluster.refused("health")).contains(" 0 lost", gone.id().brief());
+    assertThat(cluster.refused("masters", "remove", machines.others(gone).getFirst().id().brief()))
+        .contains("majority");
+
+    recover();
+    assertThat(cluster.ok("put", "--require-full", small, "lab/three")).doesNotContain("copies");
+  }
+
+  @Test
+  void aFollowerWithAnEmptyFolderComesBackAsANewIncarnationWhoseVoteCounts() throws Exception {
+    Machine follower = machines.follower();
+    NodeId id = follower.id();
+    int before = incarnation(cluster.awaitHealth(), id);
+    follower.kill();
+    Homes.delete(follower.home().resolve("catalog"));
+    machines.startAll();
+    cluster.await("a new incarnation", status -> incarnation(status, id) > before);
+    assertThat(follower.node().output()).contains("incarnation");
+
+    machines.leader().kill();
+    Cluster.assertStored(cluster.cli(), "lab/files/", files);
+  }
+
+  private static int incarnation(ClusterStatus status, NodeId node) {
+    return status.seat(node).map(seat -> seat.master().id().incarnation()).orElse(0);
+  }
+
+  @Test
+  void aDeletedVolumeIsFoundWithoutAReadAndCopiedAgain() throws Exception {
+    Machine damaged = machines.follower();
+    damaged.node().stop();
+    Path volume =
+        Objects.requireNonNull(Homes.largest(damaged.home().resolve("disk"), ".seg").getParent());
+    Homes.delete(volume);
+    machines.startAll();
+    Await.until("the volume is back", () -> Files.exists(volume), Boolean::booleanValue);
+    cluster.awaitHealth();
+    assertThat(cluster.ok("scrub").lines())
+        .hasSize(3)
+        .allMatch(line -> line.endsWith(" 0 damaged"));
+  }
+
+  @Test
+  void aNodeStaysWithoutUdpAndIsLostWithoutItsControlPort() throws Exception {
+    Machine blocked = machines.follower();
+    NodeId id = blocked.id();
+    machines.network().drop(blocked.number(), "meta l4proto udp");
+    cluster.await(
+        "pulse by TCP",
+        status -> {
+          NodeStatus node = Cluster.node(status, id);
+          assertThat(node.member().liveness()).isNotEqualTo(Liveness.LOST);
+          return !node.contact().byPulse() && node.member().liveness() == Liveness.OPEN;
+        });
+    Await.until("shown", () -> cluster.ok("nodes"), table -> table.contains(" tcp "));
+
+    machines.network().heal();
+    machines.network().drop(blocked.number(), "tcp dport 7300");
+    cluster.awaitState(id, Liveness.LOST);
+    recover();
+  }
+
+  @Test
+  void fullDisksStopOnlyWritesAndOnlyWhenAllAreFull() throws Exception {
+    Machine first = machines.leader();
+    try {
+      first.disk().fill(0);
+      Await.until("a write with one full disk", () -> putAt(first, "full"), _ -> true);
+      for (Machine other : machines.others(first)) {
+        other.disk().fill(0);
+      }
+      Await.until(
+          "writes are refused", () -> refusalAt(first), Optional.of(ErrorCode.DISK_FULL)::equals);
+      Cluster.assertStored(cluster.cli(), "lab/files/", files);
+      cluster.ok("rm", "lab/full");
+    } finally {
+      for (Machine machine : machines.all()) {
+        machine.disk().free();
+      }
+    }
+    Await.until("writes work again", () -> refusalAt(first), Optional::isEmpty);
+    recover();
+  }
+
+  private Optional<ErrorCode> refusalAt(Machine gateway) {
+    try {
+      putAt(gateway, "probe");
+      return Optional.empty();
+    } catch (MillraceException e) {
+      return Optional.of(e.code());
+    }
+  }
+
+  @Test
+  void nothingAcknowledgedIsLostByKillsAndPowerCuts() throws Exception {
+    SplittableRandom random = new SplittableRandom(Seeds.seed("kills"));
+    try (Load load = new Load(cluster, "power-cut")) {
+      for (int round = 0; round < Integer.getInteger("millrace.cluster.kills", 1); round++) {
+        load.awaitProgress();
+        machines.all().get(random.nextInt(3)).kill();
+        machines.startAll();
+      }
+      for (int round = 0; round < Integer.getInteger("millrace.cluster.cuts", 1); round++) {
+        load.awaitProgress();
+        cutPower();
+        machines.startAll();
+      }
+      recover(load);
+    }
+  }
+
+  private void cutPower() throws IOException {
+    for (Machine machine : machines.all()) {
+      machine.disk().cutPower();
+    }
+    machines.all().forEach(Machine::kill);
+    for (Machine machine : machines.all()) {
+      machine.disk().unmount();
+      machine.disk().mount();
+    }
+  }
+
+  /// Ends a load whose operations were allowed to fail.
+  private void recover(Load load) throws Exception {
+    machines.network().heal();
+    load.awaitProgress();
+    load.close();
+    recover();
+    var _ = load.verify();
+  }
+
+  private ObjectInfo putAt(Machine gateway, String key) {
+    try (Millrace client = machines.clientAt(gateway)) {
+      return client
+          .files()
+          .put(PutRequest.of(LAB, new ObjectKey(key)), new ByteArrayInputStream(new byte[100_000]));
+    }
+  }
+
+  private ObjectInfo statAt(Machine gateway, String key) {
+    try (Millrace client = machines.clientAt(gateway)) {
+      return client.files().stat(ObjectRef.current(LAB, new ObjectKey(key)));
+    }
+  }
+}

@@ -1,0 +1,194 @@
+package dev.millrace.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.Limits;
+import dev.millrace.client.api.BearerToken;
+import dev.millrace.client.remote.Gateway;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.node.home.GatewayList;
+import dev.millrace.node.home.RunningNode;
+import dev.millrace.system.demo.Corpus;
+import dev.millrace.system.process.Cli;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `millrace local 5` keeps real files while nodes and disks fail, come and go.
+///
+/// `-Dmillrace.cluster.files=FOLDER` stores that folder instead of the corpus' logs.
+/// `-Dmillrace.cluster.storage-kills=N` kills a storage node under load N more times.
+@Timeout(value = 2, unit = TimeUnit.HOURS)
+final class FiveNodesTest {
+  private static final List<String> LOCAL =
+      List.of("local", "5", "--machines", "5", "--masters", "3", "--restart", "never");
+
+  @TempDir Path work;
+
+  private Cli cli;
+  private Path files;
+
+  @BeforeEach
+  void unpack() throws IOException {
+    cli = Cli.of(work.resolve("home"), work);
+    Corpus.unpack(work.resolve("corpus"), "logs/elastic");
+    files = work.resolve(System.getProperty("millrace.cluster.files", "corpus"));
+  }
+
+  @Test
+  void keepFilesThroughEverything() throws Exception {
+    try (Server local = new Server("five", cli, LOCAL);
+        Cluster cluster = connect(local)) {
+      cluster.ok("mb", "lab");
+      cluster.ok("put", files + "/", "lab/");
+      threeNodesDieUnderLoad(local, cluster);
+      local.stop();
+    }
+    try (Server local = new Server("five", cli, LOCAL);
+        Cluster cluster = connect(local);
+        Server sixth = join(cluster)) {
+      sixth.awaitOutput("listens on");
+      anOldNodeLeaves(cluster);
+      flippedBitsAreRepaired(cluster);
+      Cluster.assertStored(cli, "lab/", files);
+      theSixthDiesAgainAndAgain(sixth, cluster);
+    }
+  }
+
+  private Path home(int number) {
+    return number == 6 ? work.resolve("sixth") : cli.home().resolve("local/" + number);
+  }
+
+  private Cluster connect(Server local) throws Exception {
+    local.awaitOutput("\nready");
+    BearerToken token = BearerToken.read(RunningNode.tokenFile(home(1)));
+    Cluster cluster =
+        new Cluster(
+            cli,
+            () ->
+                GatewayList.read(home(1)).stream()
+                    .map(address -> new Gateway(address, Optional.empty(), token, false))
+                    .toList());
+    cluster.awaitHealth();
+    return cluster;
+  }
+
+  private void threeNodesDieUnderLoad(Server local, Cluster cluster) throws Exception {
+    ClusterStatus before = cluster.awaitHealth();
+    try (Load load = new Load(cluster, "five-nodes")) {
+      for (int number : List.of(5, 4)) {
+        load.awaitProgress();
+        NodeId id = Homes.id(home(number));
+        local.killChild(Cluster.node(before, id).pid());
+        cluster.await(
+            "suspect", status -> Cluster.node(status, id).member().liveness() != Liveness.OPEN);
+        Homes.delete(home(number).resolve("disk"));
+      }
+      ClusterStatus counted =
+          cluster.await("counted", status -> status.redundancy().belowTarget() > 0);
+      assertThat(counted.redundancy().lost()).isZero();
+      for (int number = 1; number <= 3; number++) {
+        Cluster.assertStored(Cli.of(home(number), work), "lab/", files);
+      }
+      cluster.awaitState(Homes.id(home(4)), Liveness.LOST);
+      cluster.await(
+          "repaired",
+          status ->
+              status.redundancy().complete() && status.redundancy().repairing().volumes() == 0);
+      load.awaitProgress();
+      local.killChild(cluster.leader().pid());
+      System.out.println("gap between writes: " + load.awaitProgress() + " ms");
+      assertThat(load.verify()).isEmpty();
+    }
+  }
+
+  private Server join(Cluster cluster) throws Exception {
+    List<String> words = new ArrayList<>(List.of("up", "--port", "0", "--label", "machine=sixth"));
+    words.addAll(List.of("--join", cluster.ok("token").strip()));
+    for (String port : List.of("control", "data", "raft")) {
+      words.addAll(List.of("--set", "cluster." + port + "-port=0"));
+    }
+    return new Server("sixth", Cli.of(home(6), work), words);
+  }
+
+  private void anOldNodeLeaves(Cluster cluster) throws Exception {
+    String old = Homes.id(home(3)).brief();
+    try (Load load = new Load(cluster, "draining")) {
+      load.awaitProgress();
+      assertThat(cluster.ok("drain", old)).contains("is drained");
+      load.awaitProgress();
+      assertThat(load.verify()).isEmpty();
+    }
+    cluster.ok("masters", "add", Homes.id(home(4)).brief());
+    cluster.ok("masters", "remove", old);
+    cluster.ok("remove", old);
+    assertThat(cluster.awaitHealth().nodes()).hasSize(5);
+  }
+
+  /// Each node loses another chunk of one file that they all have.
+  private void flippedBitsAreRepaired(Cluster cluster) throws Exception {
+    List<Integer> nodes = List.of(1, 2, 4, 5, 6);
+    Set<Path> old = segments(6);
+    Path file =
+        Files.write(work.resolve("five-chunks"), new byte[nodes.size() * Limits.CHUNK_BYTES]);
+    cluster.ok("mb", "everywhere", "--policy", "replicated(5)");
+    cluster.ok("put", file.toString(), "everywhere/file");
+    cluster.awaitHealth();
+    Path segment =
+        segments(6).stream()
+            .filter(path -> !old.contains(path))
+            .max(Comparator.comparingLong(path -> home(6).resolve(path).toFile().length()))
+            .orElseThrow();
+    for (int i = 0; i < nodes.size(); i++) {
+      Homes.flipBit(
+          home(nodes.get(i)).resolve(segment),
+          (long) i * Limits.CHUNK_BYTES + Limits.CHUNK_BYTES / 2);
+    }
+    assertThat(cluster.ok("scrub").lines().filter(line -> line.endsWith("1 damaged, 1 repaired")))
+        .hasSize(5);
+    assertThat(cluster.ok("scrub").lines())
+        .hasSize(5)
+        .allMatch(line -> line.endsWith(" 0 damaged"));
+  }
+
+  private Set<Path> segments(int number) throws IOException {
+    try (Stream<Path> all = Files.walk(home(number).resolve("disk"))) {
+      return all.filter(path -> path.toString().endsWith(".seg"))
+          .map(home(number)::relativize)
+          .collect(Collectors.toSet());
+    }
+  }
+
+  private void theSixthDiesAgainAndAgain(Server sixth, Cluster cluster) throws Exception {
+    try (Load load = new Load(cluster, "storage-killed")) {
+      load.awaitProgress();
+      sixth.close();
+      for (int round = 0;
+          round < Integer.getInteger("millrace.cluster.storage-kills", 0);
+          round++) {
+        load.awaitProgress();
+        try (Server again = new Server("sixth", Cli.of(home(6), work), List.of("up"))) {
+          again.awaitOutput("listens on");
+          cluster.awaitHealth();
+          load.awaitProgress();
+        }
+      }
+      load.awaitProgress();
+      assertThat(load.verify()).isEmpty();
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package dev.millrace.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.system.process.Cli;
+import dev.millrace.system.process.Digests;
+import dev.millrace.system.process.LoopDisk;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A home on one machine grows into a cluster of three, rests for a month, and shrinks again.
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+final class GrowingHomeTest {
+  /// Moves the wall clock of a process. Unlike libfaketime, it does not slow the process down.
+  private static final String IN_30_DAYS =
+      """
+      void *dlsym(void *library, const char *name);
+      int clock_gettime(int clock, long *time) {
+        static int (*next)(int, long *);
+        if (!next) next = dlsym((void *) -1 /* RTLD_NEXT */, "clock_gettime");
+        int result = next(clock, time);
+        if (result == 0 && clock == 0 /* CLOCK_REALTIME */) time[0] += 30 * 86400;
+        return result;
+      }
+      """;
+
+  @TempDir Path work;
+
+  @Test
+  void keepsItsFiles() throws Exception {
+    try (ThreeMachines machines = new ThreeMachines("growing", work)) {
+      Machine first = machines.all().getFirst();
+      Path files = Homes.sampleFiles(work);
+      Cluster.ends(first.cli(), 0, "mb", "lab");
+      Cluster.ends(first.cli(), 0, "put", files + "/", "lab/");
+
+      Cluster cluster = machines.found("storage,gateway,worker");
+      assertThat(first.node().output()).contains("lab", "auto");
+      copiesFollowAndHealthAsksForMasters(machines, cluster);
+      jobsRunThroughAnyGateway(machines);
+      allAreOffFor30Days(machines, cluster);
+
+      // The machine that had the only copy is not needed any more.
+      String id = first.id().brief();
+      assertThat(cluster.refused("remove", id)).contains("masters remove " + id);
+      assertThat(cluster.ok("masters", "remove", id)).contains("two are worse than one");
+      first.kill();
+      cluster.awaitState(first.id(), Liveness.LOST);
+      assertThat(cluster.ok("remove", id, "--lost")).contains("key rotate");
+      Cli second = machines.all().get(1).cli();
+      Cluster.ends(second, 0, "key", "rotate");
+      Cluster.assertStored(second, "lab/", files);
+      assertThat(cluster.refused("ls")).contains("token");
+    }
+  }
+
+  private static void copiesFollowAndHealthAsksForMasters(ThreeMachines machines, Cluster cluster)
+      throws Exception {
+    cluster.await(
+        "only inline files are at risk",
+        status ->
+            status.nodes().stream().allMatch(node -> node.usage().storedBytes() > 9_500_000)
+                && status.redundancy().repairing().volumes() == 0
+                && !status.redundancy().counting()
+                && status.redundancy().atRisk() > 0);
+    assertThat(cluster.refused("health")).contains("millrace masters add");
+    List<Machine> all = machines.all();
+    assertThat(cluster.refused("masters", "remove", all.getFirst().id().brief()))
+        .containsAnyOf("last", "only");
+    assertThat(cluster.ok("masters", "add", all.get(1).id().brief(), all.get(2).id().brief()))
+        .contains("leader");
+    assertThat(cluster.awaitHealth().masters()).hasSize(3);
+    assertThat(cluster.refused("policy", "lab", "replicated(4)")).contains("3 machines");
+    cluster.ok("policy", "lab", "replicated(3)");
+    assertThat(cluster.refused("drain", all.get(2).id().brief())).contains(all.get(2).id().brief());
+    cluster.ok("policy", "lab", "auto");
+  }
+
+  private void jobsRunThroughAnyGateway(ThreeMachines machines) throws Exception {
+    assertThat(
+            Cluster.ends(
+                machines.follower().cli(), 0, "run", "checksum", "sha256", "mr://lab/large"))
+        .contains(Digests.of(work.resolve("files/large")));
+  }
+
+  private void allAreOffFor30Days(ThreeMachines machines, Cluster cluster) throws Exception {
+    Path source = Files.writeString(work.resolve("later.c"), IN_30_DAYS);
+    Path library = work.resolve("later.so");
+    LoopDisk.run(
+        "gcc", "-shared", "-fPIC", "-nostdlib", "-o", library.toString(), source.toString());
+    long before = cluster.awaitHealth().redundancy().countedMillis();
+    for (Machine machine : machines.all()) {
+      machine.node().stop();
+      machine.preload(library);
+    }
+    machines.startAll();
+    long after = cluster.awaitHealth().redundancy().countedMillis();
+    assertThat(Duration.ofMillis(after - before).toDays()).isEqualTo(30);
+    cluster.ok("put", work.resolve("files/large").toString(), "lab/large");
+  }
+}

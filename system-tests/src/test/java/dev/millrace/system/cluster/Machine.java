@@ -1,0 +1,90 @@
+package dev.millrace.system.cluster;
+
+import dev.millrace.model.NodeId;
+import dev.millrace.system.process.Cli;
+import dev.millrace.system.process.LoopDisk;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A PC with its own address and its own disk, and the node that runs on it.
+final class Machine implements AutoCloseable {
+  private final String name;
+  private final int number;
+  private final Network network;
+  private final LoopDisk disk;
+  private final Path work;
+  private final List<String> wrapper;
+  private @Nullable Server node;
+
+  Machine(String story, int number, Network network, Path work) throws IOException {
+    network.add(number);
+    this.name = story + "-" + number;
+    this.number = number;
+    this.network = network;
+    this.work = work;
+    this.disk = LoopDisk.make(work.resolve(name), LoopDisk.Kind.EXT4, "16G");
+    this.wrapper = new ArrayList<>(network.enter(number));
+  }
+
+  int number() {
+    return number;
+  }
+
+  LoopDisk disk() {
+    return disk;
+  }
+
+  Path home() {
+    return disk.folder().resolve("home");
+  }
+
+  NodeId id() throws IOException {
+    return Homes.id(home());
+  }
+
+  URI api() {
+    return URI.create("http://" + network.host(number) + ":9001");
+  }
+
+  /// The command line of a person who sits at this machine.
+  Cli cli() {
+    return new Cli(home(), work, wrapper);
+  }
+
+  /// Loads a library into all later processes.
+  void preload(Path library) {
+    wrapper.addAll(List.of("env", "LD_PRELOAD=" + library));
+  }
+
+  /// Runs `millrace up`, unless it runs. Does not wait.
+  void start(String... options) throws IOException {
+    if (node == null || !node.runs()) {
+      List<String> words =
+          new ArrayList<>(
+              List.of("up", "--listen", network.host(number), "--label", "machine=" + name));
+      words.addAll(List.of(options));
+      node = new Server(name, cli(), words);
+    }
+  }
+
+  Server node() {
+    return Objects.requireNonNull(node);
+  }
+
+  void kill() {
+    if (node != null) {
+      node.close();
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    kill();
+    disk.close();
+  }
+}

@@ -1,0 +1,96 @@
+package dev.millrace.system.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.system.process.Cli;
+import dev.millrace.system.process.LoopDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/// A command that runs until it is ended: `millrace up` or `millrace local`. Its output stays in
+/// `target/cluster-logs`, for the person who reads a failure.
+final class Server implements AutoCloseable {
+  /// Short enough for a test, and long enough for a busy machine.
+  private static final List<String> SETTINGS =
+      List.of(
+          "cluster.election-timeout=" + Cluster.ELECTION_MILLIS,
+          "cluster.lost-after=5",
+          "cluster.repair-after=10");
+
+  private static final int STOP_SECONDS = 90;
+
+  private final Process process;
+  private final Path log;
+  private final int logOffset;
+
+  Server(String name, Cli cli, List<String> arguments) throws IOException {
+    List<String> words = new ArrayList<>(arguments);
+    SETTINGS.forEach(setting -> words.addAll(List.of("--set", setting)));
+    Path logs = Path.of("target", "cluster-logs", Long.toString(ProcessHandle.current().pid()));
+    log = Files.createDirectories(logs).resolve(name + ".log").toAbsolutePath();
+    logOffset = Files.exists(log) ? Math.toIntExact(Files.size(log)) : 0;
+    ProcessBuilder builder = cli.builder(cli.words(words.toArray(String[]::new)));
+    builder.environment().putIfAbsent("MILLRACE_JAVA_OPTS", "-Xmx192m");
+    process =
+        builder
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+            .start();
+  }
+
+  boolean runs() {
+    return process.isAlive();
+  }
+
+  long pid() {
+    return process.pid();
+  }
+
+  /// What it has written since it was started.
+  String output() throws IOException {
+    byte[] all = Files.readAllBytes(log);
+    return new String(all, logOffset, all.length - logOffset, UTF_8);
+  }
+
+  void awaitOutput(String text) throws Exception {
+    Await.until(
+        "'" + text + "' in " + log,
+        () -> !runs() || output().contains(text),
+        Boolean::booleanValue);
+    assertThat(output()).contains(text);
+  }
+
+  void signal(String name) throws IOException {
+    LoopDisk.run("bash", "-c", "kill -" + name + " " + process.pid());
+  }
+
+  /// Ends one of the processes that it has started with `kill -9`.
+  void killChild(long pid) {
+    process
+        .descendants()
+        .filter(child -> child.pid() == pid)
+        .findFirst()
+        .orElseThrow()
+        .destroyForcibly();
+  }
+
+  /// Asks it to end, and waits for that.
+  void stop() throws InterruptedException {
+    process.destroy();
+    assertThat(process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)).as("%s ends", log).isTrue();
+  }
+
+  /// Ends it and all that it has started with `kill -9`.
+  @Override
+  public void close() {
+    List<ProcessHandle> children = process.descendants().toList();
+    process.destroyForcibly();
+    children.forEach(ProcessHandle::destroyForcibly);
+    process.onExit().join();
+  }
+}

@@ -1,0 +1,124 @@
+package dev.millrace.system.cluster;
+
+import dev.millrace.client.Millrace;
+import dev.millrace.client.api.BearerToken;
+import dev.millrace.client.remote.Gateway;
+import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.node.home.GatewayList;
+import dev.millrace.node.home.RunningNode;
+import dev.millrace.system.process.Cli;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Three machines on one network, and their owner at a fourth that runs no node.
+final class ThreeMachines implements AutoCloseable {
+  private final Path work;
+  private final Network network = new Network();
+  private final List<Machine> all = new ArrayList<>();
+  private @Nullable Cluster cluster;
+
+  ThreeMachines(String story, Path work) throws IOException {
+    this.work = work;
+    for (int number = 1; number <= 3; number++) {
+      all.add(new Machine(story, number, network, work));
+    }
+  }
+
+  List<Machine> all() {
+    return all;
+  }
+
+  Network network() {
+    return network;
+  }
+
+  /// Makes the first machine's home a cluster, and joins the others.
+  Cluster found(String roles) throws Exception {
+    Machine first = all.getFirst();
+    first.start("--cluster");
+    first.node().awaitOutput("listens on");
+    Path desk = Files.createDirectories(work.resolve("desk"));
+    Files.copy(RunningNode.tokenFile(first.home()), RunningNode.tokenFile(desk));
+    GatewayList.write(desk, all.stream().map(Machine::api).toList());
+    Cluster founded =
+        new Cluster(Cli.of(desk, work), () -> all.stream().map(this::gateway).toList());
+    cluster = founded;
+    var _ = founded.leader();
+    String token = founded.ok("token", "--roles", roles, "--uses", "2").strip();
+    for (Machine other : others(first)) {
+      other.start("--join", token);
+    }
+    for (Machine other : others(first)) {
+      other.node().awaitOutput("joined cluster");
+    }
+    startAll();
+    return founded;
+  }
+
+  private Gateway gateway(Machine machine) {
+    return new Gateway(
+        machine.api(),
+        Optional.empty(),
+        BearerToken.read(RunningNode.tokenFile(work.resolve("desk"))),
+        false);
+  }
+
+  /// A client that uses only this machine's gateway.
+  Millrace clientAt(Machine machine) {
+    return new RemoteMillrace(machine.api(), gateway(machine).token());
+  }
+
+  /// Starts the nodes that do not run, and waits until the leader hears them and they serve.
+  void startAll() throws Exception {
+    for (Machine machine : all) {
+      machine.start();
+    }
+    for (Machine machine : all) {
+      machine.node().awaitOutput("listens on");
+    }
+    Set<Long> pids = all.stream().map(machine -> machine.node().pid()).collect(Collectors.toSet());
+    Objects.requireNonNull(cluster)
+        .await(
+            "all open",
+            status ->
+                status.nodes().stream()
+                    .allMatch(node ->
+                        pids.contains(node.pid()) && node.member().liveness() == Liveness.OPEN));
+  }
+
+  Machine leader() throws Exception {
+    String host = Objects.requireNonNull(cluster).leader().member().addresses().host();
+    return all.stream()
+        .filter(machine -> host.equals(machine.api().getHost()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  Machine follower() throws Exception {
+    return others(leader()).getLast();
+  }
+
+  List<Machine> others(Machine one) {
+    return all.stream().filter(machine -> !machine.equals(one)).toList();
+  }
+
+  @Override
+  public void close() throws IOException {
+    all.forEach(Machine::kill);
+    try (network;
+        Cluster _ = cluster) {
+      for (Machine machine : all) {
+        machine.close();
+      }
+    }
+  }
+}
