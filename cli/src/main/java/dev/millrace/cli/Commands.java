@@ -44,6 +44,9 @@ final class Commands {
           new Summary("masters", "[add|remove NODE]", "List or change the masters of the cluster"),
           new Summary("drain", "NODE", "Move all data off a node"),
           new Summary("remove", "NODE", "Take a node out of the cluster"),
+          new Summary("local", "N", "Run a cluster of N nodes on this machine"),
+          new Summary("monitor", "[HOME…]", "Keep this machine's nodes running"),
+          new Summary("monitors", "", "List monitors and their processes"),
           new Summary("disks", "[add PATH]", "List disks, or add one"),
           new Summary("scrub", "", "Read and verify all stored data"),
           new Summary("doctor", "", "Check whether programs can run in a sandbox on this machine"),
@@ -97,6 +100,9 @@ final class Commands {
       case "masters" -> new MastersCommand();
       case "drain" -> new DrainCommand();
       case "remove" -> new RemoveNodeCommand();
+      case "local" -> new LocalCommand();
+      case "monitor" -> new MonitorCommand();
+      case "monitors" -> new MonitorsCommand();
       case "disks" -> new DisksCommand();
       case "scrub" -> new ScrubCommand();
       case "doctor" -> new DoctorCommand();

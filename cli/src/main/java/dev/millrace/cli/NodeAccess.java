@@ -20,6 +20,9 @@ public interface NodeAccess {
   /// KEY_WRONG.
   Millrace open(Path home, Waiting waiting);
 
+  /// Runs nodes as processes of their own.
+  Supervision supervision();
+
   /// The programs that every node has. Needs no home.
   List<InstructionInfo> programs();
 

@@ -50,7 +50,7 @@ final class UpCommand implements Command {
     return new NodeAccess.Enlistment(found, token, roles, pairs(arguments, "--label", "label"));
   }
 
-  private static Map<String, String> pairs(Arguments arguments, String option, String noun) {
+  static Map<String, String> pairs(Arguments arguments, String option, String noun) {
     Map<String, String> pairs = new LinkedHashMap<>();
     for (String pair : arguments.values(option)) {
       int equals = pair.indexOf('=');

@@ -5,6 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.base.Limits;
+import dev.millrace.cli.NodeAccess.CatalogReport;
+import dev.millrace.cli.NodeAccess.Figure;
+import dev.millrace.cli.NodeAccess.UpRequest;
+import dev.millrace.cli.NodeAccess.Waiting;
 import dev.millrace.client.Millrace;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.InstructionInfo;
@@ -139,6 +143,11 @@ final class Shell implements NodeAccess {
     waited = waiting.limit();
     openedHome = home;
     return millrace;
+  }
+
+  @Override
+  public Supervision supervision() {
+    throw new AssertionError("this shell starts no processes");
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.MonitorStatus;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.TokenInfo;
 import java.time.Duration;
@@ -50,4 +51,7 @@ public interface ClusterAdmin {
   ///
   /// @param fullWrites whether a put is refused when it can't have all copies
   Bucket setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites);
+
+  /// The monitors that have reported, by machine.
+  List<MonitorStatus> monitors();
 }

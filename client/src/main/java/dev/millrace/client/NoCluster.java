@@ -7,6 +7,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.MonitorStatus;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.TokenInfo;
 import java.time.Duration;
@@ -65,6 +66,11 @@ public final class NoCluster implements ClusterAdmin {
 
   @Override
   public Bucket setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites) {
+    throw refusal();
+  }
+
+  @Override
+  public List<MonitorStatus> monitors() {
     throw refusal();
   }
 }

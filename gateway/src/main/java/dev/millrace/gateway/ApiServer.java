@@ -8,6 +8,7 @@ import dev.millrace.http.Router;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /// A node's API, running.
@@ -35,7 +36,8 @@ public final class ApiServer implements AutoCloseable {
     routes.addAll(new JobRoutes(backend.jobs()).routes());
     routes.addAll(new AdminRoutes(backend.admin()).routes());
     routes.addAll(new ClusterRoutes(backend.admin().cluster()).routes());
-    routes.addAll(new HealthRoutes(notReady, metrics).routes());
+    CompletableFuture<HttpServer> started = new CompletableFuture<>();
+    routes.addAll(new HealthRoutes(notReady, metrics, () -> started.join().connections()).routes());
     Router router = new Router(routes, new TokenAuthenticator(config.token()), Json::error);
     HttpConfig http =
         new HttpConfig(
@@ -52,6 +54,7 @@ public final class ApiServer implements AutoCloseable {
               new SiteGuard(config.bind(), config.hosts(), router),
               Json::error,
               metrics::answered);
+      started.complete(server);
       return new ApiServer(server, metrics, List.copyOf(routes));
     } catch (RuntimeException e) {
       metrics.close();

@@ -5,6 +5,7 @@ import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.ClusterJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.ListJson;
+import dev.millrace.client.api.MonitorJson;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
 import dev.millrace.http.Route;
@@ -29,6 +30,7 @@ final class ClusterRoutes {
     return List.of(
         Route.of("GET", ROOT, this::status),
         Route.of("PUT", ROOT + "/policies/{bucket}", this::setPolicy),
+        Route.of("GET", ROOT + "/monitors", this::monitors),
         Route.of("GET", ROOT + "/tokens", this::tokens),
         Route.of("POST", ROOT + "/tokens", this::createToken),
         Route.of("DELETE", ROOT + "/tokens", this::revokeToken, "id"),
@@ -51,6 +53,11 @@ final class ClusterRoutes {
                 BucketRoutes.bucket(path),
                 body.parsed("policy", StoragePolicy::parse),
                 body.flag("fullWrites"))));
+  }
+
+  private void monitors(Exchange exchange, Map<String, String> path) {
+    Json.respond(
+        exchange, new JsonObject().withObjects("monitors", cluster.monitors(), MonitorJson::of));
   }
 
   private void tokens(Exchange exchange, Map<String, String> path) {

@@ -5,6 +5,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import java.net.BindException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
 import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.io.ArrayByteBufferPool;
@@ -152,6 +153,13 @@ public final class HttpServer implements AutoCloseable {
   /// The port on which the server listens.
   public int port() {
     return connector.getLocalPort();
+  }
+
+  /// The number of open connections, on the port and on the local socket.
+  public int connections() {
+    return Arrays.stream(server.getConnectors())
+        .mapToInt(listening -> listening.getConnectedEndPoints().size())
+        .sum();
   }
 
   /// Accepts no more connections, gives running requests a moment, and then ends all of them.

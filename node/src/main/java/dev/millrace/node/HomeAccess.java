@@ -2,6 +2,10 @@ package dev.millrace.node;
 
 import dev.millrace.base.Clock;
 import dev.millrace.cli.NodeAccess;
+import dev.millrace.cli.NodeAccess.CatalogReport;
+import dev.millrace.cli.NodeAccess.UpRequest;
+import dev.millrace.cli.NodeAccess.Waiting;
+import dev.millrace.cli.Supervision;
 import dev.millrace.cli.Terminal;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
@@ -12,6 +16,7 @@ import dev.millrace.node.HomeEntry.Found;
 import dev.millrace.node.home.GatewayList;
 import dev.millrace.node.home.Home;
 import dev.millrace.node.home.RunningNode;
+import dev.millrace.node.monitor.ProcessSupervision;
 import dev.millrace.program.Instructions;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +56,11 @@ final class HomeAccess implements NodeAccess {
               Optional.of(RunningNode.socket(home)),
               BearerToken.read(RunningNode.tokenFile(home)));
     };
+  }
+
+  @Override
+  public Supervision supervision() {
+    return new ProcessSupervision(clock);
   }
 
   @Override

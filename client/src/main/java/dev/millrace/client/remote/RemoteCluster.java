@@ -5,6 +5,7 @@ import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.ClusterJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.ListJson;
+import dev.millrace.client.api.MonitorJson;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.Target;
 import dev.millrace.model.Bucket;
@@ -12,6 +13,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.MonitorStatus;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.TokenInfo;
 import java.time.Duration;
@@ -84,6 +86,11 @@ final class RemoteCluster implements ClusterAdmin {
         api.idempotent(
             Call.of("PUT", path("policies").segment(bucket.value())),
             new JsonObject().with("policy", policy.toString()).with("fullWrites", fullWrites)));
+  }
+
+  @Override
+  public List<MonitorStatus> monitors() {
+    return api.json(Call.of("GET", path("monitors"))).objects("monitors", MonitorJson::monitor);
   }
 
   private static Target path(String segment) {

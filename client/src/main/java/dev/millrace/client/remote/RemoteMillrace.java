@@ -5,7 +5,10 @@ import dev.millrace.client.Admin;
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.BearerToken;
+import dev.millrace.http.client.Call;
+import dev.millrace.http.client.Target;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,6 +62,12 @@ public final class RemoteMillrace implements Millrace {
   @Override
   public Admin admin() {
     return admin;
+  }
+
+  /// The number of other connections that the gateway has now.
+  public int sessions() {
+    return api.json(Call.of("GET", Target.of(ApiNames.ROOT).segment("sessions")))
+        .integer("sessions");
   }
 
   /// Breaks off calls that are under way.

@@ -13,11 +13,10 @@ import dev.millrace.model.cluster.MonitorStatus.State;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.ProcessTable;
 import dev.millrace.model.cluster.Role;
-import dev.millrace.net.Catalog;
-import dev.millrace.net.Term;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryCluster;
+import dev.millrace.testkit.MemoryTerm;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.wire.monitor.MonitorCalls;
 import java.time.Duration;
@@ -89,7 +88,7 @@ final class MonitorDeskTest {
   @Test
   void aDeposedLeaderRenewsNothing() {
     report(first, 0);
-    term.over = true;
+    term.end();
     refused(ErrorCode.NOT_LEADER, () -> report(first, 0));
   }
 
@@ -150,41 +149,5 @@ final class MonitorDeskTest {
   private static void refused(ErrorCode code, Runnable call) {
     assertThatThrownBy(call::run)
         .isInstanceOfSatisfying(MillraceException.class, e -> assertThat(e.code()).isEqualTo(code));
-  }
-
-  private static final class MemoryTerm implements Term {
-    private final Catalog catalog;
-    boolean over;
-
-    MemoryTerm(Catalog catalog) {
-      this.catalog = catalog;
-    }
-
-    @Override
-    public long lineage() {
-      return 1;
-    }
-
-    @Override
-    public long number() {
-      return 1;
-    }
-
-    @Override
-    public Catalog catalog() {
-      return catalog;
-    }
-
-    @Override
-    public void confirm() {
-      if (over) {
-        throw new MillraceException(ErrorCode.NOT_LEADER, "deposed");
-      }
-    }
-
-    @Override
-    public long appliedIndex() {
-      return 0;
-    }
   }
 }

@@ -11,6 +11,7 @@ import dev.millrace.net.ClusterView;
 import dev.millrace.net.trust.OwnKey;
 import dev.millrace.net.trust.PeerTrust;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
@@ -74,6 +75,11 @@ public final class DataLinks implements AutoCloseable {
                   new Links(address.host(), address.port(), context(node)));
             })
         .links();
+  }
+
+  /// Makes one call at a member's data port. Fails as [Peers#call].
+  public byte[] call(Member member, String path, byte[] request, Duration within) {
+    return new HttpCall(member, path, request, within).over(to(member));
   }
 
   /// Ends all connections. Calls that are under way fail.

@@ -56,7 +56,7 @@ public final class NetworkPeers implements Peers {
                     ErrorCode.UNAVAILABLE,
                     "node " + node.brief() + ": not in the cluster map: see 'millrace nodes'"));
     return switch (port) {
-      case DATA -> new HttpCall(member, procedure.path(), request, within).over(links.to(member));
+      case DATA -> links.call(member, procedure.path(), request, within);
       case CONTROL -> {
         Message call = new ControlCall(procedure.path(), Bytes.copyOf(request)).message();
         Identity peer = new Identity(map.cluster(), node, member.curveKey());

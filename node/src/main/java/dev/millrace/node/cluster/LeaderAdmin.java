@@ -6,6 +6,7 @@ import dev.millrace.client.ClusterAdmin;
 import dev.millrace.cluster.Copies;
 import dev.millrace.cluster.JoinTokens;
 import dev.millrace.cluster.Roster;
+import dev.millrace.cluster.lease.MonitorDesk;
 import dev.millrace.content.LocalFiles;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
@@ -15,6 +16,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.MonitorStatus;
 import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Role;
@@ -42,6 +44,7 @@ public final class LeaderAdmin implements ClusterAdmin {
   private final JoinTokens tokens;
   private final Copies copies;
   private final Voters voters;
+  private final MonitorDesk monitors;
   private final Supplier<List<Problem>> moreProblems;
   private final AtomicBoolean changing = new AtomicBoolean();
 
@@ -52,12 +55,14 @@ public final class LeaderAdmin implements ClusterAdmin {
       JoinTokens tokens,
       Copies copies,
       Voters voters,
+      MonitorDesk monitors,
       Supplier<List<Problem>> moreProblems) {
     this.term = term;
     this.roster = roster;
     this.tokens = tokens;
     this.copies = copies;
     this.voters = voters;
+    this.monitors = monitors;
     this.moreProblems = moreProblems;
   }
 
@@ -65,7 +70,12 @@ public final class LeaderAdmin implements ClusterAdmin {
   public Optional<ClusterStatus> status() {
     term.confirm();
     List<Problem> problems =
-        Stream.of(copies.problems(), roster.problems(), voters.problems(), moreProblems.get())
+        Stream.of(
+                copies.problems(),
+                roster.problems(),
+                voters.problems(),
+                monitors.problems(),
+                moreProblems.get())
             .flatMap(List::stream)
             .sorted(Comparator.comparing(Problem::reminder))
             .toList();
@@ -163,6 +173,12 @@ public final class LeaderAdmin implements ClusterAdmin {
     return term.catalog()
         .execute(
             new CatalogCommand.SetBucketPolicy(bucket, LocalFiles.supported(policy), fullWrites));
+  }
+
+  @Override
+  public List<MonitorStatus> monitors() {
+    term.confirm();
+    return monitors.monitors();
   }
 
   /// Runs one change at a time. Two removals that are each safe may not be safe together.

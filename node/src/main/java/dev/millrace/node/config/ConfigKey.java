@@ -140,6 +140,20 @@ enum ConfigKey {
       604_800,
       "The copies of a node that is lost for this long are made again on other nodes."
           + " The leading master's value counts."),
+  RESTART_COMMAND(
+      "monitor.restart-command",
+      Unit.TEXT,
+      "none",
+      0,
+      0,
+      "The shell command by which a monitor starts a silent sibling; `none` to start none."),
+  GATEWAYS(
+      "monitor.gateways",
+      Unit.TEXT,
+      "0..0",
+      0,
+      0,
+      "The fewest and the most gateways of a machine, such as `1..3`. Its monitor adds gateways on demand."),
   REPAIR_RATE(
       "repair.rate",
       Unit.BYTES,

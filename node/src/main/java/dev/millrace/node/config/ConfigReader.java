@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Reads `millrace.toml`. An unknown key, a wrong type or a value out of range is a failure, so the
 /// node does not start. The message names the key and its expected value.
@@ -43,12 +45,21 @@ public final class ConfigReader {
   /// The same, with other values for some keys, for example `9101` for `api.port`. The entries of a
   /// list are separated by commas.
   public static NodeConfig read(Path file, Map<String, String> settings) {
+    return of(file, settings).config();
+  }
+
+  /// The settings of a monitor, from the same sources.
+  public static MonitorConfig readMonitor(Path file, Map<String, String> settings) {
+    return of(file, settings).monitor();
+  }
+
+  private static ConfigReader of(Path file, Map<String, String> settings) {
     ConfigReader reader = new ConfigReader(file);
     if (Files.exists(file)) {
       reader.load();
     }
     settings.forEach(reader::set);
-    return reader.config();
+    return reader;
   }
 
   private void set(String path, String text) {
@@ -149,6 +160,23 @@ public final class ConfigReader {
               throw wrong(
                   ConfigKey.DATA_TLS.path() + " has an unknown value", "write on, off or auto");
         });
+  }
+
+  private MonitorConfig monitor() {
+    Matcher range = Pattern.compile("(\\d{1,2})\\.\\.(\\d{1,2})").matcher(text(ConfigKey.GATEWAYS));
+    if (range.matches()) {
+      int fewest = Integer.parseInt(range.group(1));
+      int most = Integer.parseInt(range.group(2));
+      if (fewest <= most && most <= MonitorConfig.MOST_GATEWAYS) {
+        return new MonitorConfig(
+            textIfSet(ConfigKey.RESTART_COMMAND).filter(command -> !command.equals("none")),
+            fewest,
+            most);
+      }
+    }
+    throw wrong(
+        ConfigKey.GATEWAYS.path() + " is not a range within 0.." + MonitorConfig.MOST_GATEWAYS,
+        "write one such as \"1..3\"");
   }
 
   private Optional<String> textIfSet(ConfigKey key) {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -30,6 +31,8 @@ import java.util.function.BooleanSupplier;
 /// plugin-jobs     what the next start must know about unfinished jobs
 /// programs/       copies of files that were shipped with programs
 /// sandbox/        while sandboxed programs run
+/// local/          the homes of `millrace local`
+/// monitor/        the lock, the log and the further gateways of `millrace monitor`
 /// logs/           millrace.log and older ones
 /// tidied          see HomeTime
 /// ```
@@ -73,6 +76,11 @@ public final class Home implements AutoCloseable {
 
   /// The process that has the home open, if the system tells it.
   public static Optional<LockHolder> holder(Path folder) {
+    return holders(folder).stream().findFirst();
+  }
+
+  /// The same, together with processes that have locked a file of the same number on another disk.
+  public static List<LockHolder> holders(Path folder) {
     return LockHolder.of(lockFile(folder));
   }
 
@@ -191,7 +199,12 @@ public final class Home implements AutoCloseable {
 
   /// The folder of what the node knows of its cluster.
   public Path cluster() {
-    return folder.resolve("cluster");
+    return cluster(folder);
+  }
+
+  /// The same for a home that is not open.
+  public static Path cluster(Path home) {
+    return home.resolve("cluster");
   }
 
   public Path catalog() {

@@ -45,6 +45,15 @@ public final class HomeFiles {
     }
   }
 
+  /// Deletes a file, if it exists.
+  public static void remove(Path file) {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      throw failure("remove", file, e);
+    }
+  }
+
   /// The failure for an I/O error with a file of the home.
   public static MillraceException failure(String what, Path file, IOException e) {
     String reason = reason(e);

@@ -19,21 +19,18 @@ public record LockHolder(long pid, String command) {
   private static final String MAIN = "dev.millrace.node.Main";
   private static final int SHOWN_CHARS = 60;
 
-  /// The holder of the lock on `file`. Empty when the system doesn't tell it.
-  static Optional<LockHolder> of(Path file) {
+  /// The possible holders of the lock on `file`. Empty when the system doesn't tell it.
+  static List<LockHolder> of(Path file) {
     try {
       Object inode = Files.getAttribute(file, "unix:ino");
-      for (String line : Files.readAllLines(LOCKS)) {
-        Optional<LockHolder> holder =
-            pidOf(line, String.valueOf(inode)).flatMap(LockHolder::ofProcess);
-        if (holder.isPresent()) {
-          return holder;
-        }
-      }
+      return Files.readAllLines(LOCKS).stream()
+          .flatMap(
+              line -> pidOf(line, String.valueOf(inode)).flatMap(LockHolder::ofProcess).stream())
+          .toList();
     } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
       // not Linux, or a system that hides the processes of other users
+      return List.of();
     }
-    return Optional.empty();
   }
 
   /// The process id in a line such as `2: POSIX ADVISORY WRITE 24674 fe:00:2150398 0 EOF`. A

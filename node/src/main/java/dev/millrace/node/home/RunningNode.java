@@ -45,12 +45,7 @@ public record RunningNode(long pid, URI address) {
 
   /// Deletes the file.
   public static void retract(Path folder) {
-    Path file = folder.resolve("node");
-    try {
-      Files.deleteIfExists(file);
-    } catch (IOException e) {
-      throw HomeFiles.failure("remove", file, e);
-    }
+    HomeFiles.remove(folder.resolve("node"));
   }
 
   /// The node in the file of the home in `folder`. The node may have died. The next process that

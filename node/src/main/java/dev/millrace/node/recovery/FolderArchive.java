@@ -17,7 +17,7 @@ import java.util.zip.ZipOutputStream;
 
 /// Writes the files of a flat folder as one stream, and reads them. The format is ZIP, so that any
 /// tool can open it.
-final class FolderArchive {
+public final class FolderArchive {
   private FolderArchive() {}
 
   static void write(Path folder, List<String> names, OutputStream sink) throws IOException {
@@ -58,7 +58,7 @@ final class FolderArchive {
   /// Deletes a folder with all its contents. Does nothing when it is missing.
   ///
   /// @throws MillraceException IO_ERROR
-  static void remove(Path folder) {
+  public static void remove(Path folder) {
     if (!Files.exists(folder)) {
       return;
     }

@@ -1,0 +1,104 @@
+package dev.millrace.net.member;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.Registration;
+import dev.millrace.net.peer.DataLinks;
+import dev.millrace.net.peer.LeaderSearch;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.net.trust.Credential;
+import dev.millrace.net.trust.Der;
+import dev.millrace.net.trust.Identity;
+import dev.millrace.net.trust.OwnKey;
+import dev.millrace.wire.peer.Procedure;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/// Makes calls in the name of a member from another process, with the certificate and the map in
+/// its folder. It changes nothing there, and the member may run or not. Thread-safe.
+public final class StandIn implements ClusterView, Peers, AutoCloseable {
+  private final Path folder;
+  private final Clock clock;
+  private final OwnKey key;
+  private final NodeId self;
+  private final DataLinks links;
+  private final LeaderSearch search = new LeaderSearch(this);
+
+  private volatile ClusterMap map;
+
+  /// Connects at the first call.
+  ///
+  /// @throws MillraceException PRECONDITION_FAILED when the folder is not a member's; CORRUPT_DATA
+  public StandIn(Path folder, Clock clock) {
+    if (!Enrollment.isMember(folder)) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "home " + folder.getParent() + ": it is not a part of a cluster: see 'millrace help up'");
+    }
+    this.folder = folder;
+    this.clock = clock;
+    this.map = new KnownMap(folder).map();
+    this.key = new OwnKey(credential(folder));
+    this.self = Identity.of(key.newest().certificate()).node();
+    this.links =
+        new DataLinks(
+            this, key, Der.certificate(MemberFile.CERTIFICATES.read(folder).root()), clock);
+  }
+
+  private static Credential credential(Path folder) {
+    return Der.credential(
+        MemberFile.KEYS.read(folder).tlsPrivate(), MemberFile.CERTIFICATES.read(folder).chain());
+  }
+
+  /// Takes what the member has written since. Throws CORRUPT_DATA.
+  public void refresh() {
+    map = new KnownMap(folder).map();
+    key.renew(credential(folder));
+  }
+
+  /// Calls a data port, even that of the member itself.
+  @Override
+  public <Q, A> A call(NodeId node, Procedure<Q, A> procedure, Q request, Duration within) {
+    Member member = map.member(node).orElseThrow();
+    return procedure
+        .answer()
+        .read(links.call(member, procedure.path(), procedure.request().write(request), within));
+  }
+
+  @Override
+  public <Q, A> A callLeader(Procedure<Q, A> procedure, Q request, Duration within) {
+    return search.call(within, (master, atMost) -> call(master, procedure, request, atMost));
+  }
+
+  @Override
+  public NodeId self() {
+    return self;
+  }
+
+  @Override
+  public ClusterMap map() {
+    return map;
+  }
+
+  /// This machine's time: no echo comes here.
+  @Override
+  public long leaderMillis() {
+    return clock.currentMillis();
+  }
+
+  /// Tells nothing: only the caller of [#refresh] changes the map.
+  @Override
+  public Registration onChange(Runnable listener) {
+    return () -> {};
+  }
+
+  @Override
+  public void close() {
+    links.close();
+  }
+}

@@ -1,0 +1,34 @@
+package dev.millrace.node.monitor;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.api.BearerToken;
+import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.node.home.RunningNode;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Optional;
+
+/// The API of the gateway that runs on a home.
+final class HomeApi {
+  private HomeApi() {}
+
+  /// Absent while no gateway runs on the home.
+  static Optional<URI> address(Path home) {
+    return RunningNode.find(home).filter(RunningNode::alive).map(RunningNode::address);
+  }
+
+  /// Connects to the first of these homes on which a gateway runs.
+  ///
+  /// @throws MillraceException UNAVAILABLE
+  static RemoteMillrace connect(Collection<Path> homes) {
+    for (Path home : homes) {
+      Optional<URI> address = address(home);
+      if (address.isPresent()) {
+        return new RemoteMillrace(address.get(), BearerToken.read(RunningNode.tokenFile(home)));
+      }
+    }
+    throw new MillraceException(ErrorCode.UNAVAILABLE, "no gateway runs on this machine yet");
+  }
+}
