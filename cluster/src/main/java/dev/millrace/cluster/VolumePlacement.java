@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 
 /// Chooses the nodes of a new volume.
@@ -25,11 +26,11 @@ import java.util.random.RandomGenerator;
 ///
 /// Example: of a1 and a2 in domain a, b1 in b, `replicated(2)` takes b1 and one of a's; with
 /// `replicated(3)` all three.
-final class VolumePlacement {
+public final class VolumePlacement {
   /// A node with less room isn't given another volume: it is better kept for those it has.
-  static final long LEAST_ROOM_BYTES = 64 * ByteUnits.MIB;
+  public static final long LEAST_ROOM_BYTES = 64 * ByteUnits.MIB;
 
-  private record Draw(Candidate candidate, double logarithm) {}
+  private record Draw<N>(N node, double logarithm) {}
 
   private VolumePlacement() {}
 
@@ -39,14 +40,7 @@ final class VolumePlacement {
   static List<NodeId> place(
       List<Candidate> candidates, StoragePolicy policy, Set<NodeId> avoid, RandomGenerator random) {
     int wanted = policy.members();
-    List<Draw> draws = new ArrayList<>();
-    for (Candidate candidate : candidates) {
-      // Drawn for all, so that one node's lack of room changes nothing for the others.
-      double uniform = 1 - random.nextDouble();
-      if (candidate.roomBytes() >= LEAST_ROOM_BYTES) {
-        draws.add(new Draw(candidate, Math.log(uniform) / candidate.roomBytes()));
-      }
-    }
+    List<Candidate> draws = byRoom(candidates, Candidate::roomBytes, random);
     if (draws.size() < wanted) {
       throw new MillraceException(
           ErrorCode.DISK_FULL,
@@ -64,18 +58,32 @@ final class VolumePlacement {
               }
               + ": free space, add a disk or add a node");
     }
-    draws.sort(Comparator.comparingDouble(Draw::logarithm).reversed());
     return inOrder(draws, avoid).stream().map(Candidate::node).limit(wanted).toList();
   }
 
+  /// The nodes with enough room, in the order of their draws.
+  public static <N> List<N> byRoom(
+      List<N> nodes, ToLongFunction<N> roomBytes, RandomGenerator random) {
+    List<Draw<N>> draws = new ArrayList<>();
+    for (N node : nodes) {
+      // Drawn for all, so that one node's lack of room changes nothing for the others.
+      double uniform = 1 - random.nextDouble();
+      long room = roomBytes.applyAsLong(node);
+      if (room >= LEAST_ROOM_BYTES) {
+        draws.add(new Draw<>(node, Math.log(uniform) / room));
+      }
+    }
+    draws.sort(Comparator.comparingDouble(draw -> -draw.logarithm()));
+    return draws.stream().map(Draw::node).toList();
+  }
+
   /// The best of each domain, then the others, then those to be avoided.
-  private static List<Candidate> inOrder(List<Draw> draws, Set<NodeId> avoid) {
+  private static List<Candidate> inOrder(List<Candidate> draws, Set<NodeId> avoid) {
     List<Candidate> first = new ArrayList<>();
     List<Candidate> others = new ArrayList<>();
     List<Candidate> last = new ArrayList<>();
     Set<String> domains = new HashSet<>();
-    for (Draw draw : draws) {
-      Candidate candidate = draw.candidate();
+    for (Candidate candidate : draws) {
       if (avoid.contains(candidate.node())) {
         last.add(candidate);
       } else {

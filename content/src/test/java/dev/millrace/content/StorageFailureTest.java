@@ -16,6 +16,7 @@ import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.testkit.MemoryChunks;
 import dev.millrace.testkit.MemoryNodes;
+import dev.millrace.wire.volume.ChunkSet;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -211,7 +212,8 @@ final class StorageFailureTest {
       assertReadable(site, stored);
       VolumeId volume = extents(stored).getFirst().chunk().volume();
       to.open(volume, 2);
-      assertThat(to.pull(List.copyOf(chunks(stored)), 2, from.node())).isEmpty();
+      assertThat(to.pull(volume, 2, ChunkSet.of(chunks(stored)), from.node()).ids(volume))
+          .isEmpty();
       site.nodes.lose(1);
       failure(ErrorCode.UNAVAILABLE, () -> assertReadable(site, stored));
       site.catalog.repoint(volume, List.of(to.node()));

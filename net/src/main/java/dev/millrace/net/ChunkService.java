@@ -42,12 +42,14 @@ public interface ChunkService {
 
   /// Reads a chunk as it was put, every CRC32C verified; absent when the node doesn't have it.
   default Optional<SealedChunk> readWhole(ChunkContext context, ChunkId id) {
-    return stat(context, id)
-        .map(info -> {
-          byte[] sealed = new byte[SealedChunk.sealedLength(info.plainBytes())];
-          int length = read(context, id, 0, SealedChunk.frameCount(info.plainBytes()), sealed);
-          return new SealedChunk(id, info.plainBytes(), info.recovery(), sealed, length);
-        });
+    return stat(context, id).map(info -> readWhole(context, info));
+  }
+
+  /// The same for a chunk that [#stat] has found.
+  default SealedChunk readWhole(ChunkContext context, ChunkInfo info) {
+    byte[] sealed = new byte[SealedChunk.sealedLength(info.plainBytes())];
+    int length = read(context, info.id(), 0, SealedChunk.frameCount(info.plainBytes()), sealed);
+    return new SealedChunk(info.id(), info.plainBytes(), info.recovery(), sealed, length);
   }
 
   /// Frees a chunk. Deleting one that isn't there does nothing.

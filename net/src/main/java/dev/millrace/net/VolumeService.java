@@ -1,12 +1,11 @@
 package dev.millrace.net;
 
-import dev.millrace.model.ChunkId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.VolumeId;
-import dev.millrace.model.catalog.Page;
+import dev.millrace.wire.volume.ChunkSet;
+import dev.millrace.wire.volume.Inventory;
 import java.util.List;
-import java.util.Optional;
 
 /// What only the leading master may ask of a storage node: to hold volumes. Thread-safe; calls
 /// block.
@@ -20,6 +19,9 @@ public interface VolumeService {
   /// The node's disks and the room on them.
   List<DiskInfo> disks();
 
+  /// The node's disks and volumes, after a check that their files are still there.
+  Inventory inventory();
+
   /// Lets the volume take writes that name this epoch, and no others; makes it if it isn't there.
   void open(VolumeId volume, long epoch);
 
@@ -28,17 +30,20 @@ public interface VolumeService {
   void seal(VolumeId volume, long epoch);
 
   /// Copies chunks from another node into their volume, which must be open here. Each is verified
-  /// on the way, and read back before the next. Those that are here already are left as they are:
-  /// after a failure the same call goes on where it ended.
+  /// on the way, and read back. Those that are here already are read, and replaced if they are
+  /// damaged: after a failure the same call goes on where it ended. The volume may grow beyond its
+  /// full size.
   ///
-  /// @param chunks of one volume
-  /// @return those that `from` doesn't have, or not whole
-  List<ChunkId> pull(List<ChunkId> chunks, long epoch, NodeId from);
+  /// @return those that are still missing, because `from` doesn't have them whole
+  ChunkSet pull(VolumeId volume, long epoch, ChunkSet chunks, NodeId from);
 
-  /// Which chunks of a volume are here, in the order of their ids; none of one that isn't here.
+  /// Which chunks of a volume are here and not known to be damaged; none of one that isn't here.
   ///
-  /// @param after the last chunk of the page before
-  Page<ChunkId> census(VolumeId volume, Optional<ChunkId> after);
+  /// @param expected does not change the answer. The closer it is, the less crosses the network
+  ChunkSet census(VolumeId volume, ChunkSet expected);
+
+  /// Deletes chunks that nothing may name any more, in any epoch.
+  void free(VolumeId volume, ChunkSet chunks);
 
   /// Deletes a volume with all its chunks. After a failure any part of them may be left.
   void drop(VolumeId volume, long epoch);

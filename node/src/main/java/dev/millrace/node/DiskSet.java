@@ -2,7 +2,9 @@ package dev.millrace.node;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.node.config.NodeConfig;
 import dev.millrace.node.home.Home;
@@ -15,9 +17,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Opens the disks of a home, and adds new ones.
 final class DiskSet {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskSet.class);
   private static final long SEGMENT_BYTES = 256 * ByteUnits.MIB;
 
   private final Home home;
@@ -36,6 +42,9 @@ final class DiskSet {
   /// it is opened for the first time. After that every disk must exist, so that a disk that is not
   /// mounted is not taken for an empty one.
   ///
+  /// In a cluster other nodes have the copies. There an empty folder becomes a new disk, and the
+  /// node starts without another disk whose folder is missing.
+  ///
   /// @param firstStart whether the home's own disk may be created
   Disks open(boolean firstStart) {
     List<DiskStore> stores = new ArrayList<>();
@@ -47,6 +56,10 @@ final class DiskSet {
         boolean fresh = own ? firstStart : !known.contains(folder);
         if (!own && Files.isDirectory(folder)) {
           HomeRights.check(folder); // the home's own disk was checked with the home
+        }
+        if (!fresh && home.inCluster()) {
+          reopen(folder, own).ifPresent(stores::add);
+          continue;
         }
         stores.add(
             fresh
@@ -63,6 +76,22 @@ final class DiskSet {
       if (!done) {
         stores.forEach(DiskStore::close);
       }
+    }
+  }
+
+  private Optional<DiskStore> reopen(Path folder, boolean own) {
+    try {
+      return Optional.of(DiskStore.open(folder, home.node(), options(), ids, clock));
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_FILE) {
+        throw e;
+      }
+      if (!own && !Files.isDirectory(folder)) {
+        LOG.error("event=disk-missing reason=\"{}\"", e.getMessage());
+        return Optional.empty();
+      }
+      LOG.warn("event=disk-empty path={}", folder);
+      return Optional.of(DiskStore.openOrCreate(folder, home.node(), options(), ids, clock));
     }
   }
 

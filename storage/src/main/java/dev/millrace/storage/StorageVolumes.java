@@ -1,5 +1,6 @@
 package dev.millrace.storage;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
@@ -7,17 +8,33 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.VolumeId;
-import dev.millrace.model.catalog.Page;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeService;
-import dev.millrace.volumes.ChunkStore;
+import dev.millrace.volumes.DiskStore;
+import dev.millrace.volumes.Disks;
+import dev.millrace.volumes.VolumeUsage;
+import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.volume.ChunkSet;
+import dev.millrace.wire.volume.Inventory;
 import dev.millrace.wire.volume.VolumeEpoch;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,16 +42,33 @@ import org.slf4j.LoggerFactory;
 public final class StorageVolumes implements VolumeService {
   private static final Logger LOG = LoggerFactory.getLogger(StorageVolumes.class);
 
+  /// Chunks that one order works on at a time: they share the disk's flushes.
+  private static final int AT_A_TIME = 8;
+
+  /// The bytes of all chunks that are being pulled: two of the largest.
+  private static final int PULL_BYTES = 2 * Limits.CHUNK_BYTES;
+
   private final NodeId node;
-  private final ChunkStore store;
+  private final Disks store;
   private final StorageNodes others;
+  private final Predicate<VolumeId> overdue;
+  private final Semaphore pullBytes = new Semaphore(PULL_BYTES, true);
+
+  /// Begins with a number that no earlier process had.
+  private final AtomicLong revision = new AtomicLong(Clock.system().nanoTime());
 
   /// @param store of the node; stays the caller's
   /// @param others from which chunks are pulled
-  public StorageVolumes(NodeId node, ChunkStore store, StorageNodes others) {
+  public StorageVolumes(NodeId node, Disks store, StorageNodes others) {
+    this(node, store, others, _ -> false);
+  }
+
+  /// @param overdue whether the last scrub of a volume is too long ago
+  StorageVolumes(NodeId node, Disks store, StorageNodes others, Predicate<VolumeId> overdue) {
     this.node = node;
     this.store = store;
     this.others = others;
+    this.overdue = overdue;
   }
 
   @Override
@@ -48,6 +82,33 @@ public final class StorageVolumes implements VolumeService {
   }
 
   @Override
+  public Inventory inventory() {
+    Map<VolumeId, Inventory.Holding> volumes = new HashMap<>();
+    store.volumes().forEach(volume -> checkFiles(volume.id()));
+    store.disks().forEach(DiskStore::checkPresence);
+    for (VolumeUsage volume : store.volumes()) {
+      volumes.put(
+          volume.id(),
+          new Inventory.Holding(
+              volume.epoch(),
+              volume.chunks(),
+              volume.liveBytes(),
+              volume.damagedChunks(),
+              volume.writable(),
+              overdue.test(volume.id())));
+    }
+    return new Inventory(revision.get(), disks(), volumes);
+  }
+
+  private void checkFiles(VolumeId volume) {
+    for (DiskStore disk : store.disks()) {
+      if (disk.forgetVanished(volume)) {
+        revision.incrementAndGet();
+      }
+    }
+  }
+
+  @Override
   public void open(VolumeId volume, long epoch) {
     store.enter(volume, new VolumeEpoch(epoch, true));
   }
@@ -58,31 +119,46 @@ public final class StorageVolumes implements VolumeService {
   }
 
   @Override
-  public List<ChunkId> pull(List<ChunkId> chunks, long epoch, NodeId from) {
+  public ChunkSet pull(VolumeId volume, long epoch, ChunkSet chunks, NodeId from) {
+    ChunkService own = new StorageNode(node, store);
     ChunkService source = others.chunks(from);
-    List<ChunkId> missing = new ArrayList<>();
-    for (ChunkId id : chunks) {
-      if (store.contains(id)) {
-        continue;
-      }
-      Optional<SealedChunk> copy = read(source, ChunkContext.of(epoch), id);
-      if (copy.isEmpty()) {
-        missing.add(id);
-        continue;
-      }
-      store.append(copy.get(), epoch);
-      // The second time reads it back, and compares.
-      store.append(copy.get(), epoch);
-    }
-    LOG.info(
-        "event=chunks-pulled node={} chunks={} missing={}", from, chunks.size(), missing.size());
-    return missing;
+    Set<ChunkId> missing = ConcurrentHashMap.newKeySet();
+    forEach(
+        chunks.ids(volume),
+        id -> {
+          if (!read(own, id, epoch, _ -> {})
+              && !read(source, id, epoch, copy -> store.restore(copy, epoch))) {
+            missing.add(id);
+          }
+        });
+    return ChunkSet.of(missing);
   }
 
-  /// A chunk of another node; empty when that doesn't have it whole.
-  private static Optional<SealedChunk> read(ChunkService source, ChunkContext context, ChunkId id) {
+  /// Reads a chunk, verifies it and passes it on.
+  ///
+  /// @return false when the node doesn't have it whole
+  private boolean read(ChunkService from, ChunkId id, long epoch, Consumer<SealedChunk> taker) {
+    ChunkContext context = ChunkContext.of(epoch);
+    Optional<ChunkInfo> info = unlessDamaged(from, id, () -> from.stat(context, id));
+    if (info.isEmpty()) {
+      return false;
+    }
+    int bytes = Math.min(PULL_BYTES, info.get().plainBytes());
+    pullBytes.acquireUninterruptibly(bytes);
     try {
-      return source.readWhole(context, id);
+      Optional<SealedChunk> chunk =
+          unlessDamaged(from, id, () -> Optional.of(from.readWhole(context, info.get())));
+      chunk.ifPresent(taker);
+      return chunk.isPresent();
+    } finally {
+      pullBytes.release(bytes);
+    }
+  }
+
+  private static <T> Optional<T> unlessDamaged(
+      ChunkService from, ChunkId id, Supplier<Optional<T>> read) {
+    try {
+      return read.get();
     } catch (MillraceException e) {
       boolean damaged =
           e.code() == ErrorCode.CORRUPT_DATA
@@ -94,7 +170,7 @@ public final class StorageVolumes implements VolumeService {
       LOG.warn(
           "event=copy-bad chunk={} node={} code={} reason=\"{}\"",
           id,
-          source.node(),
+          from.node(),
           e.code(),
           e.getMessage());
       return Optional.empty();
@@ -102,14 +178,45 @@ public final class StorageVolumes implements VolumeService {
   }
 
   @Override
-  public Page<ChunkId> census(VolumeId volume, Optional<ChunkId> after) {
-    List<ChunkId> chunks = store.chunks(volume, after.orElse(null), Limits.PAGE_ENTRIES);
-    return new Page<>(chunks, chunks.size() < Limits.PAGE_ENTRIES);
+  public ChunkSet census(VolumeId volume, ChunkSet expected) {
+    checkFiles(volume);
+    return ChunkSet.listed(after -> store.chunks(volume, after.orElse(null), Limits.PAGE_ENTRIES))
+        .minus(store.damaged(volume));
+  }
+
+  @Override
+  public void free(VolumeId volume, ChunkSet chunks) {
+    forEach(chunks.ids(volume), store::delete);
   }
 
   @Override
   public void drop(VolumeId volume, long epoch) {
     store.drop(volume, epoch);
     LOG.info("event=volume-dropped volume={} epoch={}", volume, epoch);
+  }
+
+  /// Works on a few chunks at a time. Stops at the first failure, and throws it.
+  private static void forEach(List<ChunkId> chunks, Consumer<ChunkId> action) {
+    Queue<ChunkId> left = new ConcurrentLinkedQueue<>(chunks);
+    Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
+    Runnable work =
+        () -> {
+          try {
+            for (ChunkId chunk = left.poll(); chunk != null; chunk = left.poll()) {
+              action.accept(chunk);
+            }
+          } catch (RuntimeException e) {
+            failures.add(e);
+            left.clear();
+          }
+        };
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int i = 0; i < AT_A_TIME; i++) {
+        threads.execute(work);
+      }
+    }
+    if (!failures.isEmpty()) {
+      throw failures.remove();
+    }
   }
 }

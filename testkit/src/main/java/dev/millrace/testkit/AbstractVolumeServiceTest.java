@@ -8,19 +8,21 @@ import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.VolumeId;
-import dev.millrace.model.catalog.Page;
 import dev.millrace.net.ChunkService;
 import dev.millrace.net.VolumeService;
 import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.volume.ChunkSet;
+import dev.millrace.wire.volume.Inventory;
+import dev.millrace.wire.volume.VolumeEpoch;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -44,14 +46,7 @@ public abstract class AbstractVolumeServiceTest {
   }
 
   private List<Long> present(int node) {
-    List<Long> present = new ArrayList<>();
-    Optional<ChunkId> after = Optional.empty();
-    do {
-      Page<ChunkId> page = volumes(node).census(VOLUME, after);
-      page.entries().forEach(chunk -> present.add(chunk.local()));
-      after = page.last() ? Optional.empty() : Optional.of(page.entries().getLast());
-    } while (after.isPresent());
-    return present;
+    return volumes(node).census(VOLUME, ChunkSet.EMPTY).locals().boxed().toList();
   }
 
   private static void assertStale(ThrowingCallable call) {
@@ -137,10 +132,11 @@ public abstract class AbstractVolumeServiceTest {
       put(1, 1, local);
     }
     put(2, 2, 2);
-    List<ChunkId> wanted = List.of(chunk(1).id(), chunk(2).id(), chunk(3).id(), chunk(9).id());
-    assertStale(() -> volumes(2).pull(wanted, 1, volumes(1).node()));
+    ChunkSet wanted = ChunkSet.of(LongStream.of(1, 2, 3, 9));
+    assertStale(() -> volumes(2).pull(VOLUME, 1, wanted, volumes(1).node()));
     for (int time = 0; time < 2; time++) {
-      assertThat(volumes(2).pull(wanted, 2, volumes(1).node())).containsExactly(chunk(9).id());
+      assertThat(volumes(2).pull(VOLUME, 2, wanted, volumes(1).node()).ids(VOLUME))
+          .containsExactly(chunk(9).id());
       assertThat(present(2)).containsExactly(1L, 2L, 3L);
     }
     SealedChunk copy = chunks(2).readWhole(SampleChunks.context(2), chunk(3).id()).orElseThrow();
@@ -149,7 +145,7 @@ public abstract class AbstractVolumeServiceTest {
   }
 
   @Test
-  void aCensusComesInPages() throws Exception {
+  void aCensusListsAllChunksWhateverWasExpected() throws Exception {
     volumes(1).open(VOLUME, 1);
     volumes(1).open(new VolumeId(8), 1);
     chunks(1).put(SampleChunks.context(1), SampleChunks.of(new ChunkId(8, 1), 10));
@@ -164,14 +160,31 @@ public abstract class AbstractVolumeServiceTest {
         put.get();
       }
     }
-    Page<ChunkId> first = volumes(1).census(VOLUME, Optional.empty());
-    assertThat(first.last()).isFalse();
-    Page<ChunkId> second = volumes(1).census(VOLUME, Optional.of(first.entries().getLast()));
-    assertThat(second.last()).isTrue();
-    List<ChunkId> all = new ArrayList<>(first.entries());
-    all.addAll(second.entries());
-    assertThat(all).hasSize(count).isSorted().doesNotHaveDuplicates();
-    assertThat(all).allMatch(chunk -> chunk.volume().equals(VOLUME));
+    ChunkSet all = ChunkSet.of(LongStream.range(0, count));
+    for (ChunkSet expected :
+        List.of(ChunkSet.EMPTY, all, ChunkSet.of(LongStream.range(3, count + 3)))) {
+      assertThat(volumes(1).census(VOLUME, expected)).isEqualTo(all);
+    }
+  }
+
+  @Test
+  void chunksOfAFencedVolumeAreFreedAndTheInventorySaysSo() {
+    volumes(1).open(VOLUME, 1);
+    put(1, 1, 1);
+    put(1, 1, 2);
+    volumes(1).seal(VOLUME, 2);
+    volumes(1).free(VOLUME, ChunkSet.of(LongStream.of(1, 9)));
+    assertThat(present(1)).containsExactly(2L);
+    assertThat(volumes(1).inventory().volumes())
+        .hasEntrySatisfying(
+            VOLUME,
+            held -> {
+              assertThat(held)
+                  .isEqualTo(
+                      new Inventory.Holding(
+                          new VolumeEpoch(2, false), 1, held.bytes(), 0, true, false));
+              assertThat(held.bytes()).isBetween(5_000L, 9_999L);
+            });
   }
 
   @Test

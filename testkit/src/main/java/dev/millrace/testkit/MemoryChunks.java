@@ -4,20 +4,20 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
-import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.DiskId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.VolumeId;
-import dev.millrace.model.catalog.Page;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeService;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.volume.ChunkSet;
+import dev.millrace.wire.volume.Inventory;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -49,6 +49,13 @@ public final class MemoryChunks implements ChunkService, VolumeService {
 
   @GuardedBy("this")
   private final Set<ChunkId> rotten = new HashSet<>();
+
+  /// The rotten chunks that were found.
+  @GuardedBy("this")
+  private final Set<ChunkId> damaged = new HashSet<>();
+
+  @GuardedBy("this")
+  private long revision;
 
   @GuardedBy("this")
   private final Queue<Optional<ErrorCode>> putFailures = new ArrayDeque<>();
@@ -131,6 +138,23 @@ public final class MemoryChunks implements ChunkService, VolumeService {
     find(chunk).buffer()[at] ^= 1;
   }
 
+  /// Finds all rotten chunks.
+  public synchronized void scrub() {
+    damaged.addAll(rotten);
+  }
+
+  /// Whether the chunk is here and not rotten, even while the node is down.
+  public synchronized boolean hasGood(ChunkId chunk) {
+    return chunks.containsKey(chunk) && !rotten.contains(chunk);
+  }
+
+  /// Replaces the disks with empty ones.
+  public synchronized void wipe() {
+    all().forEach(this::forget);
+    epochs.clear();
+    revision++;
+  }
+
   /// Loses a chunk.
   public synchronized void lose(ChunkId chunk) {
     find(chunk);
@@ -199,6 +223,7 @@ public final class MemoryChunks implements ChunkService, VolumeService {
       checkUp();
       SealedChunk chunk = find(id);
       if (rotten.contains(id)) {
+        damaged.add(id);
         throw told(ErrorCode.CORRUPT_DATA);
       }
       int frames = SealedChunk.frameCount(chunk.plainBytes());
@@ -225,8 +250,7 @@ public final class MemoryChunks implements ChunkService, VolumeService {
   public synchronized void delete(ChunkContext context, ChunkId id) {
     context.checkDeadline();
     checkUp();
-    chunks.remove(id);
-    rotten.remove(id);
+    forget(id);
   }
 
   @Override
@@ -259,44 +283,87 @@ public final class MemoryChunks implements ChunkService, VolumeService {
   }
 
   @Override
-  public List<ChunkId> pull(List<ChunkId> wanted, long epoch, NodeId from) {
-    List<ChunkId> missing = new ArrayList<>(wanted);
-    missing.removeAll(all());
-    for (ChunkId chunk : List.copyOf(missing)) {
-      try {
-        others
-            .chunks(from)
-            .readWhole(SampleChunks.context(epoch), chunk)
-            .ifPresent(copy -> {
-              put(SampleChunks.context(epoch), copy);
-              missing.remove(chunk);
-            });
-      } catch (MillraceException e) {
-        if (e.code() != ErrorCode.CORRUPT_DATA) {
-          throw e;
-        }
+  public ChunkSet pull(VolumeId volume, long epoch, ChunkSet wanted, NodeId from) {
+    for (ChunkId chunk : wanted.ids(volume)) {
+      if (whole(this, chunk).isEmpty()) {
+        whole(others.chunks(from), chunk).ifPresent(copy -> restore(copy, epoch));
       }
     }
-    return missing;
+    return wanted.minus(census(volume, wanted));
+  }
+
+  private static Optional<SealedChunk> whole(ChunkService node, ChunkId chunk) {
+    try {
+      return node.readWhole(SampleChunks.context(0), chunk);
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.CORRUPT_DATA) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private synchronized void restore(SealedChunk copy, long epoch) {
+    if (!new VolumeEpoch(epoch, true).equals(epochs.get(copy.id().volume()))) {
+      throw told(ErrorCode.STALE_EPOCH);
+    }
+    forget(copy.id());
+    chunks.put(copy.id(), copy);
+  }
+
+  private synchronized void forget(ChunkId chunk) {
+    chunks.remove(chunk);
+    rotten.remove(chunk);
+    damaged.remove(chunk);
+  }
+
+  private synchronized List<ChunkId> of(VolumeId volume) {
+    return chunks.keySet().stream()
+        .filter(chunk -> chunk.volumeNumber() == volume.value())
+        .toList();
   }
 
   @Override
-  public synchronized Page<ChunkId> census(VolumeId volume, Optional<ChunkId> after) {
+  public synchronized ChunkSet census(VolumeId volume, ChunkSet expected) {
     checkUp();
-    List<ChunkId> page =
-        chunks.keySet().stream()
-            .filter(chunk -> chunk.volume().equals(volume))
-            .filter(chunk -> after.isEmpty() || chunk.compareTo(after.get()) > 0)
-            .limit(Limits.PAGE_ENTRIES)
-            .toList();
-    return new Page<>(page, page.size() < Limits.PAGE_ENTRIES);
+    List<ChunkId> good = new ArrayList<>(of(volume));
+    good.removeAll(damaged);
+    return ChunkSet.of(good);
+  }
+
+  @Override
+  public synchronized Inventory inventory() {
+    Map<VolumeId, Inventory.Holding> volumes = new HashMap<>();
+    for (Map.Entry<VolumeId, VolumeEpoch> volume : epochs.entrySet()) {
+      List<ChunkId> held = of(volume.getKey());
+      long bytes = 0;
+      for (ChunkId chunk : held) {
+        bytes += find(chunk).sealedBytes();
+      }
+      volumes.put(
+          volume.getKey(),
+          new Inventory.Holding(
+              volume.getValue(),
+              held.size(),
+              bytes,
+              damaged.stream().filter(held::contains).count(),
+              true,
+              false));
+    }
+    return new Inventory(revision, disks(), volumes);
+  }
+
+  @Override
+  public synchronized void free(VolumeId volume, ChunkSet freed) {
+    checkUp();
+    freed.ids(volume).forEach(this::forget);
   }
 
   @Override
   public synchronized void drop(VolumeId volume, long epoch) {
     seal(volume, epoch);
     epochs.remove(volume);
-    chunks.keySet().removeIf(chunk -> chunk.volume().equals(volume));
+    of(volume).forEach(this::forget);
   }
 
   @GuardedBy("this")

@@ -6,9 +6,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -39,12 +37,8 @@ final class Admission {
     if (!volume.context.io().exists(file)) {
       return null;
     }
-    byte[] bytes = new byte[VolumeEpoch.ENCODED_BYTES + 1];
-    int length;
-    try (SegmentFile open = volume.context.io().open(file)) {
-      length = open.read(ByteBuffer.wrap(bytes), 0);
-    }
-    Optional<VolumeEpoch> known = VolumeEpoch.decode(Arrays.copyOf(bytes, length));
+    Optional<VolumeEpoch> known =
+        VolumeEpoch.decode(DiskFolder.readSmall(volume.context.io(), file));
     volume.lock.lock();
     try {
       epoch = known.orElse(new VolumeEpoch(0, false));
@@ -52,6 +46,15 @@ final class Admission {
       volume.lock.unlock();
     }
     return known.isPresent() ? null : new Damage(null, file, 0, "epoch");
+  }
+
+  VolumeEpoch epoch() {
+    volume.lock.lock();
+    try {
+      return epoch;
+    } finally {
+      volume.lock.unlock();
+    }
   }
 
   /// Admits a write, or refuses it.

@@ -4,15 +4,18 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
+import dev.millrace.model.ClusterId;
 import dev.millrace.model.DiskId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.volume.DiskIdentity;
+import dev.millrace.wire.volume.Mandate;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,14 +24,15 @@ import org.slf4j.LoggerFactory;
 record DiskFolder(DiskIo io, Path path, DiskIdentity identity) {
   private static final Logger LOG = LoggerFactory.getLogger(DiskFolder.class);
   private static final String IDENTITY = "disk";
+  private static final String MANDATE = "mandate";
   private static final String NEW_SUFFIX = ".new";
   private static final String VOLUMES = "volumes";
-  private static final int MAX_IDENTITY_BYTES = 4096;
+  private static final int SMALL_FILE_BYTES = 4096;
 
   /// What may lie in a folder that becomes a disk: the lock, a file system's own, and what a crash
   /// left of an earlier attempt.
   private static final Set<String> IGNORED =
-      Set.of("lock", "lost+found", IDENTITY + NEW_SUFFIX, VOLUMES);
+      Set.of("lock", "lost+found", MANDATE, IDENTITY + NEW_SUFFIX, VOLUMES);
 
   /// A folder whose lock is held.
   record Opened(DiskFolder folder, AutoCloseable lock) {}
@@ -100,10 +104,53 @@ record DiskFolder(DiskIo io, Path path, DiskIdentity identity) {
   }
 
   private static DiskIdentity read(DiskIo io, Path path) throws IOException {
-    try (SegmentFile file = io.open(path.resolve(IDENTITY))) {
-      byte[] bytes = new byte[MAX_IDENTITY_BYTES];
-      int length = file.read(ByteBuffer.wrap(bytes), 0);
-      return DiskIdentity.decode(Arrays.copyOf(bytes, length), path.resolve(IDENTITY).toString());
+    Path file = path.resolve(IDENTITY);
+    return DiskIdentity.decode(readSmall(io, file), file.toString());
+  }
+
+  /// The contents of a small file, or the beginning of a larger one.
+  static byte[] readSmall(DiskIo io, Path path) throws IOException {
+    try (SegmentFile file = io.open(path)) {
+      byte[] bytes = new byte[SMALL_FILE_BYTES];
+      return Arrays.copyOf(bytes, file.read(ByteBuffer.wrap(bytes), 0));
+    }
+  }
+
+  boolean isPresent() {
+    return io.exists(path.resolve(IDENTITY));
+  }
+
+  /// The mandate that the disk has kept; absent when its file is missing or damaged.
+  ///
+  /// @throws MillraceException ACCESS_DENIED when it is of another cluster
+  Optional<Mandate> mandate(ClusterId cluster) {
+    Path file = path.resolve(MANDATE);
+    try {
+      Optional<Mandate.Kept> kept =
+          io.exists(file) ? Mandate.decode(readSmall(io, file)) : Optional.empty();
+      if (kept.isPresent() && !kept.get().cluster().equals(cluster)) {
+        throw new MillraceException(
+            ErrorCode.ACCESS_DENIED,
+            "disk "
+                + path
+                + ": belongs to cluster "
+                + kept.get().cluster()
+                + ", this is "
+                + cluster
+                + ": take it out of the configuration, or empty it");
+      }
+      return kept.map(Mandate.Kept::mandate);
+    } catch (IOException e) {
+      throw IoFailure.explain("read", file, e);
+    }
+  }
+
+  /// Writes the mandate. A failure is only logged.
+  void keep(ClusterId cluster, Mandate mandate) {
+    try {
+      replace(io, path, MANDATE, mandate.encode(cluster));
+    } catch (IOException e) {
+      LOG.warn("event=mandate-not-kept path={} reason=\"{}\"", path, IoFailure.text(e));
     }
   }
 

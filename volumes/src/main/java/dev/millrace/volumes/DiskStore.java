@@ -1,17 +1,21 @@
 package dev.millrace.volumes;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Check;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.ClusterId;
 import dev.millrace.model.DiskId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.volume.ChunkSet;
+import dev.millrace.wire.volume.Mandate;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,6 +36,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 /// disk                      identity: dev.millrace.wire.volume.DiskIdentity
 /// lock                      held while the store is open
+/// mandate                   its cluster and newest leader: dev.millrace.wire.volume.Mandate
 /// volumes/<id>/<n>.seg      segment files: dev.millrace.wire.volume.RecordCodec
 /// volumes/<id>/index        the index at the last close
 /// volumes/<id>/epoch        which writes it takes: dev.millrace.wire.volume.VolumeEpoch
@@ -47,6 +52,10 @@ public final class DiskStore implements ChunkStore {
   private final ReentrantLock creating = new ReentrantLock();
   private final List<Damage> damage = new ArrayList<>();
   private volatile boolean closed;
+  private volatile boolean vanished;
+
+  @GuardedBy("this")
+  private @Nullable Mandate mandate;
 
   private DiskStore(
       DiskFolder folder,
@@ -140,6 +149,77 @@ public final class DiskStore implements ChunkStore {
     return List.copyOf(damage);
   }
 
+  /// Notes that the disk belongs to a cluster, and the mandate of a leader, durably. A disk that
+  /// can't be written keeps it in memory: its chunks must still be counted and copied.
+  ///
+  /// @return the newer of this mandate and the one that the disk had
+  /// @throws MillraceException ACCESS_DENIED when it belongs to another cluster
+  public synchronized Mandate obey(ClusterId cluster, Mandate offered) {
+    Mandate known = mandate != null ? mandate : folder.mandate(cluster).orElse(null);
+    if (known == null || known.isOlderThan(offered)) {
+      folder.keep(cluster, offered);
+      known = offered;
+    }
+    mandate = known;
+    return known;
+  }
+
+  /// Checks that the disk's folder is still there. If not, the disk gets no more volumes.
+  public void checkPresence() {
+    if (!vanished && !folder.isPresent()) {
+      vanished = true;
+      LOG.error("event=disk-vanished path={}", path());
+    }
+  }
+
+  /// Forgets the chunks of a volume whose files were deleted while they were open. Such files can
+  /// still be read and written, but they are no copy.
+  ///
+  /// @return whether any had vanished
+  public boolean forgetVanished(VolumeId id) {
+    DiskVolume volume = volumes.get(id);
+    if (volume == null || hasItsFiles(volume)) {
+      return false;
+    }
+    creating.lock();
+    try {
+      if (closed || !volumes.remove(id, volume)) {
+        return false;
+      }
+      LOG.warn("event=volume-files-vanished volume={} folder={}", id, volume.folder);
+      volume.discard();
+      if (context.io().exists(volume.folder)) {
+        DiskVolume rest = new DiskVolume(id, volume.folder, context);
+        new VolumeOpening(rest).open();
+        volumes.put(id, rest);
+      }
+      return true;
+    } finally {
+      creating.unlock();
+    }
+  }
+
+  private boolean hasItsFiles(DiskVolume volume) {
+    if (!context.io().exists(volume.folder)) {
+      return false;
+    }
+    if (!volume.maintenance.tryLock()) {
+      return true; // A compaction deletes files on purpose.
+    }
+    volume.lock.lock();
+    try {
+      return volume.segments.all().stream().allMatch(segment -> context.io().exists(segment.path));
+    } finally {
+      volume.lock.unlock();
+      volume.maintenance.unlock();
+    }
+  }
+
+  ChunkSet damaged(VolumeId id) {
+    DiskVolume volume = volumes.get(id);
+    return volume == null ? ChunkSet.EMPTY : volume.damagedChunks();
+  }
+
   /// Whether the disk has this volume.
   public boolean holds(VolumeId volume) {
     return volumes.containsKey(volume);
@@ -154,12 +234,20 @@ public final class DiskStore implements ChunkStore {
 
   @Override
   public void append(SealedChunk chunk, long epoch) {
+    receiver(chunk).append(chunk, epoch);
+  }
+
+  void restore(SealedChunk copy, long epoch) {
+    receiver(copy).restore(copy, epoch);
+  }
+
+  private DiskVolume receiver(SealedChunk chunk) {
     checkOpen();
     DiskVolume volume = volumeOf(chunk.id());
     if (volume == null) {
       throw Admission.stale(chunk.id().volume(), "is not on disk " + folder.path());
     }
-    volume.append(chunk, epoch);
+    return volume;
   }
 
   private DiskVolume create(VolumeId id) {
@@ -169,6 +257,11 @@ public final class DiskStore implements ChunkStore {
       DiskVolume there = volumes.get(id);
       if (there != null) {
         return there;
+      }
+      if (!folder.isPresent()) {
+        throw new MillraceException(
+            ErrorCode.READ_ONLY,
+            "disk " + path() + ": it has vanished: mount it, then restart the node");
       }
       folder.createVolume(id);
       DiskVolume volume = new DiskVolume(id, folder.volumePath(id), context);
@@ -208,7 +301,7 @@ public final class DiskStore implements ChunkStore {
       if (volume != null) {
         volume.admission().enter(new VolumeEpoch(epoch, false));
         volumes.remove(id);
-        volume.close();
+        volume.discard();
       }
       folder.removeVolume(id);
     } finally {
@@ -312,6 +405,9 @@ public final class DiskStore implements ChunkStore {
 
   /// The disk's figures.
   public DiskInfo info() {
+    if (vanished) {
+      return new DiskInfo(id(), path().toString(), 0, 0, 0, false);
+    }
     boolean writable =
         volumes.isEmpty() || volumes.values().stream().anyMatch(DiskVolume::writable);
     try {

@@ -7,6 +7,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.RecordHeader;
 import dev.millrace.wire.volume.RecordShape;
 import java.io.IOException;
@@ -62,6 +63,7 @@ final class DiskVolume {
   private final LongAdder appends = new LongAdder();
   private volatile @Nullable String readOnly;
   private volatile boolean closed;
+  private volatile boolean discarded;
 
   DiskVolume(VolumeId id, Path folder, VolumeContext context) {
     this.id = id;
@@ -85,6 +87,10 @@ final class DiskVolume {
 
   /// @param epoch under which the writer has the volume
   void append(SealedChunk chunk, long epoch) {
+    append(chunk, epoch, context.options().volumeBytes());
+  }
+
+  private void append(SealedChunk chunk, long epoch, long fullBytes) {
     RecordShape shape = new RecordShape(chunk.plainBytes(), chunk.recovery().length());
     long local = chunk.id().local();
     Reservation reservation;
@@ -95,7 +101,7 @@ final class DiskVolume {
       }
       checkWritable();
       admission.check(epoch);
-      reservation = index.get(local) == null ? admit(local, shape) : null;
+      reservation = index.get(local) == null ? admit(local, shape, fullBytes) : null;
     } finally {
       lock.unlock();
     }
@@ -114,16 +120,27 @@ final class DiskVolume {
     }
   }
 
+  /// Stores another member's copy of a chunk that is missing or damaged here, and reads it back.
+  /// The volume's full size does not apply: the members of a full volume differ in their orphans.
+  void restore(SealedChunk copy, long epoch) {
+    admission.check(epoch);
+    if (damaged.contains(copy.id().local())) {
+      delete(copy.id());
+    }
+    append(copy, epoch, Long.MAX_VALUE);
+    reader.checkSame(copy);
+  }
+
   /// Takes a place for a chunk that isn't there yet.
   @GuardedBy("lock")
-  private Reservation admit(long local, RecordShape shape) {
-    if (index.liveBytes() + shape.extentBytes() > context.options().volumeBytes()) {
+  private Reservation admit(long local, RecordShape shape, long fullBytes) {
+    if (index.liveBytes() + shape.extentBytes() > fullBytes) {
       throw new MillraceException(
           ErrorCode.VOLUME_FULL,
           "volume "
               + id
               + ": has its full size of "
-              + ByteUnits.format(context.options().volumeBytes())
+              + ByteUnits.format(fullBytes)
               + ": take another volume");
     }
     context.space().claim(shape.extentBytes());
@@ -441,6 +458,10 @@ final class DiskVolume {
     return damage;
   }
 
+  ChunkSet damagedChunks() {
+    return ChunkSet.of(damaged.stream().mapToLong(Long::longValue));
+  }
+
   /// Takes a chunk off the list of the damaged: it was just read whole.
   void sound(ChunkId chunk) {
     damaged.remove(chunk.local());
@@ -521,7 +542,8 @@ final class DiskVolume {
           index.liveBytes(),
           segments.garbageBytes(),
           damaged.size(),
-          writable());
+          writable(),
+          admission.epoch());
     } finally {
       lock.unlock();
     }
@@ -555,13 +577,23 @@ final class DiskVolume {
     }
   }
 
+  /// Closes the files without a snapshot of the index. A scrub that is under way ends early.
+  void discard() {
+    discarded = true;
+    close();
+  }
+
+  boolean discarded() {
+    return discarded;
+  }
+
   /// Closes the files, with a snapshot of the index when all is in order.
   void close() {
     maintenance.lock();
     lock.lock();
     try {
       if (!closed) {
-        if (readOnly == null) {
+        if (readOnly == null && !discarded) {
           new IndexFile(this).save();
           segments.mark(); // not synced, so after what the snapshot knows
         }

@@ -8,6 +8,7 @@ import dev.millrace.model.DiskInfo;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -124,10 +125,7 @@ public final class Disks implements ChunkStore {
   @Override
   public void append(SealedChunk chunk, long epoch) {
     VolumeId volume = chunk.id().volume();
-    DiskStore disk = holding(volume);
-    if (disk == null) {
-      throw Admission.stale(volume, "is on no disk of this node");
-    }
+    DiskStore disk = receiver(volume);
     try {
       disk.append(chunk, epoch);
     } catch (MillraceException e) {
@@ -146,6 +144,26 @@ public final class Disks implements ChunkStore {
       }
       throw e;
     }
+  }
+
+  private DiskStore receiver(VolumeId volume) {
+    DiskStore disk = holding(volume);
+    if (disk == null) {
+      throw Admission.stale(volume, "is on no disk of this node");
+    }
+    return disk;
+  }
+
+  /// Stores another member's copy of a chunk that is missing or damaged here, and reads it back.
+  /// Fails as [#append] does, but never with VOLUME_FULL.
+  public void restore(SealedChunk copy, long epoch) {
+    receiver(copy.id().volume()).restore(copy, epoch);
+  }
+
+  /// The chunks of a volume that a read or a scrub has found damaged.
+  public ChunkSet damaged(VolumeId volume) {
+    DiskStore disk = holding(volume);
+    return disk == null ? ChunkSet.EMPTY : disk.damaged(volume);
   }
 
   @Override

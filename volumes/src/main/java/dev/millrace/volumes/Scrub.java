@@ -43,7 +43,7 @@ final class Scrub {
       boolean proceeding = true;
       for (Segment segment : segments) {
         for (VolumeIndex.Entry entry : volume.entriesOf(segment)) {
-          proceeding = proceeding && check(segment, entry);
+          proceeding = proceeding && !volume.discarded() && check(segment, entry);
         }
       }
       return new ScrubReport(chunks, bytes, damaged, repaired);

@@ -1,6 +1,7 @@
 package dev.millrace.volumes;
 
 import dev.millrace.model.VolumeId;
+import dev.millrace.wire.volume.VolumeEpoch;
 
 /// A volume's figures.
 ///
@@ -13,4 +14,5 @@ public record VolumeUsage(
     long liveBytes,
     long garbageBytes,
     long damagedChunks,
-    boolean writable) {}
+    boolean writable,
+    VolumeEpoch epoch) {}

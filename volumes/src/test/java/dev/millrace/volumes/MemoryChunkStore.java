@@ -92,7 +92,15 @@ final class MemoryChunkStore implements ChunkStore {
     return chunks.keySet().stream()
         .map(ChunkId::volume)
         .distinct()
-        .map(id -> new VolumeUsage(id, chunks(id, null, Integer.MAX_VALUE).size(), 0, 0, 0, true))
+        .map(id ->
+            new VolumeUsage(
+                id,
+                chunks(id, null, Integer.MAX_VALUE).size(),
+                0,
+                0,
+                0,
+                true,
+                epochs.getOrDefault(id, VolumeEpoch.UNCOUNTED)))
         .toList();
   }
 

@@ -5,6 +5,7 @@ import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Sightings;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;

@@ -4,6 +4,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.ChunkContext;
@@ -12,6 +13,7 @@ import dev.millrace.volumes.ChunkRepair;
 import dev.millrace.volumes.Damage;
 import dev.millrace.wire.SealedChunk;
 import java.util.Optional;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,12 +22,17 @@ public final class MemberRepair implements ChunkRepair {
   private static final Logger LOG = LoggerFactory.getLogger(MemberRepair.class);
 
   private final NodeId self;
-  private final Catalog catalog;
+  private final Function<VolumeId, Optional<Volume>> rows;
   private final StorageNodes nodes;
 
   public MemberRepair(NodeId self, Catalog catalog, StorageNodes nodes) {
+    this(self, volume -> catalog.query(new CatalogQuery.GetVolume(volume)), nodes);
+  }
+
+  /// For a node that has no catalog.
+  public MemberRepair(NodeId self, Function<VolumeId, Optional<Volume>> rows, StorageNodes nodes) {
     this.self = self;
-    this.catalog = catalog;
+    this.rows = rows;
     this.nodes = nodes;
   }
 
@@ -35,7 +42,7 @@ public final class MemberRepair implements ChunkRepair {
     if (chunk == null) {
       return Optional.empty();
     }
-    Optional<Volume> volume = catalog.query(new CatalogQuery.GetVolume(chunk.volume()));
+    Optional<Volume> volume = rows.apply(chunk.volume());
     return volume.flatMap(row ->
         row.members().stream()
             .filter(member -> !member.equals(self))

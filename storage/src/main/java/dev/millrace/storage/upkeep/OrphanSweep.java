@@ -3,6 +3,7 @@ package dev.millrace.storage.upkeep;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Limits;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.Sightings;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,9 @@ final class ScrubTimes {
 
   @GuardedBy("this")
   private final Map<VolumeId, Long> millis = new HashMap<>();
+
+  @GuardedBy("this")
+  private Map<VolumeId, Long> saved = Map.of();
 
   ScrubTimes(Path file) {
     this.file = file;
@@ -51,7 +55,7 @@ final class ScrubTimes {
   /// that is new waits from now on; times of volumes that are gone are forgotten.
   synchronized Optional<VolumeId> due(
       Collection<VolumeId> volumes, long nowMillis, long everyMillis) {
-    millis.keySet().retainAll(volumes);
+    millis.keySet().retainAll(Set.copyOf(volumes));
     for (VolumeId volume : volumes) {
       // A time ahead of the clock would never be due.
       millis.merge(volume, nowMillis, Math::min);
@@ -62,12 +66,20 @@ final class ScrubTimes {
         .map(Map.Entry::getKey);
   }
 
+  /// The time since the last scrub; 0 for a new volume.
+  synchronized long ageMillis(VolumeId volume, long nowMillis) {
+    return nowMillis - millis.getOrDefault(volume, nowMillis);
+  }
+
   synchronized void scrubbed(VolumeId volume, long nowMillis) {
     millis.put(volume, nowMillis);
   }
 
-  /// Writes the file. A failure is logged: only a schedule would be lost.
+  /// Writes the file, if anything has changed. A failure is logged: only a schedule would be lost.
   synchronized void save() {
+    if (millis.equals(saved)) {
+      return;
+    }
     StringBuilder text = new StringBuilder();
     new TreeMap<>(millis)
         .forEach((volume, time) -> text.append(volume).append(' ').append(time).append('\n'));
@@ -75,6 +87,7 @@ final class ScrubTimes {
       Path fresh = file.resolveSibling(file.getFileName() + ".new");
       Files.writeString(fresh, text, US_ASCII);
       Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      saved = Map.copyOf(millis);
     } catch (IOException e) {
       LOG.warn("event=scrub-times-not-saved file={} reason=\"{}\"", file, e.toString());
     }

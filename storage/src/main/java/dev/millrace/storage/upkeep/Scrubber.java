@@ -72,6 +72,11 @@ public final class Scrubber {
     return times.due(volumes, clock.currentMillis(), schedule.every().toMillis());
   }
 
+  /// Whether a volume has missed a whole scrub, so that no one should rely on it.
+  public boolean isOverdue(VolumeId volume) {
+    return times.ageMillis(volume, clock.currentMillis()) / 2 > schedule.every().toMillis();
+  }
+
   /// Scrubs everything now.
   public ScrubSummary scrubAll() {
     long chunks = 0;

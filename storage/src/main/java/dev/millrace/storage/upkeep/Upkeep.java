@@ -10,7 +10,7 @@ public final class Upkeep implements AutoCloseable {
   /// Garbage is freed after its grace, at the second or third round.
   private static final Duration COLLECT_PAUSE = Duration.ofSeconds(30);
 
-  private static final Duration COMPACT_PAUSE = Duration.ofMinutes(2);
+  public static final Duration COMPACT_PAUSE = Duration.ofMinutes(2);
   private static final Duration SWEEP_PAUSE = Duration.ofHours(1);
 
   /// How often to see whether a volume is due.

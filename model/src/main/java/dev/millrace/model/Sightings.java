@@ -1,6 +1,5 @@
-package dev.millrace.storage.upkeep;
+package dev.millrace.model;
 
-import dev.millrace.model.ChunkId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -8,7 +7,7 @@ import java.util.Set;
 
 /// Since when chunks have been on a list, pass by pass. Kept in memory by the monotonic clock: a
 /// restart begins to count again, which only makes the caller wait longer. Single-threaded.
-final class Sightings {
+public final class Sightings {
   private final int bound;
   private final Map<ChunkId, Long> firstNanos = new HashMap<>();
   private final Set<ChunkId> thisPass = new HashSet<>();
@@ -16,12 +15,12 @@ final class Sightings {
   /// Sightings of none yet.
   ///
   /// @param bound chunks to remember at most; the others wait for a later pass
-  Sightings(int bound) {
+  public Sightings(int bound) {
     this.bound = bound;
   }
 
   /// Notes that the chunk is on the list, and tells for how long it has been; 0 for the first time.
-  long nanosSince(ChunkId chunk, long nowNanos) {
+  public long nanosSince(ChunkId chunk, long nowNanos) {
     if (!firstNanos.containsKey(chunk) && firstNanos.size() >= bound) {
       return 0;
     }
@@ -30,13 +29,13 @@ final class Sightings {
   }
 
   /// The list was seen whole: forgets what is no longer on it.
-  void endPass() {
+  public void endPass() {
     firstNanos.keySet().retainAll(thisPass);
     thisPass.clear();
   }
 
   /// How many chunks are remembered.
-  int size() {
+  public int size() {
     return firstNanos.size();
   }
 }

@@ -1,0 +1,108 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.model.DiskInfo;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.wire.volume.Inventory;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Tells a person what the ledger's figures call for.
+final class Advice {
+  private static final int WANTED_MASTERS = 3;
+
+  private Advice() {}
+
+  /// @param masters the voters, lost or not
+  /// @param repairing whether any repair is under way
+  static List<Problem> of(
+      Ledger.Reading reading, Sites sites, List<Member> masters, boolean repairing) {
+    Tally.Result figures = reading.figures();
+    List<Problem> problems = new ArrayList<>();
+    if (figures.lost() > 0) {
+      problems.add(
+          new Problem(
+              "no complete copy is left of "
+                  + versions(figures.lost())
+                  + ": "
+                  + String.join(", ", figures.losses())
+                  + (figures.lost() > figures.losses().size() ? ", …" : ""),
+              "start the lost nodes with their disks; if they are gone for good, delete these versions and put the files again",
+              false));
+    }
+    long chunked = figures.belowTarget() - figures.inlineShort();
+    if (chunked > 0 && !repairing && !reading.counting()) {
+      problems.add(
+          new Problem(
+              "copies of " + versions(chunked) + " are missing, and no repair runs now",
+              sites.where(Site::lost).isEmpty()
+                  ? "if this stays so, free space, add a node on another machine, or lower the bucket's policy with 'millrace policy'"
+                  : "start the lost nodes; otherwise their copies are made again after cluster.repair-after, if other machines have the space",
+              false));
+    }
+    if (figures.inlineShort() > 0) {
+      problems.add(
+          new Problem(
+              "the catalog has too few copies, and it holds the bytes of "
+                  + versions(figures.inlineShort())
+                  + " of small files",
+              moreMasters(sites, masters),
+              false));
+    }
+    for (Site site : sites.where(site -> site.member().liveness() == Liveness.OPEN)) {
+      ofNode(site).ifPresent(problems::add);
+    }
+    return problems;
+  }
+
+  private static String moreMasters(Sites sites, List<Member> masters) {
+    Set<String> domains =
+        masters.stream().map(Member::domain).collect(Collectors.toCollection(HashSet::new));
+    List<String> added = new ArrayList<>();
+    for (Site site : sites.where(site -> site.ready() && site.serving())) {
+      if (domains.size() < WANTED_MASTERS && domains.add(site.member().domain())) {
+        added.add(site.id().brief());
+      }
+    }
+    if (domains.size() < WANTED_MASTERS) {
+      return "have nodes on three machines running, then make them masters with 'millrace masters add'";
+    }
+    return added.isEmpty()
+        ? "start the lost masters, or replace them: see 'millrace masters'"
+        : "millrace masters add " + String.join(" ", added);
+  }
+
+  private static Optional<Problem> ofNode(Site site) {
+    String node = "node " + site.id().brief();
+    if (site.inventory().isEmpty()) {
+      return site.presence() == Site.Presence.DOUBTFUL
+          ? Optional.empty()
+          : Optional.of(
+              new Problem(
+                  node + " does not report its volumes",
+                  "check its log, and that the masters can reach its data port",
+                  false));
+    }
+    Inventory inventory = site.inventory().get();
+    if (!inventory.disks().stream().allMatch(DiskInfo::writable)
+        || !inventory.volumes().values().stream().allMatch(Inventory.Holding::writable)) {
+      return Optional.of(
+          new Problem(
+              node + " has a disk that failed or vanished",
+              "check the disk that its log names, then restart the node",
+              false));
+    }
+    return site.serving() && site.roomBytes() == 0
+        ? Optional.of(new Problem(node + " is full", "free space, add a disk or add a node", false))
+        : Optional.empty();
+  }
+
+  private static String versions(long count) {
+    return count == 1 ? "1 version" : count + " versions";
+  }
+}

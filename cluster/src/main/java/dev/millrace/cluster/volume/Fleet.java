@@ -1,0 +1,132 @@
+package dev.millrace.cluster.volume;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cluster.Roster;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.Volume;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.VolumeService;
+import dev.millrace.wire.volume.Inventory;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The leading master's contact with the storage nodes. Thread-safe.
+final class Fleet {
+  private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);
+
+  /// Between two inventories of a node. Each of its volumes adds [#PAUSE_PER_VOLUME].
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private static final Duration PAUSE_PER_VOLUME = Duration.ofMillis(3);
+
+  private final Roster roster;
+  private final VolumeBook book;
+  private final Function<NodeId, VolumeService> services;
+  private final Clock clock;
+  private final Set<NodeId> asking = ConcurrentHashMap.newKeySet();
+  private final Map<NodeId, Long> dueNanos = new ConcurrentHashMap<>();
+
+  @GuardedBy("this")
+  private final SiteTable table;
+
+  Fleet(
+      Roster roster,
+      VolumeBook book,
+      Function<NodeId, VolumeService> services,
+      Duration repairAfter,
+      Clock clock) {
+    this.roster = roster;
+    this.book = book;
+    this.services = services;
+    this.clock = clock;
+    this.table = new SiteTable(repairAfter);
+  }
+
+  /// The storage nodes now. A node that is still joining raises no target yet.
+  synchronized Sites sites() {
+    List<Member> members =
+        roster.nodes().stream()
+            .map(NodeStatus::member)
+            .filter(member -> member.has(Role.STORAGE))
+            .filter(
+                member -> member.liveness() != Liveness.JOINING || !book.of(member.id()).isEmpty())
+            .toList();
+    return table.step(clock.nanoTime(), members);
+  }
+
+  VolumeService at(NodeId node) {
+    return services.apply(node);
+  }
+
+  /// Asks for the inventories that are due. A slow node holds up no other.
+  void step(Executor threads) {
+    long now = clock.nanoTime();
+    for (Site site : sites().where(site -> site.member().liveness() != Liveness.LOST)) {
+      if (now - dueNanos.getOrDefault(site.id(), now) >= 0 && asking.add(site.id())) {
+        threads.execute(() -> {
+          try {
+            ask(site.id());
+          } finally {
+            asking.remove(site.id());
+          }
+        });
+      }
+    }
+  }
+
+  /// Asks a node for its inventory now.
+  void ask(NodeId node) {
+    try {
+      Inventory inventory = at(node).inventory();
+      dueNanos.put(
+          node,
+          clock.nanoTime()
+              + PAUSE.plus(PAUSE_PER_VOLUME.multipliedBy(inventory.volumes().size())).toNanos());
+      heard(node, Optional.of(inventory));
+    } catch (MillraceException e) {
+      if (dueNanos.remove(node) != null) {
+        LOG.info("event=inventory-missing node={} reason=\"{}\"", node, e.getMessage());
+      }
+      heard(node, Optional.empty());
+    }
+  }
+
+  private synchronized void heard(NodeId node, Optional<Inventory> inventory) {
+    table.heard(clock.nanoTime(), node, inventory);
+  }
+
+  /// Opens a volume at a node. A node that fails to do so is left alone for a while.
+  void open(NodeId node, Volume volume) {
+    try {
+      at(node).open(volume.id(), volume.epoch());
+      obeyed(node);
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.INTERRUPTED && e.code() != ErrorCode.STALE_EPOCH) {
+        failed(node);
+      }
+      throw e;
+    }
+  }
+
+  private synchronized void obeyed(NodeId node) {
+    table.obeyed(clock.nanoTime(), node);
+  }
+
+  synchronized void failed(NodeId node) {
+    table.failed(clock.nanoTime(), node);
+  }
+}

@@ -1,0 +1,123 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Sightings;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import dev.millrace.wire.volume.ChunkSet;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Frees the chunks that nothing names: garbage after a minute, and orphans after a day. A member
+/// that is lost keeps them, and the census finds them as orphans when it is back.
+///
+/// [#sighted] is thread-safe; one thread calls [#step].
+final class Garbage {
+  /// A reader that began just before the last version was destroyed still gets its bytes.
+  static final Duration GRACE = Duration.ofSeconds(60);
+
+  /// For how long a chunk must have had no name. A writer that takes longer has its commit refused.
+  static final Duration ORPHAN_AGE = Duration.ofDays(1);
+
+  /// Chunks that wait for their grace; more wait to be noted.
+  private static final int MAX_NOTED = 100_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Garbage.class);
+
+  /// Chunks of a volume that had no name in any census since a time.
+  private record Unnamed(ChunkSet chunks, long sinceNanos) {}
+
+  private final Catalog catalog;
+  private final VolumeBook book;
+  private final Fleet fleet;
+  private final Clock clock;
+  private final Sightings listed = new Sightings(MAX_NOTED);
+  private final Map<VolumeId, Unnamed> unnamed = new ConcurrentHashMap<>();
+
+  Garbage(Catalog catalog, VolumeBook book, Fleet fleet, Clock clock) {
+    this.catalog = catalog;
+    this.book = book;
+    this.fleet = fleet;
+    this.clock = clock;
+  }
+
+  /// Notes the chunks without a name that a census found. Newer ones wait until the older ones are
+  /// gone.
+  void sighted(VolumeId volume, ChunkSet chunks) {
+    unnamed.merge(
+        volume,
+        new Unnamed(chunks, clock.nanoTime()),
+        (before, now) -> {
+          ChunkSet still = before.chunks().within(chunks);
+          return still.isEmpty() ? now : new Unnamed(still, before.sinceNanos());
+        });
+  }
+
+  void step() {
+    book.load();
+    Optional<ChunkId> after = Optional.empty();
+    do {
+      List<ChunkId> page = catalog.query(new CatalogQuery.ListGarbage(after, Limits.PAGE_ENTRIES));
+      after = page.size() < Limits.PAGE_ENTRIES ? Optional.empty() : Optional.of(page.getLast());
+      page.stream()
+          .filter(chunk -> listed.nanosSince(chunk, clock.nanoTime()) >= GRACE.toNanos())
+          .collect(Collectors.groupingBy(ChunkId::volume))
+          .forEach(this::collect);
+    } while (after.isPresent() && !Thread.currentThread().isInterrupted());
+    listed.endPass();
+    unnamed.forEach((volume, old) -> {
+      if (clock.nanoTime() - old.sinceNanos() >= ORPHAN_AGE.toNanos()
+          && unnamed.remove(volume, old)) {
+        old.chunks().parts(Limits.PAGE_ENTRIES).forEach(part -> sweep(volume, part));
+      }
+    });
+  }
+
+  private void collect(VolumeId volume, List<ChunkId> chunks) {
+    if (free(volume, chunks)) {
+      catalog.execute(new CatalogCommand.ForgetChunks(chunks));
+      LOG.info("event=garbage-freed volume={} chunks={}", volume, chunks.size());
+    }
+  }
+
+  private void sweep(VolumeId volume, ChunkSet orphans) {
+    Set<ChunkId> condemned = catalog.execute(new CatalogCommand.CondemnChunks(orphans.ids(volume)));
+    if (!condemned.isEmpty() && free(volume, condemned)) {
+      LOG.info("event=orphans-swept volume={} chunks={}", volume, condemned.size());
+    }
+  }
+
+  /// Frees chunks at the members that are present.
+  ///
+  /// @return false when it should be tried again
+  private boolean free(VolumeId volume, Collection<ChunkId> chunks) {
+    List<Site> members =
+        book.find(volume).stream()
+            .flatMap(facts -> fleet.sites().members(facts.row()).stream())
+            .filter(site -> !site.lost() && !site.failing(volume))
+            .toList();
+    if (book.isClaimed(volume) || !members.stream().allMatch(Site::ready)) {
+      return false;
+    }
+    try {
+      members.forEach(site -> fleet.at(site.id()).free(volume, ChunkSet.of(chunks)));
+      return true;
+    } catch (MillraceException e) {
+      LOG.info("event=garbage-kept volume={} reason=\"{}\"", volume, e.getMessage());
+      return false;
+    }
+  }
+}

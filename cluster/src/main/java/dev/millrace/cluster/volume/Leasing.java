@@ -1,0 +1,200 @@
+package dev.millrace.cluster.volume;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.net.VolumeLease;
+import dev.millrace.net.VolumeLeases;
+import dev.millrace.wire.volume.ChunkSet;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Gives writers volumes, and opens them as they are needed. Thread-safe.
+///
+/// A volume has fewer members than its policy asks for only while too few failure domains take
+/// writes. For a node that is merely doubtful, the writer is told to ask again (UNAVAILABLE).
+final class Leasing implements VolumeLeases {
+  private static final Logger LOG = LoggerFactory.getLogger(Leasing.class);
+
+  /// Open volumes of a policy beyond which none is opened just to give a disk work.
+  private static final int MAX_SPREAD = 16;
+
+  private static final Duration LEASE = Duration.ofMinutes(10);
+
+  private final VolumeBook book;
+  private final Fleet fleet;
+  private final Clock clock;
+  private final AtomicInteger turn = new AtomicInteger();
+  private final ReentrantLock opening = new ReentrantLock();
+
+  @GuardedBy("opening")
+  private final RandomGenerator random;
+
+  /// A volume that all its members have opened in this term.
+  ///
+  /// @param complaints how many writes to it have failed
+  private record Offer(Volume row, AtomicInteger complaints) {}
+
+  private final Map<VolumeId, Offer> offers = new ConcurrentSkipListMap<>();
+
+  Leasing(VolumeBook book, Fleet fleet, RandomGenerator random, Clock clock) {
+    this.book = book;
+    this.fleet = fleet;
+    this.random = random;
+    this.clock = clock;
+  }
+
+  @Override
+  public StoragePolicy defaultPolicy() {
+    return StoragePolicy.AUTO;
+  }
+
+  @Override
+  public VolumeLease open(StoragePolicy policy, Set<NodeId> avoid) {
+    book.load();
+    Need need = Need.of(policy, avoid, fleet.sites());
+    List<Volume> offered = offered(need);
+    if (offered.isEmpty()) {
+      opening.lock();
+      try {
+        need = Need.of(policy, avoid, fleet.sites());
+        offered = offered(need);
+        offered = offered.isEmpty() ? List.of(another(need, need.nodes())) : offered;
+      } finally {
+        opening.unlock();
+      }
+    } else if (offered.size() < MAX_SPREAD && !need.idle(offered).isEmpty()) {
+      widen(need);
+    }
+    Volume row = offered.get(Math.floorMod(turn.getAndIncrement(), offered.size()));
+    return new VolumeLease(row, Bytes.EMPTY, clock.nanoTime() + LEASE.toNanos(), need.shortfall());
+  }
+
+  private List<Volume> offered(Need need) {
+    offers.values().removeIf(offer -> !book.isCurrent(offer.row()));
+    return offers.values().stream().map(Offer::row).filter(need::isMetBy).toList();
+  }
+
+  /// Opens one more volume, so that all disks have work. No other writer waits for it.
+  private void widen(Need need) {
+    if (!opening.tryLock()) {
+      return;
+    }
+    try {
+      List<Site> idle = need.idle(offered(need));
+      if (!idle.isEmpty()) {
+        another(need, idle);
+      }
+    } catch (MillraceException e) {
+      LOG.info("event=volume-not-opened reason=\"{}\"", e.getMessage());
+    } finally {
+      opening.unlock();
+    }
+  }
+
+  /// Opens a volume on at least one of the idle nodes: an old one if possible, or else a new one.
+  @GuardedBy("opening")
+  private Volume another(Need need, List<Site> idle) {
+    Sites sites = need.sites();
+    for (VolumeFacts facts : book.all()) {
+      List<Site> members = VolumeLife.reopening(facts, sites);
+      Volume next = facts.row().next(Volume.State.OPEN, Sites.ids(members));
+      if (need.isMetBy(next)
+          && members.stream().anyMatch(idle::contains)
+          && !offers.containsKey(next.id())
+          && book.claim(next.id())) {
+        try {
+          return offer(() -> book.advance(next, sites));
+        } finally {
+          book.release(next.id());
+        }
+      }
+    }
+    List<Site> members = need.place(idle, random);
+    return offer(() -> {
+      Volume row = book.create(need.policy(), Sites.ids(members));
+      book.counted(
+          row.id(), new Survey(ChunkSet.EMPTY, Map.of()).count(row, members, 0, clock.nanoTime()));
+      return row;
+    });
+  }
+
+  /// Writes a row and opens it at its members.
+  private Volume offer(Supplier<Volume> change) {
+    Volume row = null;
+    try {
+      row = change.get();
+      for (NodeId member : row.members()) {
+        fleet.open(member, row);
+      }
+    } catch (MillraceException e) {
+      if (row == null && e.code() != ErrorCode.PRECONDITION_FAILED) {
+        throw e;
+      }
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE,
+          "volume: it could not be opened (" + e.getMessage() + "): try again",
+          e);
+    }
+    offers.put(row.id(), new Offer(row, new AtomicInteger()));
+    return row;
+  }
+
+  /// A refusal by the member closes the volume at once. Silence may be the writer's fault, so it
+  /// takes a second report, or a member that is in doubt.
+  @Override
+  public void report(VolumeLease lease, NodeId member, ErrorCode reason) {
+    Offer offer = offers.get(lease.volume().id());
+    if (offer == null
+        || offer.row().epoch() != lease.volume().epoch()
+        || reason == ErrorCode.BUSY) {
+      return;
+    }
+    Volume row = offer.row();
+    boolean ofDisk =
+        reason == ErrorCode.DISK_FULL
+            || reason == ErrorCode.READ_ONLY
+            || reason == ErrorCode.IO_ERROR;
+    boolean full = reason == ErrorCode.VOLUME_FULL;
+    boolean close =
+        ofDisk
+            || full
+            || reason == ErrorCode.STALE_EPOCH
+            || offer.complaints().incrementAndGet() > 1
+            || fleet.sites().site(member).filter(Site::ready).isEmpty();
+    if (!close) {
+      return;
+    }
+    // Under the lock, or another writer would open the volume again before its row says that it is
+    // full.
+    opening.lock();
+    try {
+      if (offers.remove(row.id(), offer) && book.isCurrent(row)) {
+        LOG.info("event=volume-left volume={} node={} code={}", row.id(), member, reason);
+        if (ofDisk) {
+          fleet.failed(member);
+        }
+        book.change(row.next(full ? Volume.State.SEALED : Volume.State.CLOSED, row.members()));
+      }
+    } catch (MillraceException e) {
+      LOG.info("event=volume-not-closed volume={} reason=\"{}\"", row.id(), e.getMessage());
+    } finally {
+      opening.unlock();
+    }
+  }
+}

@@ -1,0 +1,252 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.model.NodeId;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.wire.volume.Inventory;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Plans repairs, drains and rebalancing from the facts of one moment. It keeps nothing from one
+/// plan to the next, so a new leader has nothing to resume. Not thread-safe.
+///
+/// The members that a volume should have are, in this order and one for each failure domain:
+/// 1. its members that can stay, including lost ones that may still come back;
+/// 2. strays, which have most of its chunks already;
+/// 3. other nodes, drawn by their free space.
+///
+/// A member that should leave stays for as long as nothing replaces it. Example: of a, b and c, c
+/// is gone. With a fourth node d the members become a, b, d. Without one they stay, and nothing is
+/// copied when c is back.
+final class RepairPlanner {
+  /// Moves that a node sends at a time, and that it receives at a time.
+  static final int MOVES_PER_NODE = 2;
+
+  /// Volumes are moved for balance when the fill of two nodes differs by more than this.
+  private static final double IMBALANCE = 0.2;
+
+  /// What there is to do.
+  ///
+  /// @param start the moves to begin now, the most urgent first
+  /// @param waiting the moves whose nodes are busy
+  record Plan(List<Move> start, List<Move> waiting) {}
+
+  private final Sites sites;
+  private final Map<NodeId, Long> promisedBytes = new HashMap<>();
+  private final Map<NodeId, Integer> sending = new HashMap<>();
+  private final Map<NodeId, Integer> receiving = new HashMap<>();
+
+  /// @param active the moves that are under way
+  RepairPlanner(Sites sites, Collection<Move> active) {
+    this.sites = sites;
+    active.forEach(this::book);
+  }
+
+  /// @param volumes those on which no work is under way
+  Plan plan(List<VolumeFacts> volumes) {
+    List<Move> start = new ArrayList<>();
+    List<Move> waiting = new ArrayList<>();
+    List<Move> needed =
+        volumes.stream()
+            .flatMap(facts -> move(facts).stream())
+            .sorted(Comparator.comparingInt(Move::safety))
+            .toList();
+    for (Move urgent : needed) {
+      // Planned again, because the moves before it have taken space and nodes.
+      Optional<Move> move = move(urgent.facts()).filter(this::canStart);
+      move.ifPresent(this::book);
+      move.ifPresentOrElse(start::add, () -> waiting.add(urgent));
+    }
+    if (needed.isEmpty() && sending.isEmpty()) {
+      balance(volumes).ifPresent(start::add);
+    }
+    return new Plan(start, waiting);
+  }
+
+  private boolean canStart(Move move) {
+    return sending.getOrDefault(move.sources().getFirst().id(), 0) < MOVES_PER_NODE
+        && move.receivers().stream().noneMatch(this::isBusy);
+  }
+
+  private boolean isBusy(Site receiver) {
+    return receiving.getOrDefault(receiver.id(), 0) >= MOVES_PER_NODE;
+  }
+
+  private void book(Move move) {
+    sending.merge(move.sources().getFirst().id(), 1, Integer::sum);
+    for (Site receiver : move.receivers()) {
+      receiving.merge(receiver.id(), 1, Integer::sum);
+      promise(receiver, move.volume());
+    }
+  }
+
+  private void promise(Site site, VolumeId volume) {
+    promisedBytes.merge(site.id(), missingBytes(site, volume), Long::sum);
+  }
+
+  private long missingBytes(Site site, VolumeId volume) {
+    return Math.max(
+        0, sites.bytes(volume) - site.holding(volume).map(Inventory.Holding::bytes).orElse(0L));
+  }
+
+  private boolean hasRoom(Site site, VolumeId volume) {
+    return site.roomBytes() - promisedBytes.getOrDefault(site.id(), 0L)
+        > missingBytes(site, volume);
+  }
+
+  /// Whether a volume has all its copies without a node, now or after a move. Takes the space for
+  /// that move.
+  boolean fitsWithout(VolumeFacts facts, NodeId node) {
+    StoragePolicy policy = facts.demanded(sites);
+    List<Site> others = ideal(facts, policy, site -> !site.id().equals(node));
+    others.forEach(site -> promise(site, facts.id()));
+    return others.size() >= Math.min(sites.target(policy), sites.members(facts.row()).size());
+  }
+
+  /// What a volume needs. Absent also while too little is known to decide.
+  private Optional<Move> move(VolumeFacts facts) {
+    List<Site> members = sites.members(facts.row());
+    List<Site> sources = sources(facts);
+    if (sources.isEmpty()
+        || !members.stream()
+            .allMatch(site -> site.lost() || (site.ready() && facts.copy(site).isPresent()))) {
+      return Optional.empty();
+    }
+    StoragePolicy policy = facts.policy(sites);
+    List<Site> next = new ArrayList<>(ideal(facts, policy, _ -> true));
+    boolean sound =
+        next.size() == sites.target(policy)
+            && next.stream().allMatch(site -> isReliable(facts, site));
+    for (Site member : bestFirst(facts, members)) {
+      boolean needed =
+          next.size() < sites.target(policy)
+              || mayHaveLastCopy(facts, member)
+              || (!sound && member.ready() && member.serving())
+              || (member.ready() && !next.stream().allMatch(site -> isReliable(facts, site)));
+      if (needed && !next.contains(member)) {
+        next.add(member);
+      }
+    }
+    List<Site> dropped =
+        sources.stream()
+            .filter(site ->
+                sound
+                    && !next.contains(site)
+                    && !site.failing(facts.id())
+                    && !mayHaveLastCopy(facts, site))
+            .toList();
+    Move move = move(facts, policy, next, dropped);
+    boolean changes =
+        !move.receivers().isEmpty()
+            || !dropped.isEmpty()
+            || next.size() != facts.row().members().size()
+            || !policy.equals(facts.row().policy());
+    return changes && next.stream().anyMatch(Site::ready) ? Optional.of(move) : Optional.empty();
+  }
+
+  private Move move(
+      VolumeFacts facts, StoragePolicy policy, List<Site> members, List<Site> dropped) {
+    List<Site> receivers =
+        members.stream()
+            .filter(site ->
+                !facts.row().members().contains(site.id())
+                    || (facts.lacking(site) > facts.nowhere() && canStay(facts, site)))
+            .toList();
+    long bytes = receivers.stream().mapToLong(site -> missingBytes(site, facts.id())).sum();
+    return new Move(facts, policy, List.copyOf(members), receivers, sources(facts), dropped, bytes);
+  }
+
+  private List<Site> sources(VolumeFacts facts) {
+    return sites.holders(facts.row()).stream()
+        .filter(site -> site.ready() && facts.copy(site).isPresent())
+        .sorted(
+            Comparator.comparingInt(facts::lacking)
+                .thenComparingInt(site -> sending.getOrDefault(site.id(), 0)))
+        .toList();
+  }
+
+  /// The members that a volume should have, as far as there are nodes for it.
+  private List<Site> ideal(VolumeFacts facts, StoragePolicy policy, Predicate<Site> allowed) {
+    List<Site> staying =
+        bestFirst(facts, sites.members(facts.row())).stream()
+            .filter(allowed)
+            .filter(site -> canStay(facts, site))
+            .toList();
+    if (Sites.domains(staying) >= sites.target(policy)) {
+      return sites.spread(policy, staying);
+    }
+    // Drawn by the volume's number, so that one plan after the other makes the same choice.
+    Stream<Site> others =
+        sites.byRoom(new SplittableRandom(facts.id().value())).stream()
+            .filter(allowed)
+            .filter(site -> !site.failing(facts.id()) && hasRoom(site, facts.id()))
+            .sorted(
+                Comparator.comparing((Site site) -> site.holding(facts.id()).isEmpty())
+                    .thenComparing(this::isBusy));
+    return sites.spread(policy, Stream.concat(staying.stream(), others).toList());
+  }
+
+  private static List<Site> bestFirst(VolumeFacts facts, List<Site> members) {
+    return members.stream()
+        .sorted(Comparator.comparing(Site::presence).thenComparingInt(facts::lacking))
+        .toList();
+  }
+
+  private boolean canStay(VolumeFacts facts, Site member) {
+    return member.serving()
+        && member.presence() != Site.Presence.GONE
+        && !member.failing(facts.id())
+        && (facts.lacking(member) <= facts.nowhere() || hasRoom(member, facts.id()));
+  }
+
+  /// Whether another copy may be given up for this one. A new member is verified when it is filled.
+  private static boolean isReliable(VolumeFacts facts, Site site) {
+    return site.ready()
+        && (!facts.row().members().contains(site.id()) || facts.verified(site).isPresent());
+  }
+
+  /// Whether a node may have all that is left of a chunk, even if damaged.
+  private static boolean mayHaveLastCopy(VolumeFacts facts, Site site) {
+    return facts.nowhere() > 0
+        && (site.lost() || site.holding(facts.id()).filter(held -> held.damaged() > 0).isPresent());
+  }
+
+  /// Moves one volume that takes no writes from the fullest node to a much emptier one.
+  private Optional<Move> balance(List<VolumeFacts> volumes) {
+    List<Site> byFill =
+        sites.where(site -> site.ready() && site.serving()).stream()
+            .sorted(Comparator.comparingDouble(site -> site.fill(0)))
+            .toList();
+    return byFill.stream()
+        .filter(to -> byFill.getLast().fill(0) - to.fill(0) > IMBALANCE)
+        .flatMap(
+            to -> volumes.stream().flatMap(facts -> balance(facts, byFill.getLast(), to).stream()))
+        .findFirst();
+  }
+
+  private Optional<Move> balance(VolumeFacts facts, Site from, Site to) {
+    Volume row = facts.row();
+    List<Site> members = sites.members(row);
+    List<Site> next = members.stream().map(site -> site.equals(from) ? to : site).toList();
+    long bytes = sites.bytes(row.id());
+    boolean useful =
+        row.state() == Volume.State.SEALED
+            && members.contains(from)
+            && !members.contains(to)
+            && members.stream().allMatch(site -> isReliable(facts, site) && facts.completeAt(site))
+            && Sites.domains(next) >= Sites.domains(members)
+            && !to.failing(row.id())
+            && hasRoom(to, row.id())
+            && to.fill(bytes) < from.fill(-bytes);
+    return useful ? Optional.of(move(facts, row.policy(), next, List.of(from))) : Optional.empty();
+  }
+}

@@ -1,0 +1,107 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.cluster.volume.Site.Presence;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Standing;
+import dev.millrace.wire.volume.Inventory;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Decides how far each storage node can be relied on, from its liveness and its answers to orders.
+/// A new leader begins with an empty table, so all times count from then. Not thread-safe.
+final class SiteTable {
+  /// For how long writers wait for a node before they do without it.
+  static final Duration DOUBT = Duration.ofSeconds(3);
+
+  /// A node that sends pulses and answers no order for so long is as good as lost.
+  private static final Duration MUTE = Duration.ofMinutes(1);
+
+  /// A node that failed an order is left alone for this long, and twice as long after each further
+  /// failure.
+  private static final Duration FIRST_REST = Duration.ofMillis(500);
+
+  private static final int MOST_DOUBLINGS = 5;
+
+  private static final class Row {
+    private Optional<Inventory> inventory = Optional.empty();
+    private long readyNanos;
+    private long presentNanos;
+    private long restEndNanos;
+    private int failures;
+
+    Row(long now) {
+      readyNanos = now;
+      presentNanos = now;
+      restEndNanos = now;
+    }
+  }
+
+  private final Duration repairAfter;
+  private final Map<NodeId, Row> rows = new HashMap<>();
+
+  SiteTable(Duration repairAfter) {
+    this.repairAfter = repairAfter;
+  }
+
+  /// The nodes as they are now. Must be called several times a second, because it notes when each
+  /// was last in order.
+  Sites step(long now, List<Member> members) {
+    rows.keySet().retainAll(members.stream().map(Member::id).collect(Collectors.toSet()));
+    return new Sites(members.stream().map(member -> site(now, member)).toList());
+  }
+
+  private Site site(long now, Member member) {
+    Row row = row(now, member.id());
+    if (member.liveness() == Liveness.LOST) {
+      row.inventory = Optional.empty();
+    }
+    return new Site(member, presence(now, member, row), row.inventory);
+  }
+
+  private Presence presence(long now, Member member, Row row) {
+    if (member.liveness() == Liveness.LOST
+        || (row.inventory.isEmpty() && now - row.readyNanos >= MUTE.toNanos())) {
+      boolean expected =
+          member.standing() == Standing.SERVING && now - row.presentNanos < repairAfter.toNanos();
+      return expected ? Presence.LOST : Presence.GONE;
+    }
+    row.presentNanos = now;
+    if (member.liveness() == Liveness.OPEN
+        && row.inventory.isPresent()
+        && now - row.restEndNanos >= 0) {
+      row.readyNanos = now;
+      return Presence.READY;
+    }
+    boolean brief = now - row.readyNanos < DOUBT.toNanos() && rest(row).compareTo(DOUBT) < 0;
+    return brief ? Presence.DOUBTFUL : Presence.AWAY;
+  }
+
+  /// Notes a node's inventory, or that it gave none.
+  void heard(long now, NodeId node, Optional<Inventory> inventory) {
+    row(now, node).inventory = inventory;
+  }
+
+  void obeyed(long now, NodeId node) {
+    row(now, node).failures = 0;
+  }
+
+  void failed(long now, NodeId node) {
+    Row row = row(now, node);
+    row.restEndNanos = now + rest(row).toNanos();
+    row.failures++;
+  }
+
+  private static Duration rest(Row row) {
+    return FIRST_REST.multipliedBy(1L << Math.min(row.failures, MOST_DOUBLINGS));
+  }
+
+  private Row row(long now, NodeId node) {
+    return rows.computeIfAbsent(node, _ -> new Row(now));
+  }
+}

@@ -1,0 +1,126 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.cluster.VolumePlacement;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.cluster.Standing;
+import dev.millrace.wire.volume.Inventory;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/// All storage nodes at one moment, and what the policies mean among them. Immutable.
+final class Sites {
+  private final Map<NodeId, Site> sites = new LinkedHashMap<>();
+  private final int domains;
+
+  Sites(List<Site> all) {
+    all.forEach(site -> sites.put(site.id(), site));
+    this.domains =
+        domains(all.stream().filter(site -> site.member().standing() != Standing.DRAINED).toList());
+  }
+
+  /// The failure domains that are known. A lost one counts until it is removed or drained, so that
+  /// a loss never looks healthy.
+  int domains() {
+    return domains;
+  }
+
+  static int domains(List<Site> sites) {
+    return (int) sites.stream().map(site -> site.member().domain()).distinct().count();
+  }
+
+  Optional<Site> site(NodeId node) {
+    return Optional.ofNullable(sites.get(node));
+  }
+
+  List<Site> where(Predicate<Site> test) {
+    return sites.values().stream().filter(test).toList();
+  }
+
+  /// The members of a volume, without those that were removed from the cluster.
+  List<Site> members(Volume volume) {
+    return volume.members().stream().flatMap(node -> site(node).stream()).toList();
+  }
+
+  /// The nodes that have a copy of a volume and are not its members.
+  List<Site> strays(Volume volume) {
+    return where(
+        site -> site.holding(volume.id()).isPresent() && !volume.members().contains(site.id()));
+  }
+
+  /// The members and the strays that answer, the members first.
+  List<Site> holders(Volume volume) {
+    return Stream.concat(members(volume).stream(), strays(volume).stream())
+        .filter(site -> site.inventory().isPresent())
+        .toList();
+  }
+
+  /// The highest value that any copy of a volume has.
+  long highest(VolumeId volume, ToLongFunction<Inventory.Holding> value) {
+    return sites.values().stream()
+        .flatMap(site -> site.holding(volume).stream())
+        .mapToLong(value)
+        .max()
+        .orElse(0);
+  }
+
+  long bytes(VolumeId volume) {
+    return highest(volume, Inventory.Holding::bytes);
+  }
+
+  int target(StoragePolicy policy) {
+    return policy.target(domains);
+  }
+
+  /// Chooses the members for a policy: the first node of each domain, up to the target. Nodes share
+  /// a domain only when the policy asks for more copies than there are domains.
+  ///
+  /// @param preferred the best first
+  List<Site> spread(StoragePolicy policy, List<Site> preferred) {
+    Set<String> taken = new HashSet<>();
+    Map<NodeId, Site> chosen = new LinkedHashMap<>();
+    for (Site site : preferred) {
+      if (taken.add(site.member().domain())) {
+        chosen.put(site.id(), site);
+      }
+    }
+    if (target(policy) > domains) {
+      preferred.forEach(site -> chosen.putIfAbsent(site.id(), site));
+    }
+    return chosen.values().stream().limit(target(policy)).toList();
+  }
+
+  /// How many of the copies that a policy asks for these nodes can provide.
+  int copies(StoragePolicy policy, List<Site> nodes) {
+    return spread(policy, nodes).size();
+  }
+
+  /// The nodes that take writes in a random order, in which those with more space tend to come
+  /// first.
+  List<Site> byRoom(RandomGenerator random) {
+    return VolumePlacement.byRoom(where(Site::takesWrites), Site::roomBytes, random);
+  }
+
+  /// Why a policy can't have all its copies now.
+  String obstacles() {
+    List<String> reasons =
+        where(site -> !site.takesWrites() && site.member().standing() != Standing.DRAINED).stream()
+            .map(Site::obstacle)
+            .toList();
+    return reasons.isEmpty() ? "the cluster has too few storage nodes" : String.join(", ", reasons);
+  }
+
+  static List<NodeId> ids(List<Site> sites) {
+    return sites.stream().map(Site::id).toList();
+  }
+}

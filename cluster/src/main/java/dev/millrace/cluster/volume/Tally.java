@@ -1,0 +1,180 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.base.Text;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VolumeId;
+import dev.millrace.wire.volume.ChunkSet;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+
+/// One count of the redundancy ledger: takes all versions, and counts them by their verified
+/// copies. Not thread-safe.
+final class Tally {
+  /// Lost versions that are named to a person.
+  private static final int NAMED_LOSSES = 10;
+
+  /// The versions that are in the catalog itself ask for no more masters than this.
+  private static final int ENOUGH_MASTERS = 3;
+
+  /// The state of a chunk or a version, from best to worst.
+  private enum Grade {
+    COMPLETE,
+    BELOW_TARGET,
+    AT_RISK,
+    LOST
+  }
+
+  /// The figures. A version at risk is also below its target.
+  ///
+  /// @param inlineShort the versions below their target whose bytes are in the catalog
+  /// @param unknown whether a copy that was taken for good has not been verified
+  /// @param losses the names of the first lost versions
+  record Result(
+      long versions,
+      long lost,
+      long atRisk,
+      long belowTarget,
+      long inlineShort,
+      boolean unknown,
+      List<String> losses) {
+    static final Result NOTHING = new Result(0, 0, 0, 0, 0, true, List.of());
+  }
+
+  private final Sites sites;
+  private final int masterDomains;
+  private final Function<VolumeId, Optional<VolumeFacts>> lookUp;
+  private final Map<VolumeId, Account> accounts = new HashMap<>();
+  private final Map<Grade, Long> counts = new EnumMap<>(Grade.class);
+  private final List<String> losses = new ArrayList<>();
+  private long inlineShort;
+  private boolean unknown;
+
+  /// @param masterDomains the failure domains of the voters that are not lost
+  Tally(Sites sites, int masterDomains, Function<VolumeId, Optional<VolumeFacts>> lookUp) {
+    this.sites = sites;
+    this.masterDomains = masterDomains;
+    this.lookUp = lookUp;
+    this.unknown = !sites.where(site -> !site.lost() && site.inventory().isEmpty()).isEmpty();
+  }
+
+  /// What was seen of one volume.
+  private final class Account {
+    private final List<Site> members = new ArrayList<>();
+    private final Map<NodeId, Count.Copy> incomplete = new HashMap<>();
+
+    /// The grade of a chunk that all members have, for each policy that was seen.
+    private final Map<StoragePolicy, Grade> grades = new HashMap<>();
+
+    private long fingerprint;
+    private boolean lost;
+
+    Account(VolumeId volume) {
+      lookUp
+          .apply(volume)
+          .ifPresent(facts ->
+              sites.members(facts.row()).stream()
+                  .filter(site -> !site.lost())
+                  .forEach(site -> {
+                    members.add(site);
+                    unknown |= facts.verified(site).isEmpty();
+                    facts
+                        .copy(site)
+                        .filter(copy -> !copy.complete())
+                        .ifPresent(copy -> incomplete.put(site.id(), copy));
+                  }));
+    }
+
+    Grade add(long local, StoragePolicy policy) {
+      fingerprint += ChunkSet.hash(local);
+      Grade whole = grades.computeIfAbsent(policy, _ -> grade(policy, members));
+      return incomplete.isEmpty()
+          ? whole
+          : grade(policy, members.stream().filter(site -> has(site, local)).toList());
+    }
+
+    private boolean has(Site site, long local) {
+      Count.Copy copy = incomplete.get(site.id());
+      return copy == null || copy.has(local);
+    }
+  }
+
+  /// Counts a version. The copies of the catalog get their repairs, and are not in the figures.
+  void add(StoredVersion version, StoragePolicy policy) {
+    boolean shown = !version.bucket().equals(BucketName.CATALOG);
+    Grade worst = Grade.COMPLETE;
+    if (version.stored().content() instanceof Content.Chunked chunked) {
+      for (Extent extent : chunked.manifest().extents()) {
+        Account account = accounts.computeIfAbsent(extent.chunk().volume(), Account::new);
+        Grade grade = account.add(extent.chunk().local(), policy);
+        account.lost |= shown && grade == Grade.LOST;
+        worst = grade.compareTo(worst) > 0 ? grade : worst;
+      }
+    } else if (shown
+        && masterDomains
+            < Math.min(sites.target(policy), Math.min(ENOUGH_MASTERS, sites.domains()))) {
+      inlineShort++;
+      worst = masterDomains > 1 ? Grade.BELOW_TARGET : Grade.AT_RISK;
+    }
+    if (shown) {
+      counts.merge(worst, 1L, Long::sum);
+      if (worst == Grade.LOST && losses.size() < NAMED_LOSSES) {
+        losses.add(Text.printable(version.bucket() + "/" + version.key()));
+      }
+    }
+  }
+
+  private Grade grade(StoragePolicy policy, List<Site> holders) {
+    if (holders.isEmpty()) {
+      return Grade.LOST;
+    }
+    int domains = Sites.domains(holders);
+    int target = sites.target(policy);
+    if (sites.copies(policy, holders) == target && domains >= Math.min(target, sites.domains())) {
+      return Grade.COMPLETE;
+    }
+    return domains == 1 ? Grade.AT_RISK : Grade.BELOW_TARGET;
+  }
+
+  Result result() {
+    long atRisk = counts.getOrDefault(Grade.AT_RISK, 0L);
+    return new Result(
+        counts.values().stream().mapToLong(Long::longValue).sum(),
+        counts.getOrDefault(Grade.LOST, 0L),
+        atRisk,
+        atRisk + counts.getOrDefault(Grade.BELOW_TARGET, 0L),
+        inlineShort,
+        unknown,
+        List.copyOf(losses));
+  }
+
+  /// What the versions ask of a volume. An empty one of a policy that no bucket has any more gets
+  /// the default.
+  ///
+  /// @param before the volume before the first version was read
+  /// @param inUse the policies of all buckets
+  Demand demand(VolumeFacts before, Set<StoragePolicy> inUse) {
+    OptionalLong settled =
+        before.count().stream().filter(Count::settled).mapToLong(Count::epoch).findAny();
+    Account account = accounts.get(before.id());
+    if (account == null) {
+      return new Demand(
+          inUse.contains(before.row().policy()) ? Set.of() : Set.of(StoragePolicy.AUTO),
+          0,
+          settled,
+          false);
+    }
+    return new Demand(account.grades.keySet(), account.fingerprint, settled, account.lost);
+  }
+}

@@ -1,0 +1,68 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.wire.volume.Inventory;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// All that the leading master knows of one volume.
+///
+/// @param count absent before its first census in this term
+record VolumeFacts(Volume row, Optional<Count> count, Demand demand) {
+  VolumeId id() {
+    return row.id();
+  }
+
+  /// What a node has. Absent when it was not counted, or may have lost chunks since.
+  Optional<Count.Copy> copy(Site site) {
+    return count
+        .map(known -> known.copies().get(site.id()))
+        .filter(
+            copy -> site.inventory().filter(now -> now.revision() == copy.revision()).isPresent());
+  }
+
+  /// The same, and absent too when the copy's scrub is overdue.
+  Optional<Count.Copy> verified(Site site) {
+    return copy(site).filter(_ -> site.holding(id()).filter(Inventory.Holding::overdue).isEmpty());
+  }
+
+  boolean completeAt(Site site) {
+    return copy(site).filter(Count.Copy::complete).isPresent();
+  }
+
+  /// How many named chunks a node is known to lack.
+  int lacking(Site site) {
+    return copy(site).map(Count.Copy::lacking).orElse(0);
+  }
+
+  int nowhere() {
+    return count.map(Count::nowhere).orElse(0);
+  }
+
+  /// Whether it is known that nothing names a chunk of it.
+  boolean unused() {
+    return count.filter(known -> known.named() == 0).isPresent();
+  }
+
+  /// The policy with the most copies among those of its versions.
+  StoragePolicy demanded(Sites sites) {
+    return demand.policies().stream()
+        .max(
+            Comparator.comparingInt(sites::target)
+                .thenComparing(row.policy()::equals)
+                .thenComparing(StoragePolicy::toString))
+        .orElse(row.policy());
+  }
+
+  /// The policy to apply now. It is lowered only when no version can come that was promised more.
+  StoragePolicy policy(Sites sites) {
+    StoragePolicy demanded = demanded(sites);
+    boolean lower = sites.target(demanded) < sites.target(row.policy());
+    return !lower || demand.settledEpoch().equals(OptionalLong.of(row.epoch()))
+        ? demanded
+        : row.policy();
+  }
+}

@@ -1,0 +1,208 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.cluster.Copies;
+import dev.millrace.cluster.Roster;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.cluster.Redundancy;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.Periodic;
+import dev.millrace.net.Registration;
+import dev.millrace.net.Term;
+import dev.millrace.net.VolumeLease;
+import dev.millrace.net.VolumeLeases;
+import dev.millrace.net.VolumeService;
+import dev.millrace.net.Voters;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.net.peer.Procedures;
+import dev.millrace.net.storage.RemoteVolumes;
+import dev.millrace.wire.volume.Mandate;
+import dev.millrace.wire.volume.VolumeCalls;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+
+/// Keeps the volumes of a cluster for one term of the leading master. Thread-safe.
+///
+/// Facts flow one way. [Fleet] hears the nodes, [Census] counts their copies, and [Ledger] counts
+/// the versions. From these facts [Leasing] opens volumes, [Repairs] closes and copies them, and
+/// [Garbage] frees chunks. Only the volumes' rows are in the log: a new leader finds out the rest
+/// again.
+public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
+  private static final Duration LISTEN_PAUSE = Duration.ofMillis(250);
+  private static final Duration CENSUS_PAUSE = Duration.ofMillis(500);
+  private static final Duration PLAN_PAUSE = Duration.ofMillis(500);
+  private static final Duration LEDGER_PAUSE = Duration.ofSeconds(1);
+  private static final Duration GARBAGE_PAUSE = Duration.ofSeconds(10);
+
+  /// Something that is done again and again, by one thread.
+  record Loop(String name, Duration pause, Runnable step) {}
+
+  private final Roster roster;
+  private final Voters voters;
+  private final VolumeBook book;
+  private final Fleet fleet;
+  private final Leasing leasing;
+  private final Garbage garbage;
+  private final Census census;
+  private final Ledger ledger;
+  private final Repairs repairs;
+  private final Departures departures;
+  private final List<Registration> running = new CopyOnWriteArrayList<>();
+
+  /// A keeper without threads. The caller runs its [#loops].
+  VolumeKeeper(
+      Term term,
+      Roster roster,
+      Voters voters,
+      Function<NodeId, VolumeService> nodes,
+      RepairSettings settings,
+      RandomGenerator random,
+      Clock clock) {
+    Catalog catalog = term.catalog();
+    this.roster = roster;
+    this.voters = voters;
+    this.book = new VolumeBook(catalog);
+    this.fleet = new Fleet(roster, book, nodes, settings.after(), clock);
+    this.leasing = new Leasing(book, fleet, random, clock);
+    this.garbage = new Garbage(catalog, book, fleet, clock);
+    this.census = new Census(catalog, book, fleet, garbage, clock);
+    this.ledger = new Ledger(term, book, fleet, this::masterDomains, clock);
+    this.repairs =
+        new Repairs(catalog, roster, book, fleet, new Throttle(settings.bytesPerSecond()), clock);
+    this.departures = new Departures(roster, book, fleet, repairs, ledger);
+  }
+
+  /// Starts a keeper. Does not block.
+  public static VolumeKeeper start(
+      Term term,
+      Roster roster,
+      Voters voters,
+      Peers peers,
+      Procedures procedures,
+      RepairSettings settings,
+      Clock clock) {
+    Mandate mandate = new Mandate(term.lineage(), term.number());
+    VolumeKeeper keeper =
+        new VolumeKeeper(
+            term,
+            roster,
+            voters,
+            node -> new RemoteVolumes(node, mandate, peers),
+            settings,
+            new SecureRandom(),
+            clock);
+    ExecutorService threads =
+        Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("millrace-orders").factory());
+    // Orders under way are not waited for: the term and the epochs fence them.
+    keeper.running.add(threads::shutdownNow);
+    keeper.running.add(
+        procedures.serve(
+            VolumeCalls.ROW,
+            (_, volume) -> term.catalog().query(new CatalogQuery.GetVolume(volume))));
+    keeper.fleet.step(threads);
+    keeper
+        .loops(threads)
+        .forEach(loop -> keeper.running.add(new Periodic(loop.name(), loop.pause(), loop.step())));
+    return keeper;
+  }
+
+  /// @param threads for work that waits for a node
+  List<Loop> loops(Executor threads) {
+    return List.of(
+        new Loop("inventories", LISTEN_PAUSE, () -> fleet.step(threads)),
+        new Loop("ledger", LEDGER_PAUSE, ledger::step),
+        new Loop("census", CENSUS_PAUSE, census::step),
+        new Loop("repairs", PLAN_PAUSE, () -> repairs.step(threads)),
+        new Loop("drains", LEDGER_PAUSE, departures::step),
+        new Loop("garbage", GARBAGE_PAUSE, garbage::step));
+  }
+
+  private List<Member> masters() {
+    Set<NodeId> seated =
+        voters.list().stream().map(voter -> voter.master().id().node()).collect(Collectors.toSet());
+    return roster.nodes().stream()
+        .map(NodeStatus::member)
+        .filter(member -> seated.contains(member.id()))
+        .toList();
+  }
+
+  private int masterDomains() {
+    return (int)
+        masters().stream()
+            .filter(member -> member.liveness() != Liveness.LOST)
+            .map(Member::domain)
+            .distinct()
+            .count();
+  }
+
+  @Override
+  public VolumeLease open(StoragePolicy policy, Set<NodeId> avoid) {
+    return leasing.open(policy, avoid);
+  }
+
+  @Override
+  public void report(VolumeLease lease, NodeId member, ErrorCode reason) {
+    leasing.report(lease, member, reason);
+  }
+
+  @Override
+  public StoragePolicy defaultPolicy() {
+    return leasing.defaultPolicy();
+  }
+
+  @Override
+  public Redundancy redundancy() {
+    Ledger.Reading reading = ledger.read();
+    Tally.Result figures = reading.figures();
+    return new Redundancy(
+        figures.versions(),
+        figures.lost(),
+        figures.atRisk(),
+        figures.belowTarget(),
+        reading.counting(),
+        reading.countedMillis(),
+        repairs.progress());
+  }
+
+  @Override
+  public void drain(NodeId node) {
+    departures.drain(node);
+  }
+
+  @Override
+  public void checkRemoval(NodeId node, boolean lost) {
+    departures.checkRemoval(node, lost);
+  }
+
+  @Override
+  public List<Problem> problems() {
+    List<Problem> problems =
+        new ArrayList<>(
+            Advice.of(ledger.read(), fleet.sites(), masters(), repairs.progress().volumes() > 0));
+    repairs.problem().ifPresent(problems::add);
+    problems.addAll(departures.problems());
+    return problems;
+  }
+
+  @Override
+  public void close() {
+    running.reversed().forEach(Registration::close);
+  }
+}

@@ -1,0 +1,76 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.model.Volume;
+import java.util.List;
+
+/// Decides the state of a volume.
+///
+/// ```
+/// OPEN   → CLOSED  a member is away, full, failing, draining or lacks chunks, or the policy changes
+/// OPEN   → SEALED  a writer found it full
+/// CLOSED → OPEN    a writer needs it, and its members are in order
+/// any    → LOST    all members are lost
+/// LOST   → CLOSED  a member is back
+/// ```
+final class VolumeLife {
+  /// A smaller volume is opened again without a member that is away. Otherwise each absence would
+  /// leave one more small volume.
+  private static final long SMALL_BYTES = 64 * ByteUnits.MIB;
+
+  private VolumeLife() {}
+
+  /// The state that the facts call for. Only a writer opens or seals a volume.
+  static Volume.State state(VolumeFacts facts, Sites sites) {
+    List<Site> members = sites.members(facts.row());
+    if (members.stream().allMatch(Site::lost)) {
+      return Volume.State.LOST;
+    }
+    return switch (facts.row().state()) {
+      case OPEN ->
+          members.size() == facts.row().members().size() && inOrder(facts, members, sites)
+              ? Volume.State.OPEN
+              : Volume.State.CLOSED;
+      case CLOSED, LOST -> Volume.State.CLOSED;
+      case SEALED -> Volume.State.SEALED;
+    };
+  }
+
+  private static boolean inOrder(VolumeFacts facts, List<Site> members, Sites sites) {
+    return facts.demanded(sites).equals(facts.row().policy())
+        && members.stream()
+            .allMatch(site ->
+                site.mayTakeWrites() && !site.failing(facts.id()) && facts.lacking(site) == 0);
+  }
+
+  /// The members with which a volume can be opened again; none when it can't.
+  static List<Site> reopening(VolumeFacts facts, Sites sites) {
+    Volume row = facts.row();
+    List<Site> members = sites.members(row).stream().filter(Site::takesWrites).toList();
+    if (row.state() == Volume.State.SEALED || !inOrder(facts, members, sites)) {
+      return List.of();
+    }
+    boolean fit =
+        members.size() == row.members().size()
+            ? members.stream()
+                .allMatch(site -> facts.completeAt(site) || site.holding(row.id()).isPresent())
+            : sites.bytes(row.id()) < SMALL_BYTES
+                && members.stream().allMatch(facts::completeAt)
+                && sites.members(row).stream().filter(Site::ready).count() == members.size();
+    return fit ? members : List.of();
+  }
+
+  /// The members that would still take writes although the volume is not open: an order was lost,
+  /// or they were away.
+  static List<Site> unfenced(Volume row, Sites sites) {
+    return row.state() == Volume.State.OPEN
+        ? List.of()
+        : sites.members(row).stream()
+            .filter(Site::ready)
+            .filter(site ->
+                site.holding(row.id())
+                    .filter(held -> held.writable() && held.epoch().open())
+                    .isPresent())
+            .toList();
+  }
+}

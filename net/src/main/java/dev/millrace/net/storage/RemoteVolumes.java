@@ -1,0 +1,98 @@
+package dev.millrace.net.storage;
+
+import dev.millrace.model.DiskInfo;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.net.VolumeService;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.volume.ChunkSet;
+import dev.millrace.wire.volume.Inventory;
+import dev.millrace.wire.volume.Mandate;
+import dev.millrace.wire.volume.VolumeCalls;
+import dev.millrace.wire.volume.VolumeCalls.Ordered;
+import dev.millrace.wire.volume.VolumeCalls.Subject;
+import java.time.Duration;
+import java.util.List;
+
+/// The volumes of another node, as one leading master orders them. Thread-safe.
+public final class RemoteVolumes implements VolumeService {
+  /// For orders that a writer may be waiting for.
+  private static final Duration BRIEF = Duration.ofSeconds(4);
+
+  /// For orders that read an index.
+  private static final Duration LISTING = Duration.ofSeconds(10);
+
+  /// For orders that move or delete bytes.
+  private static final Duration LONG = Duration.ofMinutes(1);
+
+  private final NodeId node;
+  private final Mandate mandate;
+  private final Peers peers;
+
+  public RemoteVolumes(NodeId node, Mandate mandate, Peers peers) {
+    this.node = node;
+    this.mandate = mandate;
+    this.peers = peers;
+  }
+
+  @Override
+  public NodeId node() {
+    return node;
+  }
+
+  @Override
+  public List<DiskInfo> disks() {
+    return inventory().disks();
+  }
+
+  @Override
+  public Inventory inventory() {
+    return order(VolumeCalls.INVENTORY, Done.DONE, LISTING);
+  }
+
+  @Override
+  public void open(VolumeId volume, long epoch) {
+    order(VolumeCalls.OPEN, new Subject(volume, epoch, ChunkSet.EMPTY), BRIEF);
+  }
+
+  @Override
+  public void seal(VolumeId volume, long epoch) {
+    order(VolumeCalls.FENCE, new Subject(volume, epoch, ChunkSet.EMPTY), LISTING);
+  }
+
+  @Override
+  public ChunkSet pull(VolumeId volume, long epoch, ChunkSet chunks, NodeId from) {
+    return order(
+            VolumeCalls.PULL, new VolumeCalls.Pull(new Subject(volume, epoch, chunks), from), LONG)
+        .chunks();
+  }
+
+  @Override
+  public ChunkSet census(VolumeId volume, ChunkSet expected) {
+    List<Long> hashes = expected.hashes();
+    ChunkSet held = expected;
+    for (int bucket = 0; bucket < ChunkSet.BUCKETS; ) {
+      ChunkSet.Difference page =
+          order(VolumeCalls.CENSUS, new VolumeCalls.Comparison(volume, hashes, bucket), LISTING);
+      held = held.with(page);
+      bucket = Math.max(bucket + 1, page.nextBucket());
+    }
+    return held;
+  }
+
+  @Override
+  public void free(VolumeId volume, ChunkSet chunks) {
+    order(VolumeCalls.FREE, new Subject(volume, 0, chunks), LONG);
+  }
+
+  @Override
+  public void drop(VolumeId volume, long epoch) {
+    order(VolumeCalls.DROP, new Subject(volume, epoch, ChunkSet.EMPTY), LONG);
+  }
+
+  private <B, A> A order(Procedure<Ordered<B>, A> procedure, B body, Duration within) {
+    return peers.call(node, procedure, new Ordered<>(mandate, body), within);
+  }
+}

@@ -1,0 +1,78 @@
+package dev.millrace.storage;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.Periodic;
+import dev.millrace.net.Registration;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.net.VolumeService;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.net.peer.Procedures;
+import dev.millrace.storage.upkeep.MemberRepair;
+import dev.millrace.storage.upkeep.Scrubber;
+import dev.millrace.storage.upkeep.Upkeep;
+import dev.millrace.volumes.Disks;
+import dev.millrace.wire.volume.VolumeCalls;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/// What a storage node of a cluster does besides serving chunks: it obeys the leading master,
+/// scrubs and compacts. It never deletes a chunk by its own judgement. Thread-safe.
+public final class StorageDuty implements Registration {
+  /// Short, because the copies of a node that was off for long count only after a scrub.
+  private static final Duration SCRUB_PAUSE = Duration.ofSeconds(5);
+
+  private static final Duration LEADER_PATIENCE = Duration.ofSeconds(5);
+
+  /// How the node scrubs.
+  ///
+  /// @param scrubTimes the file with the times of the last scrubs
+  public record Settings(Scrubber.Schedule schedule, Path scrubTimes) {}
+
+  private final Scrubber scrubber;
+  private final Registration running;
+
+  /// Starts.
+  ///
+  /// @param disks stay the caller's
+  /// @throws MillraceException ACCESS_DENIED when a disk belongs to another cluster
+  public StorageDuty(
+      Disks disks,
+      ClusterView view,
+      Peers peers,
+      Procedures procedures,
+      StorageNodes nodes,
+      Settings settings,
+      Clock clock) {
+    MemberRepair repair = new MemberRepair(view.self(), volume -> row(peers, volume), nodes);
+    this.scrubber = new Scrubber(disks, repair, settings.schedule(), clock, settings.scrubTimes());
+    VolumeService volumes = new StorageVolumes(view.self(), disks, nodes, scrubber::isOverdue);
+    this.running =
+        Registration.of(
+            new VolumeOrders(volumes, disks, view, procedures),
+            new Periodic("compact", Upkeep.COMPACT_PAUSE, disks::compact),
+            new Periodic("scrub", SCRUB_PAUSE, scrubber::round));
+  }
+
+  private static Optional<Volume> row(Peers peers, VolumeId volume) {
+    try {
+      return peers.callLeader(VolumeCalls.ROW, volume, LEADER_PATIENCE);
+    } catch (MillraceException _) {
+      return Optional.empty(); // The next leader finds the damage in its census.
+    }
+  }
+
+  public Scrubber scrubber() {
+    return scrubber;
+  }
+
+  /// Stops, and waits for the upkeep that is under way.
+  @Override
+  public void close() {
+    running.close();
+  }
+}

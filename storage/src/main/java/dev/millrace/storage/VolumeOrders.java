@@ -1,0 +1,104 @@
+package dev.millrace.storage;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.Registration;
+import dev.millrace.net.VolumeService;
+import dev.millrace.net.peer.Procedures;
+import dev.millrace.volumes.DiskStore;
+import dev.millrace.volumes.Disks;
+import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.volume.ChunkSet;
+import dev.millrace.wire.volume.Mandate;
+import dev.millrace.wire.volume.VolumeCalls;
+import dev.millrace.wire.volume.VolumeCalls.Ordered;
+import dev.millrace.wire.volume.VolumeCalls.Subject;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Carries out the leading master's orders on this node's disks, and refuses those of a master that
+/// was replaced. Thread-safe.
+final class VolumeOrders implements Registration {
+  private final Disks disks;
+  private final ClusterView view;
+  private final Procedures procedures;
+  private final Registration served;
+
+  @GuardedBy("this")
+  private Mandate newest = Mandate.NONE;
+
+  /// @throws MillraceException ACCESS_DENIED when a disk belongs to another cluster
+  VolumeOrders(VolumeService volumes, Disks disks, ClusterView view, Procedures procedures) {
+    this.disks = disks;
+    this.view = view;
+    this.procedures = procedures;
+    raise(Mandate.NONE);
+    this.served =
+        Registration.of(
+            obey(VolumeCalls.OPEN, order -> volumes.open(order.volume(), order.epoch())),
+            obey(VolumeCalls.FENCE, order -> volumes.seal(order.volume(), order.epoch())),
+            obey(VolumeCalls.DROP, order -> volumes.drop(order.volume(), order.epoch())),
+            obey(VolumeCalls.FREE, order -> volumes.free(order.volume(), order.chunks())),
+            answer(VolumeCalls.INVENTORY, _ -> volumes.inventory()),
+            answer(VolumeCalls.PULL, pull -> pull(volumes, pull.subject(), pull.source())),
+            answer(
+                VolumeCalls.CENSUS,
+                asked ->
+                    volumes
+                        .census(asked.volume(), ChunkSet.EMPTY)
+                        .differenceFrom(
+                            asked.hashes(), asked.firstBucket(), VolumeCalls.CENSUS_PAGE_CHUNKS)));
+  }
+
+  private static Subject pull(VolumeService volumes, Subject order, NodeId source) {
+    ChunkSet missing = volumes.pull(order.volume(), order.epoch(), order.chunks(), source);
+    return new Subject(order.volume(), order.epoch(), missing);
+  }
+
+  private Registration obey(Procedure<Ordered<Subject>, Done> procedure, Consumer<Subject> action) {
+    return answer(
+        procedure,
+        order -> {
+          action.accept(order);
+          return Done.DONE;
+        });
+  }
+
+  private <B, A> Registration answer(Procedure<Ordered<B>, A> procedure, Function<B, A> action) {
+    return procedures.serve(
+        procedure,
+        (_, order) -> {
+          Mandate known = raise(order.mandate());
+          if (order.mandate().isOlderThan(known)) {
+            throw new MillraceException(
+                ErrorCode.NOT_LEADER,
+                "order of "
+                    + order.mandate()
+                    + ": node "
+                    + view.self().brief()
+                    + " obeys "
+                    + known
+                    + ": leave it to the new leader");
+          }
+          return action.apply(order.body());
+        });
+  }
+
+  /// Notes a mandate on all disks, and returns the newest that any of them knows.
+  private synchronized Mandate raise(Mandate mandate) {
+    newest = newest.isOlderThan(mandate) ? mandate : newest;
+    for (DiskStore disk : disks.disks()) {
+      newest = disk.obey(view.map().cluster(), newest);
+    }
+    return newest;
+  }
+
+  @Override
+  public void close() {
+    served.close();
+  }
+}

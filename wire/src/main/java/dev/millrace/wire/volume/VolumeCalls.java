@@ -1,0 +1,222 @@
+package dev.millrace.wire.volume;
+
+import com.google.protobuf.ByteString;
+import dev.millrace.base.Check;
+import dev.millrace.model.DiskId;
+import dev.millrace.model.DiskInfo;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.wire.catalog.NounCodec;
+import dev.millrace.wire.catalog.RowCodec;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.peer.Service;
+import dev.millrace.wire.proto.CensusAnswer;
+import dev.millrace.wire.proto.CensusQuestion;
+import dev.millrace.wire.proto.InventoryAnswer;
+import dev.millrace.wire.proto.OrderMessage;
+import dev.millrace.wire.proto.VolumeOrder;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The calls about volumes between the leading master and storage nodes.
+public final class VolumeCalls {
+  /// The chunks on a page of a census: 1 MiB.
+  public static final int CENSUS_PAGE_CHUNKS = 1 << 17;
+
+  /// A request, with the mandate of the leader that makes it.
+  public record Ordered<B>(Mandate mandate, B body) {}
+
+  /// A volume in an epoch, and the chunks that the order is about, if any.
+  public record Subject(VolumeId volume, long epoch, ChunkSet chunks) {}
+
+  public record Pull(Subject subject, NodeId source) {}
+
+  /// Asks for [ChunkSet#differenceFrom].
+  public record Comparison(VolumeId volume, List<Long> hashes, int firstBucket) {
+    public Comparison {
+      hashes = List.copyOf(hashes);
+      Check.that(
+          hashes.size() == ChunkSet.BUCKETS && firstBucket >= 0,
+          "%d hashes, from bucket %d",
+          hashes.size(),
+          firstBucket);
+    }
+  }
+
+  private static final Codec<Subject> SUBJECT =
+      Codec.of(VolumeOrder.parser(), subject -> write(subject).build(), VolumeCalls::subject);
+
+  public static final Procedure<Ordered<Subject>, Done> OPEN =
+      order(Service.ORDERS, "open-volume", SUBJECT, Codec.NOTHING);
+  public static final Procedure<Ordered<Subject>, Done> FENCE =
+      order(Service.ORDERS, "fence-volume", SUBJECT, Codec.NOTHING);
+  public static final Procedure<Ordered<Subject>, Done> DROP =
+      order(Service.BULK_ORDERS, "drop-volume", SUBJECT, Codec.NOTHING);
+  public static final Procedure<Ordered<Subject>, Done> FREE =
+      order(Service.BULK_ORDERS, "free-chunks", SUBJECT, Codec.NOTHING);
+
+  /// The answer names the chunks that the source could not give.
+  public static final Procedure<Ordered<Pull>, Subject> PULL =
+      order(
+          Service.BULK_ORDERS,
+          "pull-chunks",
+          Codec.of(
+              VolumeOrder.parser(),
+              pull ->
+                  write(pull.subject()).setSource(NounCodec.write(pull.source().value())).build(),
+              order -> new Pull(subject(order), new NodeId(NounCodec.read(order.getSource())))),
+          SUBJECT);
+
+  public static final Procedure<Ordered<Comparison>, ChunkSet.Difference> CENSUS =
+      order(
+          Service.BULK_ORDERS,
+          "census",
+          Codec.of(
+              CensusQuestion.parser(),
+              asked ->
+                  CensusQuestion.newBuilder()
+                      .setVolume(asked.volume().value())
+                      .addAllHashes(asked.hashes())
+                      .setFirstBucket(asked.firstBucket())
+                      .build(),
+              asked ->
+                  new Comparison(
+                      new VolumeId(asked.getVolume()),
+                      asked.getHashesList(),
+                      asked.getFirstBucket())),
+          Codec.of(
+              CensusAnswer.parser(),
+              VolumeCalls::write,
+              page ->
+                  new ChunkSet.Difference(
+                      BitSet.valueOf(page.getBuckets().toByteArray()),
+                      chunks(page.getChunksList()),
+                      page.getNextBucket())));
+
+  public static final Procedure<Ordered<Done>, Inventory> INVENTORY =
+      order(
+          Service.BULK_ORDERS,
+          "inventory",
+          Codec.NOTHING,
+          Codec.of(InventoryAnswer.parser(), VolumeCalls::write, VolumeCalls::inventory));
+
+  /// A storage node asks for a volume's row, to find a good copy of a damaged chunk.
+  public static final Procedure<VolumeId, Optional<Volume>> ROW =
+      new Procedure<>(
+          Service.MEMBERS,
+          "volume-row",
+          Codec.of(
+              VolumeOrder.parser(),
+              id -> VolumeOrder.newBuilder().setVolume(id.value()).build(),
+              order -> new VolumeId(order.getVolume())),
+          new Codec<>(
+              row -> row.map(RowCodec::write).orElse(new byte[0]),
+              bytes -> bytes.length == 0 ? Optional.empty() : Optional.of(RowCodec.volume(bytes))));
+
+  private VolumeCalls() {}
+
+  private static <B, A> Procedure<Ordered<B>, A> order(
+      Service service, String name, Codec<B> body, Codec<A> answer) {
+    Codec<Ordered<B>> request =
+        Codec.of(
+            OrderMessage.parser(),
+            order ->
+                OrderMessage.newBuilder()
+                    .setLineage(order.mandate().lineage())
+                    .setTerm(order.mandate().term())
+                    .setBody(ByteString.copyFrom(body.write(order.body())))
+                    .build(),
+            order ->
+                new Ordered<>(
+                    new Mandate(order.getLineage(), order.getTerm()),
+                    body.read(order.getBody().toByteArray())));
+    return new Procedure<>(service, name, request, answer);
+  }
+
+  private static VolumeOrder.Builder write(Subject subject) {
+    VolumeOrder.Builder order =
+        VolumeOrder.newBuilder().setVolume(subject.volume().value()).setEpoch(subject.epoch());
+    subject.chunks().locals().forEach(order::addChunks);
+    return order;
+  }
+
+  private static CensusAnswer write(ChunkSet.Difference difference) {
+    CensusAnswer.Builder page =
+        CensusAnswer.newBuilder()
+            .setBuckets(ByteString.copyFrom(difference.buckets().toByteArray()))
+            .setNextBucket(difference.nextBucket());
+    difference.chunks().locals().forEach(page::addChunks);
+    return page.build();
+  }
+
+  private static InventoryAnswer write(Inventory inventory) {
+    InventoryAnswer.Builder answer = InventoryAnswer.newBuilder().setRevision(inventory.revision());
+    for (DiskInfo disk : inventory.disks()) {
+      answer
+          .addDisksBuilder()
+          .setId(NounCodec.write(disk.id().value()))
+          .setPath(disk.path())
+          .setCapacityBytes(disk.capacityBytes())
+          .setFreeBytes(disk.freeBytes())
+          .setHeadRoomBytes(disk.headRoomBytes())
+          .setWritable(disk.writable());
+    }
+    inventory
+        .volumes()
+        .forEach((id, held) ->
+            answer
+                .addVolumesBuilder()
+                .setId(id.value())
+                .setEpoch(held.epoch().number())
+                .setOpen(held.epoch().open())
+                .setChunks(held.chunks())
+                .setBytes(held.bytes())
+                .setDamaged(held.damaged())
+                .setWritable(held.writable())
+                .setOverdue(held.overdue()));
+    return answer.build();
+  }
+
+  private static Subject subject(VolumeOrder order) {
+    return new Subject(
+        new VolumeId(order.getVolume()), order.getEpoch(), chunks(order.getChunksList()));
+  }
+
+  private static ChunkSet chunks(List<Long> locals) {
+    return ChunkSet.of(locals.stream().mapToLong(Long::longValue));
+  }
+
+  private static Inventory inventory(InventoryAnswer answer) {
+    List<DiskInfo> disks = new ArrayList<>();
+    for (InventoryAnswer.Disk disk : answer.getDisksList()) {
+      disks.add(
+          new DiskInfo(
+              new DiskId(NounCodec.read(disk.getId())),
+              disk.getPath(),
+              disk.getCapacityBytes(),
+              disk.getFreeBytes(),
+              disk.getHeadRoomBytes(),
+              disk.getWritable()));
+    }
+    Map<VolumeId, Inventory.Holding> volumes = new HashMap<>();
+    for (InventoryAnswer.Volume held : answer.getVolumesList()) {
+      volumes.put(
+          new VolumeId(held.getId()),
+          new Inventory.Holding(
+              new VolumeEpoch(held.getEpoch(), held.getOpen()),
+              held.getChunks(),
+              held.getBytes(),
+              held.getDamaged(),
+              held.getWritable(),
+              held.getOverdue()));
+    }
+    return new Inventory(answer.getRevision(), disks, volumes);
+  }
+}
