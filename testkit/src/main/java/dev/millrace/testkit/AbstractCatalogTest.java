@@ -39,6 +39,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.model.cluster.Lease;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Pages;
@@ -131,6 +132,18 @@ public abstract class AbstractCatalogTest {
               assertThat(failure.code()).isEqualTo(code);
               assertThat(failure.getMessage()).isNotBlank();
             });
+  }
+
+  @Test
+  void theRegistryIsReplacedOnlyAtTheExpectedRevision() {
+    StoredRegistry first = new StoredRegistry(2, Bytes.copyOf(new byte[] {1, 2, 3}));
+    assertThat(catalog.query(new CatalogQuery.GetRegistry())).isEqualTo(StoredRegistry.NONE);
+    catalog.execute(new CatalogCommand.SetRegistry(0, first));
+
+    assertThatThrownBy(() ->
+            catalog.execute(new CatalogCommand.SetRegistry(0, new StoredRegistry(1, Bytes.EMPTY))))
+        .hasMessageContaining("has changed");
+    assertThat(catalog.query(new CatalogQuery.GetRegistry())).isEqualTo(first);
   }
 
   @Test

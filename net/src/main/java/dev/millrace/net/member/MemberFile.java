@@ -11,6 +11,7 @@ import dev.millrace.wire.peer.Codec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +62,27 @@ record MemberFile<T>(String name, Codec<T> codec) {
           ErrorCode.IO_ERROR,
           "file " + file + ": it can't be written (" + e + "): check the disk",
           e);
+    }
+  }
+
+  /// Writes content of the length that the file has, also on a full disk. It is shorter than a
+  /// sector, which a disk writes completely or not at all.
+  ///
+  /// @throws MillraceException IO_ERROR
+  void rewrite(Path folder, T content) {
+    try {
+      write(folder, content);
+    } catch (MillraceException notReplaced) {
+      try {
+        Files.write(
+            folder.resolve(name),
+            codec.write(content),
+            StandardOpenOption.WRITE,
+            StandardOpenOption.SYNC);
+      } catch (IOException e) {
+        notReplaced.addSuppressed(e);
+        throw notReplaced;
+      }
     }
   }
 

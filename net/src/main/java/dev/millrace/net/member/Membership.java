@@ -96,9 +96,6 @@ public final class Membership implements ClusterView, AutoCloseable {
               + owner.brief()
               + ": put this home's own folder back");
     }
-    if (!membership.maps.isMaster(owner)) {
-      membership.papers.dropSecrets();
-    }
     membership.certifyIfMaster();
     return membership;
   }
@@ -189,6 +186,9 @@ public final class Membership implements ClusterView, AutoCloseable {
   }
 
   private void certifyIfMaster() {
+    if (!maps.isMaster(self())) {
+      papers.dropSecrets();
+    }
     if (!papers.certificates().hasSecrets() || (papers.hasAuthorities() && !papers.isDue())) {
       return;
     }

@@ -49,7 +49,7 @@ final class Papers {
     NodeStart last = MemberFile.START.read(folder);
     this.start =
         last.granted() ? new NodeStart(last.generation() + 1, Entropy.secret(), false) : last;
-    MemberFile.START.write(folder, start);
+    MemberFile.START.rewrite(folder, start);
   }
 
   Identity identity() {
@@ -110,7 +110,7 @@ final class Papers {
     }
     if (!start.granted()) {
       NodeStart next = new NodeStart(welcome.generation(), start.nonce(), true);
-      MemberFile.START.write(folder, next);
+      MemberFile.START.rewrite(folder, next);
       granted.accept(next.generation());
       start = next;
     }
@@ -125,8 +125,9 @@ final class Papers {
     authorities = opened;
   }
 
-  /// Removes the sealed authorities from the home of a former master.
+  /// Makes a former master forget the authorities.
   synchronized void dropSecrets() {
+    authorities = null;
     if (certificates.hasSecrets()) {
       renew(certificates, Bytes.EMPTY);
     }

@@ -69,7 +69,11 @@ public final class Reception {
 
   /// The secrets in this master's home, sealed.
   public Bytes secrets() {
-    return papers.certificates().secrets();
+    Certificates own = papers.certificates();
+    if (!own.hasSecrets()) {
+      throw notLeader();
+    }
+    return own.secrets();
   }
 
   /// Signs a map, and makes it this node's own. Others hear of it by the next probe or echo.

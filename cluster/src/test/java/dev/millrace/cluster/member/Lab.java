@@ -1,0 +1,228 @@
+package dev.millrace.cluster.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.model.ClusterId;
+import dev.millrace.model.DiskId;
+import dev.millrace.model.DiskInfo;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Addresses;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.model.cluster.NodeUsage;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.Term;
+import dev.millrace.net.member.Enrollment;
+import dev.millrace.net.member.MemberSettings;
+import dev.millrace.net.member.Membership;
+import dev.millrace.net.peer.Procedures;
+import dev.millrace.testkit.MemoryCatalog;
+import dev.millrace.testkit.TestKeys;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Members with real control ports and pulses in one process. The catalog is in memory, and the
+/// test says who leads.
+final class Lab implements AutoCloseable {
+  static final Duration LONG = Duration.ofSeconds(90);
+  static final ClusterId CLUSTER = new ClusterId(new Id128(7, 7));
+  static final NodeUsage USAGE =
+      new NodeUsage(
+          List.of(new DiskInfo(new DiskId(new Id128(1, 2)), "disk", 9, 8, 7, true)), 2, 3, 4, 5, 6);
+
+  /// Not the usual loopback address, whose free ports the outgoing connections of other tests take.
+  private static final String HOST = "127.0.0.77";
+
+  final AtomicLong shiftMillis = new AtomicLong();
+  MemoryCatalog catalog = new MemoryCatalog(Clock.system());
+  Duration lostAfter = LONG;
+  long lineage = 1;
+
+  private final Path folder;
+  private final List<Node> nodes = new ArrayList<>();
+  private final Set<Integer> ports = new HashSet<>();
+  private long termCount;
+
+  private record FixedTerm(long lineage, long number, Catalog catalog, long appliedIndex)
+      implements Term {
+    @Override
+    public void confirm() {}
+  }
+
+  Lab(Path folder) {
+    this.folder = folder;
+  }
+
+  /// A home that belongs to no cluster yet.
+  Node home() {
+    return new Node(new NodeId(new Id128(1, nodes.size() + 1)));
+  }
+
+  /// The first master, leading and open.
+  Node found() {
+    Node node = home();
+    Enrollment.found(node.settings(), CLUSTER, lineage, Set.of(Role.MASTER), TestKeys.ring(), node);
+    return node.start().lead().awaitOpen();
+  }
+
+  /// A further node, open.
+  Node join(Node leader, Role role) {
+    Node node = home();
+    node.join(leader.token(role));
+    return node.start().awaitOpen();
+  }
+
+  Addresses freeAddresses() {
+    while (true) {
+      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.ofLiteral(HOST))) {
+        if (ports.add(socket.getLocalPort())) {
+          return new Addresses(HOST, socket.getLocalPort(), ports.size(), 0, 0);
+        }
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  static void await(String what, BooleanSupplier condition) {
+    long endNanos = Clock.system().nanoTime() + LONG.toNanos();
+    while (!condition.getAsBoolean()) {
+      assertThat(endNanos - Clock.system().nanoTime()).as("time left until %s", what).isPositive();
+      Waits.pause(what, Duration.ofMillis(20));
+    }
+  }
+
+  @Override
+  public void close() {
+    nodes.forEach(Node::stop);
+  }
+
+  /// A home, the process that runs on it, and the clock of its machine.
+  final class Node implements Clock {
+    final NodeId id;
+    final Path home = folder.resolve("home" + nodes.size());
+    final AtomicLong aheadMillis = new AtomicLong();
+    final BlockingQueue<MillraceException> refusals = new LinkedBlockingQueue<>();
+    Addresses addresses = freeAddresses();
+    Map<String, String> labels = Map.of();
+    private @Nullable Membership membership;
+    private @Nullable Procedures procedures;
+    private @Nullable NodeKeeper keeper;
+
+    private Node(NodeId id) {
+      this.id = id;
+      nodes.add(this);
+    }
+
+    MemberSettings settings() {
+      return new MemberSettings(home, id, HOST, addresses, labels, "1.2.3", 6);
+    }
+
+    Enrollment.Joined join(String token) {
+      return Enrollment.join(settings(), token, Set.of(), this);
+    }
+
+    Node start() {
+      membership = Membership.open(settings(), TestKeys::ring, this);
+      procedures = new Procedures(membership);
+      membership.start(procedures, () -> USAGE, () -> 3, refusals::add);
+      return this;
+    }
+
+    Node awaitOpen() {
+      assertThat(membership().awaitOpen(LONG)).as("open").isTrue();
+      return this;
+    }
+
+    /// Ends the term of the last leader, and begins one here.
+    Node lead() {
+      await("it is a master", membership()::isMaster);
+      nodes.forEach(Node::follow);
+      keeper =
+          new NodeKeeper(
+              new FixedTerm(lineage, ++termCount, catalog, 0), membership(), lostAfter, this);
+      return this;
+    }
+
+    private void follow() {
+      Optional.ofNullable(keeper).ifPresent(NodeKeeper::close);
+      keeper = null;
+    }
+
+    Node stop() {
+      follow();
+      Optional.ofNullable(membership).ifPresent(Membership::close);
+      return this;
+    }
+
+    /// A copy of the home, at another address.
+    Node copy() throws IOException {
+      Node copy = new Node(id);
+      Files.createDirectories(copy.home);
+      for (String name : List.of("node-keys", "certificates", "start", "map")) {
+        Files.copy(home.resolve(name), copy.home.resolve(name));
+      }
+      return copy;
+    }
+
+    String token(Role role) {
+      return keeper().create(Set.of(role), 1, Duration.ofHours(3));
+    }
+
+    /// Another node, as this node's map has it.
+    Member sees(Node other) {
+      return membership().map().member(other.id).orElseThrow();
+    }
+
+    NodeStatus status(Node other) {
+      return keeper().nodes().stream()
+          .filter(node -> node.member().id().equals(other.id))
+          .findAny()
+          .orElseThrow();
+    }
+
+    Membership membership() {
+      return Objects.requireNonNull(membership);
+    }
+
+    Procedures procedures() {
+      return Objects.requireNonNull(procedures);
+    }
+
+    NodeKeeper keeper() {
+      return Objects.requireNonNull(keeper);
+    }
+
+    @Override
+    public long currentMillis() {
+      return Clock.system().currentMillis() + shiftMillis.get() + aheadMillis.get();
+    }
+
+    @Override
+    public long nanoTime() {
+      return Clock.system().nanoTime();
+    }
+  }
+}

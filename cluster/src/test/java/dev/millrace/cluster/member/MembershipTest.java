@@ -1,0 +1,398 @@
+package dev.millrace.cluster.member;
+
+import static dev.millrace.cluster.member.Lab.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Id128;
+import dev.millrace.cluster.member.Lab.Node;
+import dev.millrace.model.ClusterId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.StoredRegistry;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.member.Enrollment;
+import dev.millrace.net.member.Entropy;
+import dev.millrace.net.messenger.Members;
+import dev.millrace.net.messenger.Receiver;
+import dev.millrace.net.messenger.Self;
+import dev.millrace.net.messenger.ZmqMessenger;
+import dev.millrace.net.trust.Credential;
+import dev.millrace.net.trust.Identity;
+import dev.millrace.net.trust.PeerTrust;
+import dev.millrace.testkit.MemoryCatalog;
+import dev.millrace.testkit.TestKeys;
+import dev.millrace.wire.member.Certificates;
+import dev.millrace.wire.member.Hello;
+import dev.millrace.wire.member.NodeKeys;
+import dev.millrace.wire.member.NodeStart;
+import dev.millrace.wire.member.Probe;
+import dev.millrace.wire.member.Ready;
+import dev.millrace.wire.message.Call;
+import dev.millrace.wire.message.Message;
+import dev.millrace.wire.message.MessageType;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.peer.ControlCall;
+import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.peer.Service;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Nodes and their leader, over real sockets.
+final class MembershipTest {
+  private static final Procedure<Bytes, Bytes> ORDER =
+      new Procedure<>(Service.ORDERS, "repeat", Codec.BYTES, Codec.BYTES);
+
+  private final Lab lab;
+  private final Node first;
+
+  MembershipTest(@TempDir Path folder) {
+    lab = new Lab(folder);
+    first = lab.found();
+  }
+
+  @AfterEach
+  void close() {
+    lab.close();
+  }
+
+  private static boolean trusts(Node judge, X509Certificate authority, Node other) {
+    try {
+      new PeerTrust(authority, judge, identity -> identity.isIn(judge.membership().map()))
+          .checkClientTrusted(other.membership().ownKey().getCertificateChain("own"), "EC");
+      return true;
+    } catch (CertificateException _) {
+      return false;
+    }
+  }
+
+  private static Bytes order(Node from, Node to, Bytes content) {
+    return from.membership()
+        .messenger()
+        .ask(
+            Identity.of(Lab.CLUSTER, from.sees(to)),
+            new ControlCall(ORDER.path(), content).message(),
+            Lab.LONG)
+        .body();
+  }
+
+  private static boolean holdsSecrets(Node node) {
+    try {
+      return Certificates.FILE
+          .read(Files.readAllBytes(node.home.resolve("certificates")))
+          .hasSecrets();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void aNodeJoinsReportsAndTakesOrdersButWritesNothingWhileIdle() {
+    Node node = lab.join(first, Role.STORAGE);
+    int commands = lab.catalog.executed().size();
+    node.procedures().serve(ORDER, (_, content) -> content);
+    Bytes content = Entropy.secret();
+
+    assertThat(order(first, node, content)).isEqualTo(content);
+    assertThatThrownBy(() -> order(node, first, content))
+        .hasMessageContaining("roles do not allow");
+    await(
+        "a pulse was echoed",
+        () ->
+            first.status(node).contact().byPulse()
+                && first.status(node).contact().roundTrip().isPositive());
+    assertThat(first.status(node))
+        .extracting(
+            NodeStatus::usage,
+            NodeStatus::version,
+            NodeStatus::format,
+            status -> status.contact().busy())
+        .containsExactly(Lab.USAGE, "1.2.3", 6, 3);
+    assertThat(trusts(first, first.membership().root(), node)).isTrue();
+    assertThat(trusts(first, first.membership().mastersAuthority(), node)).isFalse();
+    assertThat(holdsSecrets(node)).isFalse();
+    assertThat(lab.catalog.executed()).hasSize(commands);
+  }
+
+  @Test
+  void aRefusedNodeIsToldWhyAndCanJoinLater() {
+    String token = first.token(Role.STORAGE);
+    Node node = lab.home();
+    node.addresses = first.addresses;
+    assertThatThrownBy(() -> node.join(token)).hasMessageContaining("is running at its address");
+    assertThat(Enrollment.isMember(node.home)).isFalse();
+
+    node.addresses = lab.freeAddresses();
+    lab.catalog.loseReplies(1);
+    assertThat(node.join(token).roles()).containsExactly(Role.STORAGE);
+    assertThat(first.sees(node).liveness()).isEqualTo(Liveness.JOINING);
+    assertThatThrownBy(() -> lab.home().join(token)).hasMessageContaining("it is used up");
+
+    lab.shiftMillis.set(Duration.ofDays(1).toMillis()); // The port is closed to strangers by now.
+    assertThatThrownBy(() -> lab.home().join(token)).hasMessageContaining("it expired at");
+  }
+
+  @Test
+  void aNodeOfAnotherClusterCannotJoin() {
+    Node other = lab.home();
+    Enrollment.found(
+        other.settings(),
+        new ClusterId(new Id128(8, 8)),
+        1,
+        Set.of(Role.MASTER),
+        TestKeys.ring(),
+        other);
+
+    assertThatThrownBy(() -> other.join(first.token(Role.STORAGE)))
+        .hasMessageContaining("this home belongs to cluster");
+    assertThat(first.keeper().list()).hasSize(1);
+  }
+
+  @Test
+  void aCopiedHomeIsRefusedAndTheNodeGoesOn() throws IOException {
+    Node node = lab.join(first, Role.STORAGE);
+    node.procedures().serve(ORDER, (_, content) -> content);
+    Node copy = node.copy();
+
+    assertThatThrownBy(copy.start()::awaitOpen)
+        .hasMessageContainingAll("is a copy", node.addresses.control().toString());
+    assertThat(order(first, node, Bytes.EMPTY)).isEqualTo(Bytes.EMPTY);
+
+    node.stop().start().awaitOpen().stop();
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(copy.stop().start()::awaitOpen).hasMessageContaining("an older copy");
+    }
+    assertThat(first.sees(node).generation()).isEqualTo(2);
+  }
+
+  @Test
+  void aNodeStartsWhenNoFileCanBeCreated() throws IOException {
+    Files.createDirectories(first.home.resolve("start.new/in-the-way"));
+
+    first.stop().start().lead().awaitOpen().stop().start().lead().awaitOpen();
+
+    assertThat(first.sees(first).generation()).isEqualTo(3);
+  }
+
+  @Test
+  void aDamagedFileIsNamed() throws IOException {
+    Path file = first.stop().home.resolve("node-keys");
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[50] ^= 1;
+    Files.write(file, bytes);
+
+    assertThatThrownBy(first::start).hasMessageContainingAll(file.toString(), "damaged");
+  }
+
+  @Test
+  void aLostNodeComesBackAtAnotherAddressWithItsLabels() {
+    lab.lostAfter = Duration.ofMillis(1500);
+    Node node = lab.home();
+    node.labels = Map.of("rack", "left");
+    node.join(first.lead().token(Role.STORAGE));
+    node.start().awaitOpen().stop();
+    await("it is lost", () -> first.sees(node).liveness() == Liveness.LOST);
+    assertThat(first.keeper().problems())
+        .anyMatch(problem -> problem.remedy().contains(node.id.brief()));
+
+    node.addresses = lab.freeAddresses();
+    node.labels = Map.of("zone", "north");
+    node.start().awaitOpen();
+
+    assertThat(first.sees(node).addresses()).isEqualTo(node.addresses);
+    assertThat(first.sees(node).domain()).startsWith("north/left/");
+  }
+
+  @Test
+  void theOnlyMasterIsFoundAtAnotherAddress() {
+    Node node = lab.join(first, Role.STORAGE);
+    first.stop().addresses = lab.freeAddresses();
+
+    first.start().lead().awaitOpen();
+
+    await(
+        "the node has come",
+        () ->
+            first.sees(node).liveness() == Liveness.OPEN
+                && node.sees(first).addresses().equals(first.addresses));
+  }
+
+  @Test
+  void aRunningNodeBecomesAMasterAndLeads() {
+    Node second = lab.join(first, Role.GATEWAY);
+    String token = first.token(Role.STORAGE);
+    first.keeper().setRoles(second.id, Set.of(Role.MASTER));
+    await(
+        "the follower has a session",
+        () -> second.membership().reception().session(first.sees(first)).isPresent());
+
+    second.lead();
+    assertThat(trusts(first, first.membership().mastersAuthority(), second)).isTrue();
+    assertThat(second.membership().tokenSecret()).isEqualTo(first.membership().tokenSecret());
+    assertThat(lab.home().join(token).cluster()).as("through a follower").isEqualTo(Lab.CLUSTER);
+
+    second.keeper().setRoles(first.id, Set.of(Role.STORAGE));
+    await("the former master has no secrets", () -> !holdsSecrets(first));
+    assertThatThrownBy(() -> second.keeper().remove(second.id))
+        .hasMessageContaining("leading master");
+  }
+
+  @Test
+  void aNodeFindsMastersThatItNeverHeardOfAndARemovedOneIsTold() {
+    lab.join(first, Role.STORAGE);
+    Node sleeper = lab.join(first, Role.STORAGE).stop();
+    Node second = lab.join(first, Role.MASTER).lead();
+    second.keeper().remove(first.id);
+
+    await("the removed node is told", () -> !first.refusals.isEmpty());
+    assertThat(first.stop().refusals.remove()).hasMessageContaining("it was removed");
+    assertThatThrownBy(first.start()::awaitOpen).hasMessageContaining("it was removed");
+    first.stop();
+
+    assertThat(sleeper.start().awaitOpen().membership().map().leader()).contains(second.id);
+  }
+
+  @Test
+  void certificatesAreRenewedAfterThirtyDaysOffAndWhileRunning() {
+    Node node = lab.join(first, Role.STORAGE).stop();
+    X509Certificate root = first.stop().membership().root();
+    lab.shiftMillis.set(Duration.ofDays(30).toMillis());
+    assertThat(trusts(first, root, node)).isFalse();
+
+    node.start();
+    assertThat(trusts(node, root, first.start())).as("without a leader").isTrue();
+    first.lead();
+    assertThat(trusts(first, root, node.awaitOpen())).isTrue();
+
+    Credential ofNode = node.membership().ownKey().newest();
+    Credential ofMaster = first.awaitOpen().membership().ownKey().newest();
+    lab.shiftMillis.addAndGet(Duration.ofHours(13).toMillis());
+    await(
+        "both are renewed",
+        () ->
+            !node.membership().ownKey().newest().equals(ofNode)
+                && !first.membership().ownKey().newest().equals(ofMaster));
+    assertThat(trusts(node, node.membership().mastersAuthority(), first)).isTrue();
+  }
+
+  @Test
+  void aClockThatDriftsIsReportedAndRefusedAtTheNextStart() {
+    Node node = lab.join(first, Role.STORAGE);
+    node.aheadMillis.set(Duration.ofHours(1).toMillis());
+
+    await(
+        "it is reported",
+        () ->
+            first.keeper().problems().stream()
+                .anyMatch(problem -> problem.what().startsWith("the clock of node")));
+    await(
+        "the node knows the leader's time",
+        () ->
+            Math.abs(node.membership().leaderMillis() - first.currentMillis())
+                < Lab.LONG.toMillis());
+    assertThatThrownBy(node.stop().start()::awaitOpen).hasMessageContaining("its clock differs");
+  }
+
+  @Test
+  void aRestoredCatalogNeitherForgetsNorBringsBackANode() {
+    Node stolen = lab.join(first, Role.STORAGE).stop();
+    first.token(Role.MASTER);
+    StoredRegistry backup = lab.catalog.query(new CatalogQuery.GetRegistry());
+    first.keeper().remove(stolen.id);
+    Node late = lab.join(first, Role.STORAGE);
+    first.stop();
+
+    lab.catalog = new MemoryCatalog(first);
+    lab.catalog.execute(new CatalogCommand.SetRegistry(0, backup));
+    lab.lineage = 2;
+    first.start().lead().awaitOpen();
+
+    await(
+        "the later node is back",
+        () ->
+            late.membership().map().lineage() == 2 && first.sees(late).liveness() == Liveness.OPEN);
+    assertThatThrownBy(stolen.start()::awaitOpen).hasMessageContaining("it was removed");
+    assertThat(first.keeper().list()).isEmpty();
+  }
+
+  @Test
+  void aNodeWithoutUdpStaysOpenAndNoStepOfTheHandshakeCanBeSkippedOrRepeated() throws IOException {
+    Node node = lab.home();
+    node.join(first.token(Role.STORAGE));
+    NodeKeys keys = NodeKeys.FILE.read(Files.readAllBytes(node.home.resolve("node-keys")));
+    Self self =
+        new Self(Identity.of(Lab.CLUSTER, first.sees(node)), keys.curveSecret(), Self.NOT_GRANTED);
+    Identity master = Identity.of(Lab.CLUSTER, first.sees(first));
+    Hello hello =
+        new Hello(
+            Call.VERSION,
+            Call.VERSION + 1,
+            node.currentMillis(),
+            keys.tlsPublic(),
+            node.addresses,
+            Map.of(),
+            new Hello.Return(new NodeStart(1, Entropy.secret(), false), 1));
+    Ready ready = new Ready(Entropy.secret(), 9, 1, "", 6, Lab.USAGE);
+    AnswersProbes receiver = new AnswersProbes();
+    try (ZmqMessenger messenger =
+        new ZmqMessenger(self, Optional.empty(), receiver, receiver, node)) {
+      messenger.connect(Map.of(master, first.addresses.control().resolve()));
+      UnaryOperator<Message> carrier = message -> messenger.ask(master, message, Lab.LONG);
+      assertThatThrownBy(() -> Ready.DIALOG.ask(ready, carrier))
+          .hasMessageContaining("not granted");
+      assertThatThrownBy(() -> carrier.apply(Message.of(MessageType.HELLO, Bytes.EMPTY)))
+          .hasMessageContaining("damaged");
+      messenger.granted(Hello.DIALOG.ask(hello, carrier).generation());
+      Ready.DIALOG.ask(ready, carrier);
+      assertThatThrownBy(() -> Ready.DIALOG.ask(ready, carrier))
+          .hasMessageContaining("without a WELCOME");
+      Hello.Introduction asMaster = new Hello.Introduction(first.id, master.curveKey(), hello);
+      assertThatThrownBy(() -> Hello.INTRODUCE.ask(asMaster, carrier))
+          .hasMessageContaining("does not lead");
+
+      await(
+          "it is open by its answers",
+          () ->
+              !first.status(node).contact().byPulse()
+                  && first.sees(node).liveness() == Liveness.OPEN);
+    }
+  }
+
+  private static final class AnswersProbes implements Members, Receiver {
+    @Override
+    public Message answer(Identity from, Message request, Duration within) {
+      return Probe.DIALOG.answer(
+          request, probe -> new Probe.Report(1, probe.clockMillis(), 0, Lab.USAGE));
+    }
+
+    @Override
+    public Message greet(Identity claimed, Message hello) {
+      throw new AssertionError("it does not listen");
+    }
+
+    @Override
+    public Optional<Identity> withKey(Bytes curveKey) {
+      return Optional.empty();
+    }
+
+    @Override
+    public boolean mayOthersJoin() {
+      return false;
+    }
+  }
+}
