@@ -83,4 +83,9 @@ public record CatalogConfig(
     return new CatalogConfig(
         folder, self, voters, clock, ids, freeReserveBytes, entries, bytes, interval);
   }
+
+  /// The same for a master of a cluster.
+  public CatalogConfig withRecordedVoters() {
+    return new CatalogConfig(folder, self, Voters.RECORDED, clock, ids, freeReserveBytes, checkpointEntries, checkpointBytes, checkpointInterval);
+  }
 }

@@ -7,9 +7,9 @@ import dev.millrace.base.Text;
 
 /// The name under which a node votes in the catalog's Raft group.
 ///
-/// @param incarnation one more each time the node begins with another log than it had. So a master
+/// @param incarnation higher each time the node begins with another log than it had. So a master
 ///   that lost what it once acknowledged never votes under its old name. From 1
-public record MasterId(NodeId node, int incarnation) {
+public record MasterId(NodeId node, long incarnation) {
   public MasterId {
     Check.that(incarnation > 0, "incarnation %d", incarnation);
   }
@@ -20,7 +20,7 @@ public record MasterId(NodeId node, int incarnation) {
   public static MasterId parse(String text) {
     int dash = text.indexOf('-');
     try {
-      int incarnation = Integer.parseInt(text.substring(dash + 1));
+      long incarnation = Long.parseLong(text.substring(dash + 1));
       if (dash > 0 && incarnation > 0) {
         return new MasterId(NodeId.parse(text.substring(0, dash)), incarnation);
       }

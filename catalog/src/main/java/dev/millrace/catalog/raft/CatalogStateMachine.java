@@ -1,5 +1,12 @@
 package dev.millrace.catalog.raft;
 
+import java.time.Duration;
+import java.util.Collection;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import dev.millrace.base.Clock;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.rocks.RocksTables;
 import dev.millrace.catalog.state.CatalogCore;
@@ -53,6 +60,10 @@ final class CatalogStateMachine extends BaseStateMachine {
   private final AtomicLong bytesSinceCheckpoint = new AtomicLong();
   private volatile Set<Thread> otherLogWriters = Set.of();
   private volatile Set<Thread> logWriters = Set.of();
+  private final Object progress = new Object();
+  private volatile Quorum quorum = Quorum.ALONE;
+  private volatile LongSupplier currentTerm = () -> PendingEntry.ANY_TERM;
+  private volatile @Nullable Throwable failure;
   private volatile RocksTables tables;
   private CatalogCore core;
   private volatile long checkpointIndex = -1;
@@ -75,6 +86,47 @@ final class CatalogStateMachine extends BaseStateMachine {
     this.onDurable = onDurable;
     this.onAnswered = onAnswered;
     this.onFailure = onFailure;
+  }
+
+  /// Names who hears of changes of the leader and the voters. To be called before Ratis starts.
+  void reportTo(Quorum listener) {
+    quorum = listener;
+  }
+
+  /// To be called when Ratis has started.
+  void started(LongSupplier term) {
+    currentTerm = term;
+    Set<Thread> own = new HashSet<>(logWritersOfThisName());
+    own.removeAll(otherLogWriters);
+    logWriters = Set.copyOf(own);
+  }
+
+  /// Why it can't go on.
+  Optional<Throwable> failure() {
+    return Optional.ofNullable(failure);
+  }
+
+  /// Waits until the tables hold an entry.
+  ///
+  /// @return false when the time was over first
+  boolean awaitApplied(long index, Duration atMost) throws InterruptedException {
+    long endNanos = Clock.system().nanoTime() + atMost.toNanos();
+    synchronized (progress) {
+      while (tables.applied().index() < index) {
+        long leftNanos = endNanos - Clock.system().nanoTime();
+        if (leftNanos <= 0) {
+          return false;
+        }
+        TimeUnit.NANOSECONDS.timedWait(progress, leftNanos);
+      }
+      return true;
+    }
+  }
+
+  private void progressed() {
+    synchronized (progress) {
+      progress.notifyAll();
+    }
   }
 
   RocksTables tables() {
@@ -131,7 +183,6 @@ final class CatalogStateMachine extends BaseStateMachine {
   public void pause() {
     if (getLifeCycleState() == LifeCycle.State.RUNNING) {
       getLifeCycle().transition(LifeCycle.State.PAUSING);
-      tables.close();
       getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
   }
@@ -139,11 +190,15 @@ final class CatalogStateMachine extends BaseStateMachine {
   /// After a snapshot was installed: the tables are taken from it.
   @Override
   public void reinitialize() throws IOException {
-    CheckpointFolder.Found latest = checkpoints.latest().orElseThrow();
-    tables.close();
-    Disk.deleteTree(database);
-    Disk.copyFolder(latest.path(), database);
-    tables = new RocksTables(database);
+    try {
+      tables = checkpoints.replace(tables, database);
+    } catch (IOException | MillraceException e) {
+      stop(e);
+      throw e;
+    }
+    LOG.info("event=catalog-checkpoint-installed index={}", tables.applied().index());
+    bytesSinceCheckpoint.set(0);
+    progressed();
     core = new CatalogCore(tables);
     loadCheckpointMark();
     if (getLifeCycleState() == LifeCycle.State.PAUSED) {
@@ -167,6 +222,16 @@ final class CatalogStateMachine extends BaseStateMachine {
     return transaction;
   }
 
+  /// Keeps an entry of an earlier term out of the log. Ratis holds its term still during this call.
+  @Override
+  public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
+    if (transaction.getStateMachineContext() instanceof PendingEntry own
+        && own.term() != PendingEntry.ANY_TERM && own.term() != currentTerm.getAsLong()) {
+      throw new StateMachineException("term " + own.term() + " is over", /* leaderShouldStepDown= */ false);
+    }
+    return transaction;
+  }
+
   @Override
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     LogEntryProto logged = transaction.getLogEntry();
@@ -182,6 +247,7 @@ final class CatalogStateMachine extends BaseStateMachine {
       List<CatalogCore.Outcome> outcomes = core.apply(at, entry);
       bytesSinceCheckpoint.addAndGet(body.size());
       updateLastAppliedTermIndex(at.term(), at.index());
+ progressed();
       if (own != null) {
         own.answer(outcomes);
         onAnswered.accept(own);
@@ -196,8 +262,14 @@ final class CatalogStateMachine extends BaseStateMachine {
   private void failed(Throwable failure, long index) {
     LOG.error(
         "event=catalog-entry-failed index={} reason=\"{}\"", index, failure.toString(), failure);
-    leaderReady.completeExceptionally(failure);
-    onFailure.accept(failure);
+    stop(failure);
+  }
+
+  private void stop(Throwable cause) {
+    failure = cause;
+    leaderReady.completeExceptionally(cause);
+    onFailure.accept(cause);
+    quorum.roleChanged();
   }
 
   @Override
@@ -205,6 +277,8 @@ final class CatalogStateMachine extends BaseStateMachine {
     try {
       core.skip(new Applied(term, index));
       super.notifyTermIndexUpdated(term, index);
+ progressed();
+ quorum.roleChanged();
     } catch (MillraceException e) {
       failed(e, index);
       throw e;
@@ -213,16 +287,28 @@ final class CatalogStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyLeaderReady() {
-    Set<Thread> own = new HashSet<>(logWritersOfThisName());
-    own.removeAll(otherLogWriters);
-    logWriters = Set.copyOf(own);
     leaderReady.complete(null);
+    quorum.roleChanged();
+  }
+
+  @Override
+  public void notifyNotLeader(Collection<TransactionContext> unanswered) {
+    quorum.roleChanged();
+  }
+
+  @Override
+  public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto voters) {
+    try {
+      quorum.votersChanged(LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(voters).build());
+    } catch (MillraceException e) {
+      failed(e, index);
+      throw e;
+    }
   }
 
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-    leaderReady.completeExceptionally(cause);
-    onFailure.accept(cause);
+    stop(cause);
   }
 
   /// Why the last checkpoint could not be taken.

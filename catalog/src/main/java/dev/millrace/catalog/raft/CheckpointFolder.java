@@ -1,5 +1,7 @@
 package dev.millrace.catalog.raft;
 
+import java.util.function.LongSupplier;
+import java.io.File;
 import dev.millrace.catalog.rocks.RocksTables;
 import dev.millrace.catalog.state.CatalogTables.Applied;
 import java.io.IOException;
@@ -26,10 +28,26 @@ final class CheckpointFolder implements StateMachineStorage {
   private static final Pattern NAME = Pattern.compile("(\\d{1,19})_(\\d{1,19})");
   private static final String UNFINISHED = "unfinished";
 
+  /// Older checkpoints that are kept because they may be on their way to a follower.
+  private static final int PINNED = 2;
+
   private final Path folder;
+  private final Path incoming;
+  private volatile LongSupplier pinnedAbove = () -> Long.MAX_VALUE;
+
+  /// A leader asks for it before each message to a follower, also while a checkpoint is taken.
+  private volatile @Nullable SnapshotInfo described;
 
   CheckpointFolder(Path folder) {
-    this.folder = folder;
+    this.folder = folder.toAbsolutePath();
+    this.incoming = this.folder.resolveSibling("incoming");
+  }
+
+  /// Keeps older checkpoints that a follower may be receiving.
+  ///
+  /// @param index the last entry that all followers have, of those that answer
+  void pinAbove(LongSupplier index) {
+    pinnedAbove = index;
   }
 
   /// A finished checkpoint.
@@ -71,6 +89,7 @@ final class CheckpointFolder implements StateMachineStorage {
       Disk.deleteTree(unfinished);
     }
     Disk.syncFolder(folder);
+    described = null;
     return at;
   }
 
@@ -85,6 +104,60 @@ final class CheckpointFolder implements StateMachineStorage {
     return latest;
   }
 
+  /// Replaces the tables by the latest checkpoint, which a leader sent. The old tables stay open
+  /// until the new ones are verified.
+  ///
+  /// @throws MillraceException CORRUPT_CATALOG
+  synchronized RocksTables replace(RocksTables old, Path database) throws IOException {
+    Path received = latest().orElseThrow().path();
+    for (Path file : Disk.list(received)) {
+      if (isDigest(file)) {
+        Files.delete(file);
+      } else {
+        Disk.syncFile(file); // Ratis does not
+      }
+    }
+    Disk.syncFolder(received);
+    Disk.syncFolder(folder);
+    Path fresh = database.resolveSibling("db.new");
+    Disk.deleteTree(fresh);
+    Disk.copyFolder(received, fresh);
+    try (RocksTables trial = new RocksTables(fresh)) {
+      trial.verify();
+    }
+    old.close();
+    Disk.discard(database);
+    Files.move(fresh, database, StandardCopyOption.ATOMIC_MOVE);
+    dropIncoming(0);
+    return new RocksTables(database);
+  }
+
+  /// Ratis writes such a file beside each one that it receives.
+  private static boolean isDigest(Path file) {
+    return file.toString().endsWith(".md5");
+  }
+
+  /// Deletes what failed transfers left: Ratis makes a new folder for each try.
+  ///
+  /// @param kept how many of the newest stay, because they may still be under way
+  synchronized void dropIncoming(int kept) throws IOException {
+    List<Path> tries = new ArrayList<>(Disk.list(incoming));
+    tries.sort(Comparator.comparingLong(path -> path.toFile().lastModified()));
+    for (Path failed : tries.subList(0, Math.max(0, tries.size() - kept))) {
+      Disk.deleteTree(failed);
+    }
+  }
+
+  @Override
+  public File getSnapshotDir() {
+    return folder.toFile();
+  }
+
+  @Override
+  public File getTmpDir() {
+    return incoming.toFile();
+  }
+
   @Override
   public void init(RaftStorage storage) {}
 
@@ -95,6 +168,13 @@ final class CheckpointFolder implements StateMachineStorage {
 
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
+    SnapshotInfo known = described;
+    // Ratis replaces the whole folder when it has received a checkpoint.
+    boolean stillThere = known != null && Files.exists(folder.resolve(known.getTerm() + "_" + known.getIndex()));
+    return stillThere ? known : describe();
+  }
+
+  private synchronized @Nullable SnapshotInfo describe() {
     try {
       Optional<Found> latest = latest();
       if (latest.isEmpty()) {
@@ -102,9 +182,10 @@ final class CheckpointFolder implements StateMachineStorage {
       }
       List<FileInfo> files = new ArrayList<>();
       for (Path file : Disk.list(latest.get().path())) {
-        files.add(new FileInfo(file, null));
+        if (!isDigest(file)) { files.add(new FileInfo(file, null)); }
       }
-      return new FileListSnapshotInfo(files, latest.get().at().term(), latest.get().at().index());
+      described = new FileListSnapshotInfo(files, latest.get().at().term(), latest.get().at().index());
+ return described;
     } catch (IOException e) {
       throw Disk.failure(folder, e);
     }
@@ -117,8 +198,10 @@ final class CheckpointFolder implements StateMachineStorage {
       return;
     }
     List<Found> found = all();
+    long pinnedIndex = pinnedAbove.getAsLong();
+ int pinned = 0;
     for (Found old : found.subList(0, Math.max(0, found.size() - keep))) {
-      Disk.deleteTree(old.path());
+      if (old.at().index() > pinnedIndex && pinned < PINNED) { pinned++; } else { Disk.deleteTree(old.path()); }
     }
   }
 }

@@ -72,7 +72,8 @@ final class CommandBatcher {
   /// Executes a command: returns when it is durable in the log and was executed.
   ///
   /// @param atMost how long to wait
-  Object execute(CommandId id, CatalogCommand<?> command, Duration atMost) {
+  /// @param term as [PendingEntry#term]
+  Object execute(CommandId id, CatalogCommand<?> command, Duration atMost, long term) {
     byte[] encoded = EntryCodec.encode(id, command);
     if (encoded.length > RaftSettings.ENTRY_MAX_BYTES) {
       throw new MillraceException(
@@ -83,7 +84,7 @@ final class CommandBatcher {
               + RaftSettings.ENTRY_MAX_BYTES
               + " bytes: divide it");
     }
-    PendingCommand pending = new PendingCommand(id, command, encoded);
+    PendingCommand pending = new PendingCommand(id, command, encoded, term);
     synchronized (lock) {
       if (waiting.size() >= WAITING_COMMANDS || waitingBytes + encoded.length > WAITING_BYTES) {
         throw new MillraceException(
@@ -150,7 +151,8 @@ final class CommandBatcher {
       }
       List<PendingCommand> commands = new ArrayList<>(Math.min(waiting.size(), ENTRY_COMMANDS));
       long bytes = 0;
-      while (!waiting.isEmpty()
+      long term = waiting.element().term();
+      while (!waiting.isEmpty() && waiting.element().term() == term
           && commands.size() < ENTRY_COMMANDS
           && (commands.isEmpty() || bytes + waiting.element().sizeBytes() <= ENTRY_BYTES)) {
         PendingCommand next = waiting.remove();

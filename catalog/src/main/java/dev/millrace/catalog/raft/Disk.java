@@ -1,5 +1,7 @@
 package dev.millrace.catalog.raft;
 
+import java.nio.file.StandardCopyOption;
+import java.util.Objects;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import java.io.IOException;
@@ -117,8 +119,32 @@ final class Disk {
 
   private static void copy(Path file, Path target) throws IOException {
     Files.copy(file, target);
-    try (FileChannel channel = FileChannel.open(target, StandardOpenOption.WRITE)) {
+    syncFile(target);
+  }
+
+  static void syncFile(Path file) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.force(true);
+    }
+  }
+
+  /// Replaces a small file in one step, durably.
+  static void replace(Path file, byte[] content) throws IOException {
+    Path fresh = file.resolveSibling(file.getFileName() + ".new");
+    Files.write(fresh, content);
+    syncFile(fresh);
+    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    syncFolder(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+  }
+
+  /// Deletes a folder so that a crash leaves all or nothing under its name.
+  static void discard(Path folder) throws IOException {
+    Path doomed = folder.resolveSibling("discarded");
+    deleteTree(doomed);
+    if (Files.exists(folder)) {
+      Files.move(folder, doomed, StandardCopyOption.ATOMIC_MOVE);
+      syncFolder(Objects.requireNonNull(folder.toAbsolutePath().getParent()));
+      deleteTree(doomed);
     }
   }
 }

@@ -1,5 +1,7 @@
 package dev.millrace.catalog.raft;
 
+import dev.millrace.model.MasterId;
+import dev.millrace.wire.peer.MasterCalls.Seat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ErrorCode;
@@ -28,11 +30,15 @@ import java.util.zip.CRC32C;
 /// cluster 32 hex digits
 /// group   32 hex digits       the Raft group; a restored catalog has a new one
 /// node    32 hex digits
-/// state   MAKING | RESTORED | READY
+/// state   MAKING | FOUNDING | RESTORED | READY
 /// life    decimal             see [Lineage]; format 1 has no such line, and is the first
+/// incarnation decimal         see [MasterId]; only in format 3, which masters of a cluster write
 /// crc32c  8 hex digits        of all before this line
 /// ```
-record FolderIdentity(Id128 cluster, Id128 group, NodeId node, State state, long life) {
+///
+/// @param incarnation 0 outside a cluster
+record FolderIdentity(Id128 cluster, Id128 group, NodeId node, State state, long life, long incarnation) {
+  private static final String FORMAT_OF_MASTER = "millrace-catalog 3";
   private static final String FORMAT = "millrace-catalog 2";
   private static final String FORMAT_WITHOUT_LIFE = "millrace-catalog 1";
   private static final String NAME = "identity";
@@ -40,6 +46,8 @@ record FolderIdentity(Id128 cluster, Id128 group, NodeId node, State state, long
   enum State {
     /// The folder is being made: nothing in it was acknowledged.
     MAKING,
+    /// The log is that of an earlier group. All of it is yet to be executed; then it is dropped.
+    FOUNDING,
     /// The tables are those of another catalog, and the log that follows them is yet to be begun.
     RESTORED,
     /// The log is there.
@@ -48,15 +56,24 @@ record FolderIdentity(Id128 cluster, Id128 group, NodeId node, State state, long
 
   /// Of a folder that is new.
   static FolderIdentity fresh(IdSource ids, NodeId node, State state, long life) {
-    return new FolderIdentity(ids.timeOrdered(), ids.timeOrdered(), node, state, life);
+    return new FolderIdentity(ids.timeOrdered(), ids.timeOrdered(), node, state, life, 0);
   }
 
   FolderIdentity inState(State other) {
-    return new FolderIdentity(cluster, group, node, other, life);
+    return new FolderIdentity(cluster, group, node, other, life, incarnation);
   }
 
   FolderIdentity inLife(long other) {
-    return new FolderIdentity(cluster, group, node, state, other);
+    return new FolderIdentity(cluster, group, node, state, other, incarnation);
+  }
+
+  boolean inCluster() {
+    return incarnation > 0;
+  }
+
+  /// Only for a master of a cluster.
+  Seat seat() {
+    return new Seat(life, group, new MasterId(node, incarnation));
   }
 
   Lineage lineage() {
@@ -65,7 +82,7 @@ record FolderIdentity(Id128 cluster, Id128 group, NodeId node, State state, long
 
   private String text() {
     String lines =
-        FORMAT
+        (inCluster() ? FORMAT_OF_MASTER : FORMAT)
             + "\ncluster "
             + cluster
             + "\ngroup "
@@ -75,7 +92,7 @@ record FolderIdentity(Id128 cluster, Id128 group, NodeId node, State state, long
             + "\nstate "
             + state
             + "\nlife "
-            + life
+            + life + (inCluster() ? "\nincarnation " + incarnation : "")
             + "\n";
     return lines + "crc32c " + crc(lines) + "\n";
   }
@@ -110,7 +127,8 @@ record FolderIdentity(Id128 cluster, Id128 group, NodeId node, State state, long
     if (end < 0 || !text.substring(end).equals("crc32c " + crc(text.substring(0, end)) + "\n")) {
       throw corrupt(file);
     }
-    boolean withLife = lines[0].equals(FORMAT);
+    boolean ofMaster = lines[0].equals(FORMAT_OF_MASTER);
+    boolean withLife = ofMaster || lines[0].equals(FORMAT);
     if (!withLife && !lines[0].equals(FORMAT_WITHOUT_LIFE)) {
       throw new MillraceException(
           ErrorCode.HOME_VERSION,
@@ -120,7 +138,7 @@ record FolderIdentity(Id128 cluster, Id128 group, NodeId node, State state, long
               + Text.printable(lines[0])
               + "' is of another version of Millrace: use that version");
     }
-    if (lines.length != (withLife ? 8 : 7)) {
+    if (lines.length != 7 + (withLife ? 1 : 0) + (ofMaster ? 1 : 0)) {
       throw corrupt(file);
     }
     return Optional.of(
@@ -129,7 +147,7 @@ record FolderIdentity(Id128 cluster, Id128 group, NodeId node, State state, long
             Id128.parse(value(lines[2])),
             NodeId.parse(value(lines[3])),
             State.valueOf(value(lines[4])),
-            withLife ? Long.parseLong(value(lines[5])) : Lineage.FIRST_LIFE));
+            withLife ? Long.parseLong(value(lines[5])) : Lineage.FIRST_LIFE, ofMaster ? Long.parseLong(value(lines[6])) : 0));
   }
 
   private static String value(String line) {
@@ -148,22 +166,8 @@ record FolderIdentity(Id128 cluster, Id128 group, NodeId node, State state, long
   /// Replaces what the folder says, durably.
   void write(Path folder) {
     Path file = file(folder);
-    Path fresh = folder.resolve(NAME + ".new");
     try {
-      try (FileChannel out =
-          FileChannel.open(
-              fresh,
-              StandardOpenOption.CREATE,
-              StandardOpenOption.WRITE,
-              StandardOpenOption.TRUNCATE_EXISTING)) {
-        ByteBuffer bytes = ByteBuffer.wrap(text().getBytes(UTF_8));
-        while (bytes.hasRemaining()) {
-          out.write(bytes);
-        }
-        out.force(true);
-      }
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      Disk.syncFolder(folder);
+      Disk.replace(file, text().getBytes(UTF_8));
     } catch (IOException e) {
       throw Disk.failure(file, e);
     }

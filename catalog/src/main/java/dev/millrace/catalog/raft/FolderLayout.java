@@ -35,7 +35,8 @@ final class FolderLayout {
     return checkpoints;
   }
 
-  private Path current(FolderIdentity identity) {
+  /// The folder of the log's segments, the vote and the voters.
+  Path current(FolderIdentity identity) {
     UUID group = new UUID(identity.group().high(), identity.group().low());
     return raft().resolve(group.toString()).resolve("current");
   }
@@ -57,6 +58,7 @@ final class FolderLayout {
           Files.createDirectories(raft());
           yield new Prepared(identity, false, new RocksTables(database()));
         }
+        case FOUNDING -> throw new IllegalStateException("bug: the founding was not finished");
         case RESTORED -> {
           Disk.deleteTree(raft());
           Files.createDirectories(raft());
@@ -99,6 +101,10 @@ final class FolderLayout {
                 + ", not to "
                 + config.self()
                 + ": give this node its own folder");
+      }
+      if (found.get().inCluster() && config.voters() == CatalogConfig.Voters.EMBEDDED) {
+        throw new MillraceException(ErrorCode.HOME_VERSION,
+            "catalog " + config.folder() + ": it belongs to a master of a cluster: start the node with 'millrace up'");
       }
       return found.get();
     }
@@ -154,6 +160,13 @@ final class FolderLayout {
       }
     }
     RocksTables tables = new RocksTables(database());
+    if (config.voters() == CatalogConfig.Voters.RECORDED && checkpoint.isPresent()
+        && checkpoint.get().at().index() > tables.applied().index()) {
+      // The process ended between receiving a checkpoint and using it.
+      try (RocksTables older = tables) {
+        tables = checkpoints.replace(older, database());
+      }
+    }
     boolean fits = false;
     try {
       if (log.isPresent()) {

@@ -141,6 +141,11 @@ final class FreeSpace {
     return freeBytes.get() < reserveBytes && unflushedBytes.getAsLong() > SHORTAGE_UNFLUSHED_BYTES;
   }
 
+  /// Whether ordinary commands are admitted.
+  boolean hasRoom() {
+ return freeBytes.get() >= reserveBytes;
+ }
+
   /// Whether a log that failed can be opened again.
   boolean enoughToStart() {
     makeRoomToStart();

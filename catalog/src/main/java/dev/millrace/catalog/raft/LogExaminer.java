@@ -1,5 +1,7 @@
 package dev.millrace.catalog.raft;
 
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import java.io.IOException;
@@ -75,6 +77,18 @@ final class LogExaminer {
       return new Finding(firstIndex, lastIndex, lastTerm);
     } catch (IOException e) {
       throw Disk.failure(folder, e);
+    }
+  }
+
+  /// Reads all entries of a log that was examined, in order.
+  void forEach(Consumer<LogEntryProto> reader) throws IOException {
+    for (Segment segment : segments()) {
+      SegmentFile file = new SegmentFile(segment.path());
+      int offset = file.headerLength();
+      while (offset < file.length() && file.entryAt(offset) instanceof SegmentFile.Entry entry) {
+        reader.accept(file.content(offset));
+        offset = entry.end();
+      }
     }
   }
 

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A log entry whose callers wait in this process.
 final class PendingEntry {
+  /// For commands that no term fences.
+  static final long ANY_TERM = 0;
+
   private final long callId;
   private final long timeMillis;
   private final List<PendingCommand> commands;
@@ -32,16 +35,23 @@ final class PendingEntry {
     return callId;
   }
 
+  /// The only term in which it may be appended, or [#ANY_TERM].
+  long term() {
+ return commands.getFirst().term;
+ }
+
   /// A command on its way, and its caller.
   static final class PendingCommand {
     private final CommandId id;
     private final CatalogCommand<?> command;
     private final byte[] encoded;
+ private final long term;
     private final CountDownLatch answered = new CountDownLatch(1);
     private final AtomicReference<@Nullable Answer> answer = new AtomicReference<>();
 
     /// @param encoded with its id
-    PendingCommand(CommandId id, CatalogCommand<?> command, byte[] encoded) {
+    PendingCommand(CommandId id, CatalogCommand<?> command, byte[] encoded, long term) {
+ this.term = term;
       this.id = id;
       this.command = command;
       this.encoded = encoded;
@@ -52,6 +62,8 @@ final class PendingEntry {
 
       record Failed(ErrorCode code, String message) implements Answer {}
     }
+
+long term() { return term; }
 
     int sizeBytes() {
       return encoded.length;

@@ -1,5 +1,6 @@
 package dev.millrace.catalog.raft;
 
+import org.rocksdb.Checkpoint;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
@@ -43,6 +44,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// While DOWN, commands and queries fail with the reason; a housekeeping thread tries again twice a
 /// second, except after damage, which a person must look at.
+///
+/// A [ReplicatedCatalog] uses one as its own copy, with another [Quorum]. That one stays DOWN: its
+/// owner decides under which name it may vote again.
 public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup {
   private static final Logger LOG = LoggerFactory.getLogger(RaftCatalog.class);
   private static final long HOUSEKEEPING_MILLIS = 500;
@@ -63,6 +67,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   }
 
   private final CatalogConfig config;
+  private final Quorum quorum;
   private final FolderLock folderLock;
   private final FreeSpace space;
   private final CommandBatcher batcher;
@@ -84,10 +89,14 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   /// @throws MillraceException HOME_IN_USE, HOME_VERSION, CONFIGURATION, CORRUPT_CATALOG,
   ///   CORRUPT_LOG, DISK_FULL, IO_ERROR
   public static RaftCatalog open(CatalogConfig config) {
+ return open(config, Quorum.ALONE);
+ }
+
+ static RaftCatalog open(CatalogConfig config, Quorum quorum) {
     FolderLock folderLock = FolderLock.take(config.folder());
     boolean opened = false;
     try {
-      RaftCatalog catalog = new RaftCatalog(config, folderLock);
+      RaftCatalog catalog = new RaftCatalog(config, quorum, folderLock);
       opened = true;
       return catalog;
     } finally {
@@ -97,7 +106,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     }
   }
 
-  private RaftCatalog(CatalogConfig config, FolderLock folderLock) {
+  private RaftCatalog(CatalogConfig config, Quorum quorum, FolderLock folderLock) {
+ this.quorum = quorum;
     this.config = config;
     this.folderLock = folderLock;
     this.space = new FreeSpace(config.folder(), config.freeReserveBytes(), this::unflushedBytes);
@@ -119,7 +129,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
 
   private State start() {
     RaftDivision division =
-        RaftDivision.open(config, batcher::entryDurable, this::answered, this::failed);
+        RaftDivision.open(config, quorum, batcher::entryDurable, this::answered, this::failed);
     return new State.Running(division);
   }
 
@@ -152,15 +162,20 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   }
 
   @Override
-  @SuppressWarnings("unchecked") // a command's outcome is of the type it names
   public <R> R execute(CommandId id, CatalogCommand<R> command, Duration atMost) {
+    return execute(id, command, atMost, PendingEntry.ANY_TERM);
+  }
+
+  /// @param term as [PendingEntry#term]
+  @SuppressWarnings("unchecked") // a command's outcome is of the type it names
+  <R> R execute(CommandId id, CatalogCommand<R> command, Duration atMost, long term) {
     try {
       running();
       space.admit(command);
     } catch (MillraceException e) {
       throw undecided(e);
     }
-    return (R) batcher.execute(id, command, atMost);
+    return (R) batcher.execute(id, command, atMost, term);
   }
 
   /// A failure before the command was sent. A code of kind USER would be taken for the command's
@@ -180,6 +195,19 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   @Override
   public Optional<NodeId> leader() {
     return Optional.of(config.self()); // it is the only one
+  }
+
+  RaftDivision division() {
+    return running().division();
+  }
+
+  /// Whether the disk has room for ordinary commands.
+  boolean hasRoom() {
+    return space.hasRoom();
+  }
+
+  private boolean inCluster() {
+    return config.voters() == CatalogConfig.Voters.RECORDED;
   }
 
   private State.Running running() {
@@ -216,8 +244,8 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   private static boolean failUndecided(PendingEntry entry) {
     return entry.fail(
         ErrorCode.TIMEOUT,
-        "catalog: its log failed while the change was under way: check whether it was made, then"
-            + " try again");
+        "catalog: its log failed or its leader changed while the change was under way: check"
+ + " whether it was made, then try again");
   }
 
   private void answered(PendingEntry entry) {
@@ -274,7 +302,11 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     switch (state) {
       case State.Running running -> {
         checkpointWhenDue(running.division());
-        if (executedBytes.get() > 0) {
+        if (inCluster()) {
+          // A follower is not asked before an entry comes, so it makes room for deletes in advance.
+          space.makeRoomToStart();
+        }
+        if (executedBytes.get() > 0 || inCluster()) {
           space.restoreReserve();
         }
       }
@@ -309,7 +341,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
         }
       }
       replace(down, new State.Down(null, down.why()));
-    } else if (!down.forGood() && space.enoughToStart()) {
+    } else if (!down.forGood() && !inCluster() && space.enoughToStart()) {
       State started = start();
       LOG.info("event=catalog-up folder={}", config.folder());
       replace(down, started);

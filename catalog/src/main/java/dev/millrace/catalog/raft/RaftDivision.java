@@ -1,5 +1,6 @@
 package dev.millrace.catalog.raft;
 
+import org.apache.ratis.util.ExitUtils;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -47,7 +48,6 @@ final class RaftDivision implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftDivision.class);
   private static final long START_SECONDS = 20;
   private static final long CHECKPOINT_SECONDS = 600;
-  private static final int VOTERS = 1;
 
   private final CheckpointFolder checkpoints;
   private final CatalogStateMachine machine;
@@ -61,7 +61,7 @@ final class RaftDivision implements AutoCloseable {
   private final AtomicLong lastAnswered = new AtomicLong();
   private final AtomicLong otherCalls = new AtomicLong(Long.MIN_VALUE);
 
-  /// Starts a server and waits until it leads.
+  /// Starts a server and, if it is known to be the only voter, waits until it leads.
   ///
   /// @param onDurable hears of each entry of this process that is on the disk and about to be
   ///   executed
@@ -69,7 +69,7 @@ final class RaftDivision implements AutoCloseable {
   /// @param onFailure hears of a failure after which this division is of no use
   /// @throws MillraceException CORRUPT_CATALOG, CORRUPT_LOG, HOME_VERSION, DISK_FULL, IO_ERROR
   static RaftDivision open(
-      CatalogConfig config,
+      CatalogConfig config, Quorum quorum,
       Consumer<PendingEntry> onDurable,
       Consumer<PendingEntry> onAnswered,
       Consumer<Throwable> onFailure) {
@@ -78,7 +78,7 @@ final class RaftDivision implements AutoCloseable {
     boolean opened = false;
     try {
       RaftDivision division =
-          new RaftDivision(config, layout, prepared, onDurable, onAnswered, onFailure);
+          new RaftDivision(config, quorum, layout, prepared, onDurable, onAnswered, onFailure);
       layout.ready(prepared);
       opened = true;
       return division;
@@ -91,7 +91,7 @@ final class RaftDivision implements AutoCloseable {
 
   private RaftDivision(
       CatalogConfig config,
-      FolderLayout layout,
+Quorum quorum, FolderLayout layout,
       FolderLayout.Prepared prepared,
       Consumer<PendingEntry> onDurable,
       Consumer<PendingEntry> onAnswered,
@@ -113,16 +113,17 @@ final class RaftDivision implements AutoCloseable {
     group =
         RaftGroupId.valueOf(
             new UUID(prepared.identity().group().high(), prepared.identity().group().low()));
-    peer = RaftPeerId.valueOf(config.self().toString());
+    machine.reportTo(quorum);
+    RaftPeer self = quorum.self(prepared.identity());
+    peer = self.getId();
+    boolean alone = quorum.beginsAlone(prepared.identity());
     RaftServer made = null;
     boolean started = false;
     try {
       made =
-          RaftServer.newBuilder()
-              .setServerId(peer)
-              .setGroup(RaftGroup.valueOf(group, RaftPeer.newBuilder().setId(peer).build()))
-              .setProperties(
-                  RaftSettings.properties(layout.raft(), VOTERS, config.checkpointEntries()))
+quorum.server(RaftSettings.properties(layout.raft(), config.checkpointEntries()), prepared.logIsThere())
+ .setServerId(peer)
+ .setGroup(RaftGroup.valueOf(group, alone ? List.of(self) : List.of()))
               .setStateMachine(machine)
               .setOption(
                   prepared.logIsThere()
@@ -133,7 +134,8 @@ final class RaftDivision implements AutoCloseable {
       server = made;
       division = made.getDivision(group);
       submitter = division instanceof RaftClientAsynchronousProtocol direct ? direct : server;
-      awaitLeadership(layout.raft());
+machine.started(division.getInfo()::getCurrentTerm);
+ if (alone) { awaitLeadership(layout.raft()); }
       started = true;
     } catch (IOException e) {
       throw Disk.failure(layout.raft(), e);
@@ -153,6 +155,13 @@ final class RaftDivision implements AutoCloseable {
     Throwable first = why;
     while (first instanceof CompletionException && first.getCause() != null) {
       first = first.getCause();
+    }
+    if (Disk.full(first)) {
+      return RaftCatalog.asMillrace(raft, first);
+    }
+    if (first instanceof ExitUtils.ExitException) {
+      return new MillraceException(ErrorCode.CONFIGURATION,
+          "catalog: its Raft port can't be opened (" + first.getCause() + "): end what uses it, or set cluster.raft-port", why);
     }
     if (first instanceof OutOfMemoryError) {
       return new MillraceException(
@@ -196,6 +205,14 @@ final class RaftDivision implements AutoCloseable {
     return machine.tables();
   }
 
+  RaftServer.Division raft() {
+    return division;
+  }
+
+  CheckpointFolder checkpoints() {
+    return checkpoints;
+  }
+
   Lineage lineage() {
     return lineage;
   }
@@ -235,7 +252,7 @@ final class RaftDivision implements AutoCloseable {
     }
   }
 
-  private static CompletableFuture<Void> outcome(RaftClientReply reply) {
+  static CompletableFuture<Void> outcome(RaftClientReply reply) {
     return reply.isSuccess()
         ? CompletableFuture.completedFuture(null)
         : CompletableFuture.failedFuture(

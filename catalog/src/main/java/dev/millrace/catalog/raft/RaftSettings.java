@@ -27,7 +27,7 @@ final class RaftSettings {
   private static final long QUEUE_BYTES = 64 * ByteUnits.MIB;
   private static final int CACHED_SEGMENTS = 1;
   private static final int FIRST_ELECTION_MILLIS = 5;
-  private static final int PAUSE_MAX_DAYS = 365;
+  private static final TimeDuration PAUSE_MAX = TimeDuration.valueOf(365, TimeUnit.DAYS);
   private static final int RETRY_CACHE_SECONDS = 5;
 
   static {
@@ -38,25 +38,19 @@ final class RaftSettings {
 
   private RaftSettings() {}
 
-  static RaftProperties properties(Path raftFolder, int voters, long checkpointEntries) {
+  static RaftProperties properties(Path raftFolder, long checkpointEntries) {
     RaftProperties properties = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(properties, List.of(raftFolder.toFile()));
     RaftServerConfigKeys.setRemovedGroupsDir(
         properties, raftFolder.resolveSibling("raft-removed").toFile());
     log(properties);
     snapshots(properties, checkpointEntries);
-    // A leader that was cut off must not answer with old state.
-    RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     // A server that was suspended (SIGSTOP, a sleeping laptop) goes on; by default it closes itself
     // for good after 60 s.
-    TimeDuration pauseMax = TimeDuration.valueOf(PAUSE_MAX_DAYS, TimeUnit.DAYS);
-    RaftServerConfigKeys.setCloseThreshold(properties, pauseMax);
+    RaftServerConfigKeys.setCloseThreshold(properties, PAUSE_MAX);
     // Each call names the last answered one, which is then forgotten; this is for the others.
     RaftServerConfigKeys.RetryCache.setExpiryTime(
         properties, TimeDuration.valueOf(RETRY_CACHE_SECONDS, TimeUnit.SECONDS));
-    if (voters == 1) {
-      alone(properties, pauseMax);
-    }
     return properties;
   }
 
@@ -94,13 +88,13 @@ final class RaftSettings {
 
   /// A single voter need not listen for others before it elects itself, nor step down for a pause
   /// in which no one else could have been elected.
-  private static void alone(RaftProperties properties, TimeDuration pauseMax) {
+  static void alone(RaftProperties properties) {
     TimeDuration soon = TimeDuration.valueOf(FIRST_ELECTION_MILLIS, TimeUnit.MILLISECONDS);
     TimeDuration bitLater = TimeDuration.valueOf(2 * FIRST_ELECTION_MILLIS, TimeUnit.MILLISECONDS);
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, soon);
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, bitLater);
-    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, pauseMax);
-    RaftServerConfigKeys.setSleepDeviationThreshold(properties, pauseMax);
+    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, PAUSE_MAX);
+    RaftServerConfigKeys.setSleepDeviationThreshold(properties, PAUSE_MAX);
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, false);
     RaftConfigKeys.Rpc.setType(properties, new LocalRpcType());
   }

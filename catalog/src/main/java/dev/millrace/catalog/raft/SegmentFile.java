@@ -1,5 +1,6 @@
 package dev.millrace.catalog.raft;
 
+import java.io.ByteArrayInputStream;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
@@ -223,5 +224,10 @@ final class SegmentFile {
 
   byte[] front(int length) {
     return Arrays.copyOf(bytes, length);
+  }
+
+  /// What the intact entry at an offset holds.
+  LogEntryProto content(int offset) throws IOException {
+    return LogEntryProto.parseDelimitedFrom(new ByteArrayInputStream(bytes, offset, length() - offset));
   }
 }

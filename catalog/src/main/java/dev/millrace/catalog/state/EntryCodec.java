@@ -36,7 +36,7 @@ public final class EntryCodec {
   static final int FORMAT_IDS = 5;
 
   /// What is written; older ones are read and executed as they were.
-  static final int FORMAT = FORMAT_IDS;
+  public static final int FORMAT = FORMAT_IDS;
 
   private EntryCodec() {}
 

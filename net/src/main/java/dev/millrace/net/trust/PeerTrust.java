@@ -36,6 +36,11 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     this.admitted = admitted;
   }
 
+  /// Whether a node whose certificate was found good is still admitted.
+  public boolean admits(Identity identity) {
+    return admitted.test(identity);
+  }
+
   private void check(X509Certificate[] chain) throws CertificateException {
     try {
       // What the authority itself is vouched for by is of no interest.

@@ -1,0 +1,139 @@
+package dev.millrace.catalog.raft;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Check;
+import dev.millrace.model.Endpoint;
+import dev.millrace.model.Master;
+import dev.millrace.model.MasterId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.RaftConfigKeys;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.rpc.SupportedRpcType;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.util.ExitUtils;
+
+/// The masters of a cluster, over gRPC with mutual TLS.
+final class GrpcQuorum implements Quorum {
+  /// Connections end after this time, so that renewed certificates are shown and checked.
+  private static final Duration CONNECTION_AGE = Duration.ofHours(1);
+
+  private static final Duration CONNECTION_GRACE = Duration.ofSeconds(5);
+
+  /// A new master that is silent for so long does not get its seat, and asks again.
+  private static final Duration JOINER_SILENCE = Duration.ofSeconds(10);
+
+  private static final long MESSAGE_BYTES = 32 * ByteUnits.MIB;
+  private static final long CHECKPOINT_PIECE_BYTES = ByteUnits.MIB;
+  private static final int CHECKPOINT_PIECES_IN_FLIGHT = 4;
+  private static final Duration CHECKPOINT_PIECE_TIME = Duration.ofSeconds(1);
+
+  /// Each may be as large as the largest entry, and the follower holds them in memory.
+  private static final int APPENDS_IN_FLIGHT = 2;
+
+  /// Pauses and their counts after failed appends. With Ratis' own, up to 5 s, a master that is back
+  /// would wait that long for its leader.
+  private static final String APPEND_RETRIES = "10ms,5, 400ms,2000000000";
+
+  static {
+    Check.that(RaftSettings.ENTRY_MAX_BYTES + RaftSettings.ENTRY_OVERHEAD_BYTES + ByteUnits.MIB <= MESSAGE_BYTES, "an entry fits into a message");
+    // A resumed session would not have its certificate checked again.
+    System.setProperty("org.apache.ratis.thirdparty.io.netty.handler.ssl.openssl.sessionCacheClient", "false");
+    // Ratis ends the process when its port is taken. Its class for that also installs a handler.
+    Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
+    ExitUtils.disableSystemExit();
+    Thread.setDefaultUncaughtExceptionHandler(handler);
+  }
+
+  private final Replication replication;
+  private final Master self;
+  private final VoteFiles files;
+  private final RaftGate gate;
+  private final Runnable onRoleChange;
+
+  GrpcQuorum(Replication replication, Master self, VoteFiles files, RaftGate gate, Runnable onRoleChange) {
+    this.replication = replication;
+    this.self = self;
+    this.files = files;
+    this.gate = gate;
+    this.onRoleChange = onRoleChange;
+  }
+
+  static RaftPeer peer(Master master) {
+    return RaftPeer.newBuilder().setId(master.id().toString()).setAddress(master.raft().toString()).setClientAddress(master.data().toString()).build();
+  }
+
+  static Master master(RaftPeer peer) {
+    return new Master(MasterId.parse(peer.getId().toString()), Endpoint.parse(peer.getAddress()), Endpoint.parse(peer.getClientAddress()));
+  }
+
+  @Override
+  public RaftPeer self(FolderIdentity identity) {
+    return peer(self);
+  }
+
+  @Override
+  public boolean beginsAlone(FolderIdentity identity) {
+    return identity.state() == FolderIdentity.State.RESTORED;
+  }
+
+  @Override
+  public RaftServer.Builder server(RaftProperties properties, boolean logIsThere) throws IOException {
+    if (!logIsThere) {
+      files.markBirth();
+    }
+    elections(properties);
+    transfers(properties);
+    RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
+    GrpcConfigKeys.Server.setHost(properties, replication.bindHost());
+    GrpcConfigKeys.Server.setPort(properties, self.raft().port());
+    Parameters parameters = new Parameters();
+    GrpcConfigKeys.TLS.setConf(parameters, GrpcTlsConfig.newBuilder().setMutualTls(true).setKeyManager(replication.key()).setTrustManager(replication.trust()).build());
+    GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, _) -> server.intercept(gate)
+        .maxConnectionAge(CONNECTION_AGE.toSeconds(), TimeUnit.SECONDS)
+        .maxConnectionAgeGrace(CONNECTION_GRACE.toSeconds(), TimeUnit.SECONDS));
+    return RaftServer.newBuilder().setProperties(properties).setParameters(parameters);
+  }
+
+  private void elections(RaftProperties properties) {
+    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, time(replication.electionTimeout()));
+    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, time(replication.electionTimeout().multipliedBy(2)));
+    RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
+    RaftServerConfigKeys.setStagingTimeout(properties, time(JOINER_SILENCE));
+  }
+
+  private static void transfers(RaftProperties properties) {
+    // Otherwise one dead master fills the disks of the others.
+    RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
+    RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, APPEND_RETRIES);
+    RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
+    RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(CHECKPOINT_PIECE_BYTES));
+    GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(MESSAGE_BYTES));
+    GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, APPENDS_IN_FLIGHT);
+    GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(properties, CHECKPOINT_PIECES_IN_FLIGHT);
+    GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, time(CHECKPOINT_PIECE_TIME));
+  }
+
+  private static TimeDuration time(Duration time) {
+    return TimeDuration.valueOf(time.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void roleChanged() {
+    onRoleChange.run();
+  }
+
+  @Override
+  public void votersChanged(LogEntryProto entry) {
+    files.copyVoters(entry.toByteArray());
+  }
+}

@@ -1,0 +1,198 @@
+package dev.millrace.catalog.raft;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.catalog.CatalogConfig;
+import dev.millrace.model.MasterId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.CommandId;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.CatalogMaster;
+import dev.millrace.net.CommandSender;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import dev.millrace.wire.peer.MasterCalls.Seat;
+import dev.millrace.wire.peer.MasterCalls.State;
+import dev.millrace.net.Term;
+
+/// One term of this master as the leader: its commands, and the barrier before its queries.
+/// Thread-safe.
+///
+/// Ratis' own linearizable reads are stale in a partition. Here the leader notes its commit index
+/// and then asks the other voters for their terms. A vote raises the voter's term before it counts.
+/// So if a majority is still in this term, no other leader had committed anything when the index was
+/// noted (Ongaro, "Consensus: Bridging Theory and Practice", section 6.4).
+final class LeaderTerm implements Term, CatalogMaster {
+  private final Replica replica;
+  private final long number;
+  private final Colleagues colleagues;
+  private final CommandSender sender;
+  private volatile boolean closed;
+
+  LeaderTerm(Replica replica, long number, Colleagues colleagues, CatalogConfig config) {
+    this.replica = replica;
+    this.number = number;
+    this.colleagues = colleagues;
+    this.sender = new CommandSender(this, config.clock(), config.ids());
+  }
+
+  Replica replica() {
+    return replica;
+  }
+
+  @Override
+  public long lineage() {
+    return replica.seat().lineage();
+  }
+
+  @Override
+  public long number() {
+    return number;
+  }
+
+  @Override
+  public long appliedIndex() {
+    return replica.appliedIndex();
+  }
+
+  /// Whether it lasts as far as this master knows.
+  boolean lasts() {
+    return !closed && replica.leadingTerm().equals(OptionalLong.of(number));
+  }
+
+  /// @throws MillraceException NOT_LEADER
+  void requireLasting() {
+    if (!lasts()) {
+      close();
+      throw Colleagues.notLeader();
+    }
+  }
+
+  @Override
+  public Catalog catalog() {
+    return new Catalog() {
+      @Override
+      public <R> R execute(CatalogCommand<R> command) {
+        return sender.execute(command);
+      }
+
+      @Override
+      public <R> R query(CatalogQuery<R> query) {
+        return LeaderTerm.this.query(query);
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  /// Adds an entry that changes nothing.
+  void touch(String reason) {
+    sender.execute(new CatalogCommand.Touch(Optional.of(reason)));
+  }
+
+  @Override
+  public <R> R execute(CommandId id, CatalogCommand<R> command, Duration atMost) {
+    requireLasting();
+    try {
+      return replica.catalog().execute(id, command, atMost, number);
+    } catch (MillraceException e) {
+      boolean onlyHere = e.code() == ErrorCode.DISK_FULL ? othersHaveRoom() : e.code().kind() == ErrorCode.Kind.CORRUPT;
+      throw onlyHere ? Colleagues.notLeader() : e;
+    }
+  }
+
+  @Override
+  public <R> R query(CatalogQuery<R> query) {
+    return replica.queryAt(readIndex(), query);
+  }
+
+  /// An entry that includes all that was acknowledged before this call.
+  long readIndex() {
+    long index = replica.commitIndex();
+    confirm();
+    return index;
+  }
+
+  @Override
+  public void confirm() {
+    confirmBy(replica.electorate(), _ -> true);
+  }
+
+  /// Returns when some of the voters are a majority that is still in this term.
+  ///
+  /// @throws MillraceException NOT_LEADER, UNAVAILABLE
+  void confirmBy(Electorate voters, Predicate<NodeId> counted) {
+    requireLasting();
+    Set<MasterId> agreeing = poll(voters, counted, _ -> true);
+    requireLasting();
+    if (!voters.isMajority(agreeing)) {
+      throw Colleagues.unavailable("no majority confirms the leader (missing: "
+          + voters.ids().stream().filter(id -> !agreeing.contains(id)).map(id -> id.node().brief()).sorted().collect(Collectors.joining(", ")) + ")");
+    }
+  }
+
+  /// Whether a majority has room on its disks without this master.
+  boolean othersHaveRoom() {
+    Electorate voters = replica.electorate();
+    return voters.isMajority(poll(voters, node -> !node.equals(replica.self().id().node()), State::hasRoom));
+  }
+
+  /// The voters that are in this term. Returns as soon as they are a majority.
+  private Set<MasterId> poll(Electorate voters, Predicate<NodeId> counted, Predicate<State> condition) {
+    Set<MasterId> agreeing = new HashSet<>();
+    Set<MasterId> all = voters.ids();
+    BlockingQueue<Optional<MasterId>> answers = new ArrayBlockingQueue<>(all.size());
+    int open = 0;
+    for (MasterId voter : all) {
+      if (!counted.test(voter.node())) {
+        continue;
+      }
+      if (voter.equals(replica.self().id())) {
+        agreeing.add(voter);
+      } else {
+        open++;
+        CompletableFuture<?> _ = colleagues.state(voter.node()).exceptionally(_ -> Optional.empty())
+            .thenAccept(answer -> answers.add(answer.filter(state -> follows(voter, state)).filter(condition).map(_ -> voter)));
+      }
+    }
+    try {
+      for (; open > 0 && !voters.isMajority(agreeing); open--) {
+        answers.take().ifPresent(agreeing::add); // each question has a time limit
+      }
+    } catch (InterruptedException e) {
+      throw Colleagues.interrupted(e);
+    }
+    return agreeing;
+  }
+
+  /// Whether a state is that of this very voter, in this term.
+  boolean follows(MasterId voter, State state) {
+    return state.term() == number && state.seat().equals(Optional.of(seatOf(voter)));
+  }
+
+  Seat seatOf(MasterId master) {
+    return new Seat(lineage(), replica.seat().group(), master);
+  }
+
+  @Override
+  public Optional<NodeId> leader() {
+    return replica.leader();
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    sender.close();
+  }
+}

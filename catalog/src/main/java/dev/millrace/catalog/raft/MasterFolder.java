@@ -1,0 +1,144 @@
+package dev.millrace.catalog.raft;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.catalog.CatalogConfig;
+import dev.millrace.catalog.Lineage;
+import dev.millrace.catalog.rocks.RocksTables;
+import dev.millrace.catalog.state.CatalogCore;
+import dev.millrace.catalog.state.EntryCodec;
+import dev.millrace.model.ClusterId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import java.nio.file.Files;
+import dev.millrace.wire.peer.MasterCalls.Seat;
+import dev.millrace.catalog.state.CatalogTables.Applied;
+
+/// What is done to a master's folder while no Raft server has it open. Each step can be repeated
+/// after a crash. Not thread-safe.
+final class MasterFolder {
+  private static final long FIRST_INCARNATION = 1;
+
+  private final CatalogConfig config;
+  private final Path folder;
+  private final FolderLayout layout;
+
+  MasterFolder(CatalogConfig config) {
+    this.config = config;
+    this.folder = config.folder();
+    this.layout = new FolderLayout(config.withRecordedVoters());
+  }
+
+  /// @throws MillraceException CORRUPT_CATALOG, also when the folder is empty
+  static FolderIdentity identity(Path folder) {
+    return FolderIdentity.read(folder).orElseThrow(() -> new MillraceException(ErrorCode.CORRUPT_CATALOG,
+        "catalog " + folder + ": it is empty: start the other masters, or restore it with 'millrace catalog restore'"));
+  }
+
+  static MillraceException holdsNothing(Path folder) {
+    return new MillraceException(ErrorCode.PRECONDITION_FAILED, "catalog " + folder + ": it holds no copy of a cluster's catalog: use the home of a master");
+  }
+
+  VoteFiles votes(FolderIdentity identity) {
+    return new VoteFiles(layout.raft(), layout.current(identity));
+  }
+
+  /// Makes this node the only voter of a group that begins with all that the folder holds.
+  void found(Lineage lineage) {
+    FolderIdentity was = identity(folder);
+    if (was.state() != FolderIdentity.State.FOUNDING) {
+      if (was.inCluster()) {
+        settle(was);
+      }
+      // Damage is found before anything changes.
+      try (RocksTables tables = layout.prepare().tables()) {
+        if (was.inCluster() && tables.applied().index() < 0) {
+          throw holdsNothing(folder);
+        }
+      }
+    }
+    FolderIdentity founding = new FolderIdentity(was.cluster(), lineage.log(), was.node(), FolderIdentity.State.FOUNDING, lineage.life(), FIRST_INCARNATION);
+    founding.write(folder);
+    finishFounding(founding);
+  }
+
+  private void finishFounding(FolderIdentity founding) {
+    try (RocksTables tables = new RocksTables(layout.database())) {
+      CatalogCore core = new CatalogCore(tables);
+      for (Path group : Disk.list(layout.raft())) {
+        new LogExaminer(group.resolve("current")).forEach(entry -> execute(core, entry));
+      }
+      tables.flush();
+      Disk.discard(layout.raft());
+      // Term 0: the new log's first election makes term 1.
+      tables.renumber(new Applied(0, Math.max(0, tables.applied().index())));
+      layout.checkpoints().format();
+      layout.checkpoints().take(tables);
+    } catch (IOException e) {
+      throw Disk.failure(folder, e);
+    }
+    founding.inState(FolderIdentity.State.RESTORED).write(folder);
+  }
+
+  private static void execute(CatalogCore core, LogEntryProto entry) {
+    Applied at = new Applied(entry.getTerm(), entry.getIndex());
+    if (entry.hasStateMachineLogEntry()) {
+      core.apply(at, EntryCodec.read(entry.getStateMachineLogEntry().getLogData().toByteArray()));
+    } else {
+      core.skip(at);
+    }
+  }
+
+  /// Whose folder it is, if it may vote under that name.
+  ///
+  /// @param lineage the highest that is known of the cluster
+  /// @throws MillraceException of kind CORRUPT when it may not
+  FolderIdentity check(long lineage) {
+    FolderIdentity identity = identity(folder);
+    if (!identity.inCluster() || identity.life() < lineage) {
+      throw new MillraceException(ErrorCode.CORRUPT_CATALOG,
+          "catalog " + folder + ": it is not of the cluster's lineage " + lineage + ": start the other masters, which replace it");
+    }
+    if (identity.state() == FolderIdentity.State.FOUNDING) {
+      finishFounding(identity);
+    }
+    if (identity.state() == FolderIdentity.State.READY && !votes(identity).areOriginal()) {
+      throw new MillraceException(ErrorCode.CORRUPT_LOG,
+          "catalog log " + layout.raft() + ": it is missing or a copy, and may lack what was acknowledged: start the other"
+              + " masters; if there are none, run 'millrace masters recover --only-me'");
+    }
+    return identity;
+  }
+
+  /// Settles the vote and the voters, and deletes what failed transfers left.
+  void settle(FolderIdentity identity) {
+    if (Files.isDirectory(layout.current(identity))) {
+      votes(identity).settle(identity.seat().master());
+    }
+    try {
+      layout.checkpoints().dropIncoming(0);
+    } catch (IOException e) {
+      throw Disk.failure(folder, e);
+    }
+  }
+
+  /// Begins empty under a new name. What was there is kept in `set-aside` until the next time.
+  void beginAs(ClusterId cluster, Seat seat) {
+    Path aside = folder.resolve("set-aside");
+    try (FolderLock _ = FolderLock.take(folder)) {
+      Disk.deleteTree(aside);
+      // The identity goes first: without it, the rest never votes again.
+      for (Path part : List.of(FolderIdentity.file(folder), layout.raft(), layout.database(), layout.checkpoints().getSnapshotDir().toPath())) {
+        if (Files.exists(part)) {
+          Files.move(part, Files.createDirectories(aside).resolve(part.getFileName()));
+          Disk.syncFolder(folder);
+        }
+      }
+      new FolderIdentity(cluster.value(), seat.group(), config.self(), FolderIdentity.State.MAKING, seat.lineage(), seat.master().incarnation()).write(folder);
+    } catch (IOException e) {
+      throw Disk.failure(folder, e);
+    }
+  }
+}

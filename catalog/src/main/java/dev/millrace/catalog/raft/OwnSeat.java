@@ -1,0 +1,206 @@
+package dev.millrace.catalog.raft;
+
+import java.nio.file.Files;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.catalog.CatalogConfig;
+import dev.millrace.catalog.Lineage;
+import dev.millrace.model.Master;
+import dev.millrace.model.NodeId;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import dev.millrace.base.Clock;
+import dev.millrace.wire.peer.MasterCalls;
+import dev.millrace.wire.peer.MasterCalls.Seat;
+import dev.millrace.wire.peer.MasterCalls.State;
+
+/// Keeps this master among the voters: opens its copy of the catalog, opens it again after a
+/// failure, replaces it when it is unfit, and asks the leader for a seat until it has one.
+///
+/// ```
+/// CLOSED ──opened──► OPEN ──claim granted──► SEATED ──failure──► CLOSED
+///    ▲
+///    └── new incarnation granted ◄── empty, damaged, copied, moved, removed, of an older lineage
+/// ```
+///
+/// [#open], [#step] and [#close] are for one thread at a time; the rest is thread-safe.
+final class OwnSeat implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(OwnSeat.class);
+  private static final Duration LONGEST_BACK_OFF = Duration.ofSeconds(4);
+
+  /// A copy that worked for so long is opened again without a back-off.
+  private static final Duration STEADY = Duration.ofSeconds(30);
+
+  private final CatalogConfig config;
+  private final Replication replication;
+  private final Colleagues colleagues;
+  private final MasterFolder folder;
+  private final Runnable onRoleChange;
+  private final Clock clock = Clock.system();
+
+  private volatile @Nullable Replica replica;
+
+  /// Why a new incarnation is wanted.
+  private volatile @Nullable String unfit;
+
+  private volatile String whyClosed = "";
+  private volatile String notice = "";
+  private long lineageHeard;
+  private long lastTryNanos = clock.nanoTime();
+  private long backOffNanos;
+
+  OwnSeat(CatalogConfig config, Replication replication, Colleagues colleagues, Runnable onRoleChange) {
+    this.config = config;
+    this.replication = replication;
+    this.colleagues = colleagues;
+    this.folder = new MasterFolder(config);
+    this.onRoleChange = onRoleChange;
+  }
+
+  Optional<Replica> replica() {
+    return Optional.ofNullable(replica);
+  }
+
+  State state() {
+    Replica open = replica;
+    return open == null
+        ? new State(Optional.empty(), 0, false, whyClosed)
+        : new State(Optional.of(open.seat()), open.term(), open.catalog().hasRoom(), Objects.requireNonNullElse(unfit, notice));
+  }
+
+  /// Has this copy replaced as soon as a majority stands without it.
+  void retire(String reason) {
+    unfit = reason;
+  }
+
+  /// Keeps something for a person to read, until the process ends.
+  void report(String what) {
+    notice = what;
+  }
+
+  /// Tries to open the copy.
+  ///
+  /// @throws MillraceException what neither time nor other masters can mend
+  void open() {
+    lastTryNanos = clock.nanoTime();
+    try {
+      Collection<State> others = colleagues.states(colleagues.others()).values();
+      others.forEach(other -> other.seat().ifPresent(seat -> lineageHeard = Math.max(lineageHeard, seat.lineage())));
+      FolderIdentity identity = folder.check(lineage());
+      long doubtfulTerm = folder.votes(identity).doubtfulTerm().orElse(0);
+      long highestTerm = others.stream().mapToLong(State::term).max().orElse(doubtfulTerm);
+      // Without a new incarnation the term is kept: a term that is too high costs only an election.
+      if (doubtfulTerm > highestTerm + 1 && reincarnate("its vote file names term " + doubtfulTerm + ", the others know " + highestTerm)) {
+        identity = folder.check(lineage());
+      }
+      folder.settle(identity);
+      replica = new Replica(config, replication, identity.seat(), folder.votes(identity), onRoleChange);
+      LOG.info("event=master-up master={} lineage={}", identity.seat().master(), identity.life());
+      onRoleChange.run();
+    } catch (MillraceException e) {
+      down(e);
+      if (e.code().kind() == ErrorCode.Kind.USER || colleagues.others().isEmpty()) {
+        throw e;
+      }
+    }
+  }
+
+  private long lineage() {
+    return Math.max(lineageHeard, colleagues.map().lineage());
+  }
+
+  void step() {
+    replica().flatMap(Replica::failure).ifPresent(this::down);
+    if (replica().filter(open -> open.seat().lineage() < lineage()).isPresent()) {
+      down(Colleagues.unavailable("the cluster has begun lineage " + lineage()));
+    }
+    boolean wanted = colleagues.hasRole(config.self());
+    String reason = unfit;
+    boolean due = clock.nanoTime() - lastTryNanos >= backOffNanos;
+    if (wanted && due && reason != null && !colleagues.others().isEmpty()) {
+      reincarnate(reason);
+    }
+    if (wanted && due && replica == null) {
+      open();
+    }
+    Replica open = replica;
+    if (open != null) {
+      open.keepFiles();
+      if (wanted && unfit == null) {
+        claim(open);
+      }
+    }
+  }
+
+  private void down(MillraceException why) {
+    String reason = String.valueOf(why.getMessage());
+    if (!reason.equals(whyClosed) && Files.exists(FolderIdentity.file(config.folder()))) {
+      LOG.warn("event=master-down reason=\"{}\"", reason);
+    }
+    whyClosed = reason;
+    if (why.code().kind() == ErrorCode.Kind.CORRUPT) {
+      retire(reason);
+    }
+    boolean wasSteady = clock.nanoTime() - lastTryNanos > STEADY.toNanos();
+    backOffNanos = wasSteady ? 0 : Math.clamp(2 * backOffNanos, Ticker.PAUSE.toNanos(), LONGEST_BACK_OFF.toNanos());
+    close();
+  }
+
+  /// Begins with an empty folder under a new name, if the leader gives one.
+  private boolean reincarnate(String reason) {
+    Seat seat;
+    try {
+      seat = colleagues.askLeader(MasterCalls.NEW_INCARNATION, replication.addresses().raft());
+    } catch (MillraceException e) {
+      LOG.info("event=master-awaits-incarnation reason=\"{}\"", e.getMessage());
+      return false;
+    }
+    if (seat.lineage() < Math.max(lineage(), CatalogFolder.lineage(config.folder()).map(Lineage::life).orElse(0L))) {
+      return false;
+    }
+    close();
+    folder.beginAs(colleagues.map().cluster(), seat);
+    unfit = null;
+    LOG.info("event=master-new-incarnation master={} reason=\"{}\"", seat.master(), reason);
+    return true;
+  }
+
+  private void claim(Replica open) {
+    Electorate voters = open.electorate();
+    Optional<Master> recorded = voters.of(config.self()).filter(voter -> voter.id().equals(open.self().id()));
+    if (recorded.isPresent() && voters.current().size() == 1) {
+      return;
+    }
+    if (recorded.isPresent() && !recorded.get().raft().equals(open.self().raft())) {
+      retire("its address was " + recorded.get().raft() + " and is " + open.self().raft());
+    } else if (recorded.isEmpty() || open.leader().isEmpty()) {
+      MasterCalls.Claim claim = new MasterCalls.Claim(open.seat(), open.self().raft(), recorded.isPresent());
+      // One try at each master: a search for the leader would keep this thread from its other work.
+      for (NodeId other : colleagues.others()) {
+        try {
+          if (!colleagues.ask(other, MasterCalls.CLAIM_SEAT, claim)) {
+            retire("its seat was taken away");
+          }
+          return;
+        } catch (MillraceException e) {
+          LOG.debug("event=master-awaits-seat asked={} reason=\"{}\"", other, e.getMessage());
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    Replica open = replica;
+    if (open != null) {
+      replica = null;
+      open.close();
+      onRoleChange.run();
+    }
+  }
+}

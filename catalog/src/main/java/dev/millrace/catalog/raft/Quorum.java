@@ -1,0 +1,45 @@
+package dev.millrace.catalog.raft;
+
+import java.io.IOException;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+
+/// With whom a Raft server votes, and over which transport. It keeps the classes of the network
+/// away from an embedded node.
+interface Quorum {
+  /// One voter without a port.
+  Quorum ALONE = new Quorum() {
+    @Override
+    public RaftPeer self(FolderIdentity identity) {
+      return RaftPeer.newBuilder().setId(identity.node().toString()).build();
+    }
+
+    @Override
+    public boolean beginsAlone(FolderIdentity identity) {
+      return true;
+    }
+
+    @Override
+    public RaftServer.Builder server(RaftProperties properties, boolean logIsThere) {
+      RaftSettings.alone(properties);
+      return RaftServer.newBuilder().setProperties(properties);
+    }
+  };
+
+  RaftPeer self(FolderIdentity identity);
+
+  /// Whether this server is known to be the only voter. Otherwise it begins with an empty group, and
+  /// learns the voters from its folder or from a leader.
+  boolean beginsAlone(FolderIdentity identity);
+
+  /// A server with these properties and the transport.
+  RaftServer.Builder server(RaftProperties properties, boolean logIsThere) throws IOException;
+
+  /// This server may have begun or ceased to lead. Must not block.
+  default void roleChanged() {}
+
+  /// Ratis has recorded this entry as the one that names the voters.
+  default void votersChanged(LogEntryProto entry) {}
+}

@@ -1,0 +1,91 @@
+package dev.millrace.catalog.raft;
+
+import dev.millrace.model.MasterId;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import dev.millrace.net.trust.Identity;
+import org.apache.ratis.proto.RaftProtos;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Grpc;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/// Checks every message that comes to the Raft port. Ratis itself would serve its admin and client
+/// protocols there, believe any sender's name, and answer messages that are meant for another
+/// server. The last matters most: a new incarnation has the address of the old one, and must not
+/// vote or acknowledge in its place. Thread-safe.
+final class RaftGate implements ServerInterceptor {
+  private final String self;
+  private final Predicate<Identity> admitted;
+
+  /// @param admitted asked at each message, so that a removed node loses its open connections
+  RaftGate(MasterId self, Predicate<Identity> admitted) {
+    this.self = self.toString();
+    this.admitted = admitted;
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    Optional<Identity> caller = caller(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+    if (caller.isEmpty() || !RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+      refuse(call);
+      return new ServerCall.Listener<>() {};
+    }
+    return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+      private boolean refused;
+
+      @Override
+      public void onMessage(Q message) {
+        if (refused) {
+          return;
+        }
+        if (allows(caller.get(), message)) {
+          super.onMessage(message);
+        } else {
+          refused = true;
+          refuse(call);
+        }
+      }
+
+      @Override
+      public void onHalfClose() {
+        if (!refused) {
+          super.onHalfClose();
+        }
+      }
+    };
+  }
+
+  private static Optional<Identity> caller(@Nullable SSLSession session) {
+    try {
+      return session == null ? Optional.empty() : Optional.of(Identity.of((X509Certificate) session.getPeerCertificates()[0]));
+    } catch (SSLPeerUnverifiedException e) {
+      return Optional.empty();
+    }
+  }
+
+  private boolean allows(Identity caller, Object message) {
+    RaftProtos.RaftRpcRequestProto header = switch (message) {
+      case RaftProtos.AppendEntriesRequestProto append -> append.getServerRequest();
+      case RaftProtos.RequestVoteRequestProto vote -> vote.getServerRequest();
+      case RaftProtos.InstallSnapshotRequestProto install -> install.getServerRequest();
+      case RaftProtos.StartLeaderElectionRequestProto handOver -> handOver.getServerRequest();
+      default -> RaftProtos.RaftRpcRequestProto.getDefaultInstance();
+    };
+    return header.getReplyId().toStringUtf8().equals(self)
+        && header.getRequestorId().toStringUtf8().startsWith(caller.node() + "-")
+        && admitted.test(caller);
+  }
+
+  private static void refuse(ServerCall<?, ?> call) {
+    call.close(Status.PERMISSION_DENIED.withDescription("not from a master to this one"), new Metadata());
+  }
+}

@@ -1,0 +1,219 @@
+package dev.millrace.catalog.raft;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.catalog.CatalogConfig;
+import dev.millrace.catalog.state.Queries;
+import dev.millrace.model.Master;
+import dev.millrace.model.MasterId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.catalog.CatalogQuery;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
+import dev.millrace.wire.peer.MasterCalls.Seat;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+
+/// A master's running copy of the catalog: what its Raft server knows and can be told, in
+/// Millrace's terms. Thread-safe.
+final class Replica implements AutoCloseable {
+  /// A master that the leader sends its log to; it may not be a voter yet.
+  ///
+  /// @param matchIndex the last entry that it is known to have
+  record Follower(MasterId id, boolean answers, long matchIndex) {}
+
+  private record Parsed(RaftConfiguration configuration, Electorate electorate) {}
+
+  private final Seat seat;
+  private final Master self;
+  private final Replication replication;
+  private final VoteFiles votes;
+  private final RaftCatalog catalog;
+  private final RaftDivision division;
+  private final RaftServer.Division raft;
+  private final DivisionInfo info;
+  private volatile @Nullable Parsed parsed;
+
+  /// Opens it, without waiting for a leader.
+  ///
+  /// @throws MillraceException as [RaftCatalog#open]
+  Replica(CatalogConfig config, Replication replication, Seat seat, VoteFiles votes, Runnable onRoleChange) {
+    this.seat = seat;
+    this.replication = replication;
+    this.votes = votes;
+    self = new Master(seat.master(), replication.addresses().raft(), replication.addresses().data());
+    RaftGate gate = new RaftGate(self.id(), replication.trust()::admits);
+    catalog = RaftCatalog.open(config, new GrpcQuorum(replication, self, votes, gate, onRoleChange));
+    try {
+      division = catalog.division();
+    } catch (MillraceException e) {
+      catalog.close();
+      throw e;
+    }
+    raft = division.raft();
+    info = raft.getInfo();
+    division.checkpoints().pinAbove(() -> followers().stream().filter(Follower::answers).mapToLong(Follower::matchIndex).min().orElse(Long.MAX_VALUE));
+  }
+
+  Seat seat() {
+    return seat;
+  }
+
+  Master self() {
+    return self;
+  }
+
+  RaftCatalog catalog() {
+    return catalog;
+  }
+
+  Duration patience() {
+    return replication.patience();
+  }
+
+  long term() {
+    return info.getCurrentTerm();
+  }
+
+  /// The term in which it leads and has executed all that earlier leaders committed.
+  OptionalLong leadingTerm() {
+    // In this order: a leader that steps down raises its term before it gives up its role.
+    long term = division.machine().getLastAppliedTermIndex().getTerm();
+    return info.isLeaderReady() && term() == term && failure().isEmpty() ? OptionalLong.of(term) : OptionalLong.empty();
+  }
+
+  Optional<NodeId> leader() {
+    return Optional.ofNullable(info.getLeaderId()).map(id -> MasterId.parse(id.toString()).node());
+  }
+
+  long commitIndex() {
+    return raft.getRaftLog().getLastCommittedIndex();
+  }
+
+  long appliedIndex() {
+    return division.tables().applied().index();
+  }
+
+  /// Answers a query as soon as the tables hold an entry.
+  <R> R queryAt(long index, CatalogQuery<R> query) {
+    try {
+      if (!division.machine().awaitApplied(index, patience())) {
+        throw Colleagues.unavailable("this one is still catching up");
+      }
+    } catch (InterruptedException e) {
+      throw Colleagues.interrupted(e);
+    }
+    return division.tables().read(view -> new Queries(view).answer(query));
+  }
+
+  Electorate electorate() {
+    RaftConfiguration now = raft.getRaftConf();
+    Parsed known = parsed;
+    if (known == null || !known.configuration().equals(now)) {
+      known = new Parsed(now, new Electorate(masters(now.getCurrentPeers()), masters(now.getPreviousPeers())));
+      parsed = known;
+    }
+    return known.electorate();
+  }
+
+  private static List<Master> masters(Collection<RaftPeer> peers) {
+    return peers.stream().map(GrpcQuorum::master).sorted(Comparator.comparing(master -> master.id().node())).toList();
+  }
+
+  /// Empty unless it leads. Ratis gives names and indexes in two calls, so in the moment of a change
+  /// they may be missing or mixed up: nothing that must be right depends on them.
+  List<Follower> followers() {
+    long[] matches = info.getFollowerMatchIndices();
+    List<ServerRpcProto> heard = info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
+    if (matches == null || matches.length != heard.size()) {
+      return List.of();
+    }
+    List<Follower> followers = new ArrayList<>();
+    for (int i = 0; i < matches.length; i++) {
+      followers.add(new Follower(MasterId.parse(heard.get(i).getId().getId().toStringUtf8()),
+          heard.get(i).getLastRpcElapsedTimeMs() < 2 * replication.electionTimeout().toMillis(), matches[i]));
+    }
+    return followers;
+  }
+
+  /// Replaces the voters, if they still are the expected ones.
+  CompletableFuture<Void> changeVoters(List<Master> expected, List<Master> next) {
+    // A sole voter may have moved since it was recorded.
+    List<RaftPeer> peers = next.stream().map(voter -> GrpcQuorum.peer(voter.id().equals(self.id()) ? self : voter)).toList();
+    SetConfigurationRequest.Arguments change = SetConfigurationRequest.Arguments.newBuilder()
+        .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+        .setServersInCurrentConf(expected.stream().map(GrpcQuorum::peer).toList())
+        .setServersInNewConf(peers).build();
+    try {
+      return raft.getRaftServer().setConfigurationAsync(new SetConfigurationRequest(ClientId.randomId(), raft.getId(), raft.getMemberId().getGroupId(), 0, change)).thenCompose(RaftDivision::outcome);
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /// Brings another voter up to date and lets it stand for election at once.
+  CompletableFuture<Void> handOver(MasterId successor) {
+    try {
+      return raft.getRaftServer().transferLeadershipAsync(new TransferLeadershipRequest(ClientId.randomId(), raft.getId(), raft.getMemberId().getGroupId(), 0,
+          RaftPeerId.valueOf(successor.toString()), patience().toMillis())).thenCompose(RaftDivision::outcome);
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /// Reads the log after an entry, as for a follower.
+  ///
+  /// @return the first entry that can't be read
+  OptionalLong unreadableAfter(long index) {
+    RaftLog log = raft.getRaftLog();
+    long last = commitIndex();
+    for (long next = Math.max(index + 1, log.getStartIndex()); next <= last; next++) {
+      try {
+        log.get(next);
+      } catch (IOException e) {
+        // The entry may have been dropped after a checkpoint meanwhile.
+        return next < log.getStartIndex() ? OptionalLong.empty() : OptionalLong.of(next);
+      }
+    }
+    return OptionalLong.empty();
+  }
+
+  /// Why it has stopped working.
+  Optional<MillraceException> failure() {
+    return division.machine().failure().map(cause -> RaftCatalog.asMillrace(Path.of("raft"), cause))
+        .or(() -> info.isAlive() ? Optional.empty() : Optional.of(Colleagues.unavailable("the Raft server of this one has stopped")));
+  }
+
+  /// Brings the copy of the vote up to date, and deletes what failed transfers left.
+  void keepFiles() {
+    try {
+      RaftStorageMetadata vote = raft.getRaftStorage().getMetadataFile().getMetadata();
+      votes.copyVote(new VoteFiles.Vote(vote.getTerm(), vote.getVotedFor().toString()));
+      division.checkpoints().dropIncoming(1);
+    } catch (IOException e) {
+      throw Disk.failure(Path.of("raft"), e);
+    }
+  }
+
+  @Override
+  public void close() {
+    catalog.close();
+  }
+}

@@ -1,0 +1,285 @@
+package dev.millrace.catalog.raft;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.catalog.CatalogBackup;
+import dev.millrace.catalog.CatalogConfig;
+import dev.millrace.catalog.Lineage;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.CommandId;
+import dev.millrace.model.cluster.MasterStatus;
+import dev.millrace.net.CatalogMaster;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.Registration;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.net.peer.Procedures;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.Checkpoint;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import dev.millrace.net.Term;
+import dev.millrace.net.Voters;
+import dev.millrace.wire.peer.MasterCalls;
+import dev.millrace.model.cluster.Problem;
+
+/// The catalog at one master of a cluster. Commands are executed by the leader; queries are answered
+/// by any master, after a majority has confirmed the leader. Thread-safe.
+///
+/// Its folder was made a master's by [CatalogFolder#found], or is empty. A master whose folder is
+/// empty or unfit gets its copy and its seat from the leader, by itself.
+public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicatedCatalog.class);
+
+  private record Leading(LeaderTerm term, Seats seats, Ticker steward) {}
+
+  /// An entry that a copy must hold before it answers.
+  private record ReadPoint(Replica replica, long index) {}
+
+  private final CatalogConfig config;
+  private final Colleagues colleagues;
+  private final OwnSeat seat;
+  private final Ticker seatKeeper;
+  private final Ticker termKeeper = new Ticker("master-terms", this::followTerms);
+  private final Ticker dutyKeeper = new Ticker("master-duties", this::keepDuties);
+  private final Rounds<ReadPoint> readPoints = new Rounds<>(this::askReadPoint);
+  private final Registration served;
+  private final AtomicBoolean closed = new AtomicBoolean();
+
+  private volatile @Nullable Leading leading;
+  private volatile Function<Term, Registration> dutiesOfTerm = _ -> Registration.of();
+
+  // Only for the thread of the duties, and for closing after it has ended.
+  private @Nullable LeaderTerm onDuty;
+  private Registration duties = Registration.of();
+
+  /// Opens it, without waiting for a leader.
+  ///
+  /// @throws MillraceException as [RaftCatalog#open], unless other masters can mend it
+  public static ReplicatedCatalog open(CatalogConfig config, Replication replication, ClusterView view, Peers peers, Procedures procedures) {
+    ReplicatedCatalog catalog = new ReplicatedCatalog(config.withRecordedVoters(), replication, new Colleagues(view, peers, replication.patience()), procedures);
+    try {
+      catalog.seat.open();
+    } catch (RuntimeException e) {
+      catalog.close();
+      throw e;
+    }
+    catalog.seatKeeper.start();
+    catalog.termKeeper.start();
+    return catalog;
+  }
+
+  private ReplicatedCatalog(CatalogConfig config, Replication replication, Colleagues colleagues, Procedures procedures) {
+    this.config = config;
+    this.colleagues = colleagues;
+    seat = new OwnSeat(config, replication, colleagues, termKeeper::wake);
+    seatKeeper = new Ticker("master-seat", seat::step);
+    served = Registration.of(
+        procedures.serve(MasterCalls.STATE, (_, _) -> seat.state()),
+        procedures.serve(MasterCalls.READ_INDEX, (_, asker) -> readIndex(asker)),
+        procedures.serve(MasterCalls.NEW_INCARNATION, (node, raft) -> leading().seats().newIncarnation(node, raft)),
+        procedures.serve(MasterCalls.CLAIM_SEAT, (node, claim) -> leading().seats().claim(node, claim)));
+  }
+
+  /// Runs duties in each term in which this master leads. To be called once.
+  ///
+  /// @param dutiesOfTerm begins them, and returns what ends them. Both happen on one thread, so the
+  ///   duties of two terms never overlap. If it fails, it is called again while the term lasts
+  public void start(Function<Term, Registration> dutiesOfTerm) {
+    this.dutiesOfTerm = dutiesOfTerm;
+    dutyKeeper.start();
+  }
+
+  private void followTerms() {
+    Leading was = leading;
+    if (was != null && was.term().lasts()) {
+      return;
+    }
+    endTerm();
+    seat.replica().ifPresent(replica -> replica.leadingTerm().ifPresent(number -> beginTerm(replica, number)));
+  }
+
+  private void beginTerm(Replica replica, long number) {
+    LeaderTerm term = new LeaderTerm(replica, number, colleagues, config);
+    Seats seats = new Seats(term, colleagues);
+    Ticker steward = new Ticker("master-steward", new Steward(term, seats, colleagues, seat::report)::step);
+    LOG.info("event=master-leads term={} lineage={}", number, term.lineage());
+    leading = new Leading(term, seats, steward);
+    steward.start();
+    dutyKeeper.wake();
+  }
+
+  private void endTerm() {
+    Leading was = leading;
+    if (was != null) {
+      LOG.info("event=master-term-ended term={}", was.term().number());
+      leading = null;
+      was.term().close();
+      dutyKeeper.wake();
+      was.steward().close();
+    }
+  }
+
+  private void keepDuties() {
+    if (onDuty != null && onDuty.lasts()) {
+      return;
+    }
+    endDuties();
+    Leading now = leading;
+    if (now != null && now.term().lasts()) {
+      duties = dutiesOfTerm.apply(now.term());
+      onDuty = now.term();
+    }
+  }
+
+  private void endDuties() {
+    Registration ending = duties;
+    duties = Registration.of();
+    onDuty = null;
+    ending.close();
+  }
+
+  private Leading leading() {
+    Leading now = leading;
+    if (now == null) {
+      throw Colleagues.notLeader();
+    }
+    return now;
+  }
+
+  Replica replica() {
+    return seat.replica().orElseThrow(() -> Colleagues.unavailable(config.self().brief() + " has no working copy of the catalog (" + seat.state().trouble() + ")"));
+  }
+
+  @Override
+  public <R> R execute(CommandId id, CatalogCommand<R> command, Duration atMost) {
+    return leading().term().execute(id, command, atMost);
+  }
+
+  @Override
+  public <R> R query(CatalogQuery<R> query) {
+    try {
+      Leading now = leading;
+      if (now != null) {
+        return now.term().query(query);
+      }
+      Duration twoRounds = replica().patience().multipliedBy(2);
+      if (leader().isEmpty()) {
+        throw Colleagues.notLeader();
+      }
+      ReadPoint point = Colleagues.await("asking the leader", readPoints.next(), twoRounds);
+      return point.replica().queryAt(point.index(), query);
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.CORRUPT_CATALOG || colleagues.others().isEmpty()) {
+        throw e;
+      }
+      seat.retire(String.valueOf(e.getMessage()));
+      throw Colleagues.unavailable("the copy of " + config.self().brief() + " is damaged and will be replaced");
+    }
+  }
+
+  private ReadPoint askReadPoint() {
+    Replica replica = replica();
+    NodeId leader = replica.leader().orElseThrow(Colleagues::notLeader);
+    return new ReadPoint(replica, colleagues.ask(leader, MasterCalls.READ_INDEX, replica.seat()));
+  }
+
+  private long readIndex(MasterCalls.Seat asker) {
+    LeaderTerm term = leading().term();
+    if (!asker.equals(term.seatOf(asker.master()))) {
+      throw Colleagues.notLeader(); // of the asker's group
+    }
+    return term.readIndex();
+  }
+
+  @Override
+  public Optional<NodeId> leader() {
+    return seat.replica().flatMap(Replica::leader);
+  }
+
+  /// The voters, in whichever term this master leads.
+  public Voters voters() {
+    return new Voters() {
+      @Override
+      public List<MasterStatus> list() {
+        return leading().seats().list();
+      }
+
+      @Override
+      public void remove(NodeId node) {
+        leading().seats().remove(node);
+      }
+
+      @Override
+      public List<Problem> problems() {
+        return leading().seats().problems();
+      }
+    };
+  }
+
+  /// Reads all table files of this master and verifies them. A damaged copy is then replaced by one
+  /// from the other masters.
+  ///
+  /// @throws MillraceException CORRUPT_CATALOG with the file's name, UNAVAILABLE
+  public void verify() {
+    try {
+      replica().catalog().verify();
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.CORRUPT_CATALOG) {
+        seat.retire(String.valueOf(e.getMessage()));
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public Lineage lineage() {
+    return replica().catalog().lineage();
+  }
+
+  @Override
+  public Checkpoint exportCheckpoint(Path folder) {
+    return replica().catalog().exportCheckpoint(folder);
+  }
+
+  @Override
+  public Since entriesSince(long index, long limitBytes) {
+    return replica().catalog().entriesSince(index, limitBytes);
+  }
+
+  @Override
+  public long executedBytes() {
+    return seat.replica().map(replica -> replica.catalog().executedBytes()).orElse(0L);
+  }
+
+  /// Ends the duties, hands over if it leads, and stops.
+  @Override
+  public void close() {
+    if (!closed.getAndSet(true)) {
+      try (seat; served; Registration _ = this::endTerm; termKeeper; seatKeeper) {
+        dutyKeeper.close();
+        endDuties();
+        handOver();
+      }
+    }
+  }
+
+  private void handOver() {
+    Leading now = leading;
+    if (now != null) {
+      try {
+        now.seats().handOver();
+      } catch (MillraceException e) {
+        LOG.info("event=master-hand-over-failed reason=\"{}\"", e.getMessage());
+      }
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package dev.millrace.catalog.raft;
+
+import dev.millrace.base.Check;
+import dev.millrace.model.cluster.Addresses;
+import dev.millrace.net.trust.OwnKey;
+import dev.millrace.net.trust.PeerTrust;
+import java.time.Duration;
+
+/// How a master speaks Raft with the others.
+///
+/// @param bindHost the address that the Raft port listens on
+/// @param addresses where the others reach this node
+/// @param electionTimeout a follower that hears no leader for one to two of these stands for election
+/// @param trust anchored at the masters' authority
+public record Replication(String bindHost, Addresses addresses, Duration electionTimeout, OwnKey key, PeerTrust trust) {
+  private static final Duration LEAST_PATIENCE = Duration.ofSeconds(2);
+
+  public Replication {
+    Check.that(electionTimeout.isPositive(), "election time-out %s", electionTimeout);
+  }
+
+  /// How long a master waits for another one's answer.
+  Duration patience() {
+    Duration election = electionTimeout.multipliedBy(2);
+    return election.compareTo(LEAST_PATIENCE) > 0 ? election : LEAST_PATIENCE;
+  }
+}

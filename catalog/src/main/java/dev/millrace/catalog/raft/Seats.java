@@ -1,0 +1,210 @@
+package dev.millrace.catalog.raft;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.Endpoint;
+import dev.millrace.model.Master;
+import dev.millrace.model.MasterId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.MasterStatus;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import dev.millrace.base.Clock;
+import dev.millrace.net.Voters;
+import dev.millrace.wire.peer.MasterCalls.Claim;
+import dev.millrace.wire.peer.MasterCalls.Seat;
+import dev.millrace.wire.peer.MasterCalls.State;
+import dev.millrace.model.cluster.Problem;
+
+/// Gives and takes the seats of voters during one term, one change at a time. Thread-safe.
+final class Seats implements Voters {
+  private static final Logger LOG = LoggerFactory.getLogger(Seats.class);
+
+  /// A master that was removed gets no seat for so long, unless it has lost its role meanwhile.
+  private static final Duration REMOVED_FOR = Duration.ofSeconds(30);
+
+  private final LeaderTerm term;
+  private final Replica replica;
+  private final Colleagues colleagues;
+  private final NodeId self;
+  private final Clock clock = Clock.system();
+  private final AtomicBoolean changing = new AtomicBoolean();
+  private final Map<NodeId, Long> removedNanos = new ConcurrentHashMap<>();
+
+  Seats(LeaderTerm term, Colleagues colleagues) {
+    this.term = term;
+    this.replica = term.replica();
+    this.colleagues = colleagues;
+    this.self = replica.self().id().node();
+  }
+
+  /// A name that this node never had: it is made of the index of a new entry.
+  Seat newIncarnation(NodeId node, Endpoint raft) {
+    applicant(node, raft);
+    term.confirmBy(replica.electorate(), voter -> !voter.equals(node));
+    if (node.equals(self)) {
+      handOver();
+      throw Colleagues.notLeader();
+    }
+    term.touch("incarnation");
+    return term.seatOf(new MasterId(node, term.appliedIndex() + 1));
+  }
+
+  /// Makes a master a voter, in place of its earlier incarnation.
+  ///
+  /// @return false when it needs a new incarnation
+  boolean claim(NodeId node, Claim claim) {
+    MasterId id = claim.seat().master();
+    Member member = applicant(node, claim.raft());
+    if (!id.node().equals(node) || claim.seat().lineage() > term.lineage()) {
+      throw Colleagues.notLeader();
+    }
+    Electorate voters = replica.electorate();
+    term.confirm();
+    if (!claim.seat().equals(term.seatOf(id))) {
+      return false;
+    }
+    if (voters.ids().contains(id)) {
+      return true;
+    }
+    if (claim.wasVoter() || voters.of(node).filter(held -> held.id().incarnation() > id.incarnation()).isPresent()) {
+      return false;
+    }
+    List<Master> next = new ArrayList<>(voters.without(node));
+    next.add(new Master(id, claim.raft(), member.addresses().data()));
+    change(voters, next);
+    return true;
+  }
+
+  /// Only the process that the map names may have a node's seat. Another one runs in a copied home.
+  private Member applicant(NodeId node, Endpoint raft) {
+    return colleagues.map().member(node)
+        .filter(member -> member.addresses().host().equals(raft.host()) && member.addresses().raftPort() == raft.port() && !removedNanos.containsKey(node))
+        .orElseThrow(() -> refused(node, "the cluster expects no master at " + raft, "see 'millrace nodes'"));
+  }
+
+  /// Lets removed masters apply again.
+  void forgetRemovals() {
+    removedNanos.entrySet().removeIf(removal -> !colleagues.hasRole(removal.getKey()) || clock.nanoTime() - removal.getValue() > REMOVED_FOR.toNanos());
+  }
+
+  @Override
+  public void remove(NodeId node) {
+    term.confirm();
+    Electorate voters = replica.electorate();
+    if (voters.of(node).isEmpty()) {
+      return;
+    }
+    List<Master> rest = voters.without(node);
+    if (rest.isEmpty()) {
+      throw refused(node, "it is the last one", "add another first, with 'millrace masters add'");
+    }
+    try {
+      term.confirmBy(new Electorate(rest, List.of()), _ -> true);
+    } catch (MillraceException e) {
+      throw e.code() == ErrorCode.UNAVAILABLE
+          ? refused(node, "the others that answer would be no majority", "start or remove the silent ones first") : e;
+    }
+    if (node.equals(self)) {
+      requireNoChange(changing.get());
+      handOver();
+      throw Colleagues.notLeader();
+    }
+    requireNoChange(changing.get());
+    removedNanos.put(node, clock.nanoTime());
+    change(voters, rest);
+  }
+
+  private void change(Electorate voters, List<Master> next) {
+    requireNoChange(!voters.previous().isEmpty() || changing.getAndSet(true));
+    CompletableFuture<Void> change = replica.changeVoters(voters.current(), next)
+        .whenComplete((_, _) -> changing.set(false))
+        .thenRun(() -> LOG.info("event=masters-changed voters=\"{}\"", next.stream().map(Master::id).toList()));
+    Colleagues.await("the change of voters", change, replica.patience());
+  }
+
+  private static void requireNoChange(boolean underWay) {
+    if (underWay) {
+      throw new MillraceException(ErrorCode.PRECONDITION_FAILED, "masters: another change is under way: wait until 'millrace masters' shows it");
+    }
+  }
+
+  private static MillraceException refused(NodeId node, String why, String remedy) {
+    return new MillraceException(ErrorCode.PRECONDITION_FAILED, "master " + node.brief() + ": " + why + ": " + remedy);
+  }
+
+  /// Lets the fittest other voter lead. Does nothing when none answers.
+  ///
+  /// @throws MillraceException UNAVAILABLE when that one did not take over
+  void handOver() {
+    List<MasterStatus> candidates = list().stream().filter(voter -> voter.answers() && !voter.leads()).toList();
+    Map<NodeId, State> states = colleagues.states(candidates.stream().map(Seats::node).toList());
+    Function<MasterStatus, Optional<State>> stateOf = voter -> Optional.ofNullable(states.get(node(voter))).filter(state -> term.follows(voter.master().id(), state));
+    Optional<MasterStatus> successor = candidates.stream().filter(voter -> stateOf.apply(voter).isPresent())
+        .min(Comparator.comparing((MasterStatus voter) -> stateOf.apply(voter).filter(State::hasRoom).isEmpty()).thenComparingLong(MasterStatus::missingEntries));
+    if (successor.isPresent()) {
+      MasterId id = successor.get().master().id();
+      LOG.info("event=master-hands-over term={} successor={}", term.number(), id);
+      Colleagues.await("the hand-over", replica.handOver(id), replica.patience());
+    }
+  }
+
+  private static NodeId node(MasterStatus voter) {
+    return voter.master().id().node();
+  }
+
+  @Override
+  public List<MasterStatus> list() {
+    term.requireLasting();
+    long committed = replica.commitIndex();
+    List<Replica.Follower> followers = replica.followers();
+    List<MasterStatus> all = new ArrayList<>();
+    for (Master voter : replica.electorate().current()) {
+      Replica.Follower known = followers.stream().filter(follower -> follower.id().equals(voter.id())).findFirst().orElse(new Replica.Follower(voter.id(), false, -1));
+      all.add(voter.id().node().equals(self) ? new MasterStatus(replica.self(), true, true, 0)
+          : new MasterStatus(voter, false, known.answers(), Math.max(0, committed - known.matchIndex())));
+    }
+    return all;
+  }
+
+  @Override
+  public List<Problem> problems() {
+    List<MasterStatus> voters = list();
+    List<Member> masters = colleagues.map().with(Role.MASTER);
+    Map<NodeId, State> states = colleagues.states(masters.stream().filter(master -> master.liveness() == Liveness.OPEN).map(Member::id).toList());
+    List<Problem> problems = new ArrayList<>();
+    for (Member master : masters) {
+      problem(master.id(), voters.stream().filter(voter -> node(voter).equals(master.id())).findFirst(), Optional.ofNullable(states.get(master.id()))).ifPresent(problems::add);
+    }
+    if (voters.size() == 2) {
+      problems.add(new Problem("two masters are worse than one: the cluster stops when either fails", "add a third with 'millrace masters add NODE'", false));
+    }
+    return problems;
+  }
+
+  private static Optional<Problem> problem(NodeId node, Optional<MasterStatus> voter, Optional<State> state) {
+    String master = "master " + node.brief();
+    Optional<String> trouble = state.map(State::trouble).filter(text -> !text.isEmpty());
+    if (voter.filter(MasterStatus::answers).isEmpty()) {
+      return Optional.of(new Problem(master + (voter.isEmpty() ? " does not vote yet" : " does not answer") + trouble.map(text -> " (" + text + ")").orElse(""),
+          "start it and check its Raft port, or run 'millrace masters remove " + node.brief() + "'", false));
+    }
+    if (state.filter(known -> known.seat().isPresent() && !known.hasRoom()).isPresent()) {
+      return Optional.of(new Problem("the catalog's disk of " + master + " is full", "free space on it", false));
+    }
+    return trouble.map(text -> new Problem(master + ": " + text, "check its disk and its log", true));
+  }
+}

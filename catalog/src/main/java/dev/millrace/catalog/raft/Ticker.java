@@ -1,0 +1,58 @@
+package dev.millrace.catalog.raft;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.net.Registration;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A thread that takes a step at once, then after each pause or when it is woken. It is never
+/// interrupted: that would close the files of a Raft server in the middle of a step.
+final class Ticker implements Registration {
+  private static final Logger LOG = LoggerFactory.getLogger(Ticker.class);
+  static final Duration PAUSE = Duration.ofMillis(250);
+
+  private final Semaphore woken = new Semaphore(0);
+  private final Thread thread;
+  private volatile boolean closed;
+
+  Ticker(String name, Runnable step) {
+    thread = Thread.ofPlatform().daemon().name(name).unstarted(() -> run(name, step));
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  private void run(String name, Runnable step) {
+    while (!closed) {
+      try {
+        step.run();
+      } catch (MillraceException e) {
+        LOG.info("event=master-step-failed task={} reason=\"{}\"", name, e.getMessage());
+      } catch (RuntimeException e) {
+        LOG.warn("event=master-step-failed task={} reason=\"{}\"", name, e.toString(), e);
+      }
+      Waits.uninterrupted(() -> {
+        if (woken.tryAcquire(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
+          woken.drainPermits();
+        }
+      });
+    }
+  }
+
+  void wake() {
+    woken.release();
+  }
+
+  /// Waits for the end of the step that is being taken.
+  @Override
+  public void close() {
+    closed = true;
+    wake();
+    Waits.uninterrupted(thread::join);
+  }
+}

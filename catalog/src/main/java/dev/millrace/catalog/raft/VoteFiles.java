@@ -1,0 +1,157 @@
+package dev.millrace.catalog.raft;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.model.MasterId;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Properties;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.nio.file.Files;
+
+/// Checked copies of the two files that Ratis believes without a checksum, the vote and the voters,
+/// and the mark that tells the Raft folder from a copy of it. Each is its content and a CRC32C.
+/// Thread-safe.
+final class VoteFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(VoteFiles.class);
+
+  /// A term, and the candidate that got this master's vote in it; empty for none.
+  record Vote(long term, String votedFor) {
+    private byte[] text() {
+      return ("term=" + term + "\nvotedFor=" + votedFor + "\n").getBytes(UTF_8);
+    }
+
+    private static Optional<Vote> parse(byte[] text) {
+      try {
+        Properties fields = new Properties();
+        fields.load(new ByteArrayInputStream(text));
+        long term = Long.parseLong(fields.getProperty("term", "none"));
+        return Optional.ofNullable(fields.getProperty("votedFor")).map(name -> new Vote(term, name));
+      } catch (IOException | IllegalArgumentException e) {
+        return Optional.empty();
+      }
+    }
+  }
+
+  private final Path vote;
+  private final Path voteCopy;
+  private final Path voters;
+  private final Path votersCopy;
+  private final Path born;
+  private final Path birthmark;
+
+  @GuardedBy("this")
+  private @Nullable Vote copied;
+
+  /// @param current the folder of Ratis' own files
+  VoteFiles(Path raft, Path current) {
+    vote = current.resolve("raft-meta");
+    voters = current.resolve("raft-meta.conf");
+    voteCopy = raft.resolve("vote");
+    votersCopy = raft.resolve("voters");
+    born = raft.resolve("born");
+    birthmark = raft.resolve("birthmark");
+  }
+
+  /// Records the inode and the birth time of an empty file that never changes.
+  void markBirth() throws IOException {
+    Disk.replace(born, new byte[0]);
+    writeChecked(birthmark, birth());
+  }
+
+  private byte[] birth() throws IOException {
+    return (Files.getAttribute(born, "unix:ino") + " " + Files.getAttribute(born, "creationTime")).getBytes(UTF_8);
+  }
+
+  /// Whether these are the files that were marked. A copy may lack what the original acknowledged.
+  boolean areOriginal() {
+    try {
+      return Files.exists(born) && Arrays.equals(readChecked(birthmark).orElse(null), birth());
+    } catch (IOException e) {
+      throw Disk.failure(born, e);
+    }
+  }
+
+  synchronized void copyVote(Vote now) {
+    if (!now.equals(copied)) {
+      writeChecked(voteCopy, now.text());
+      copied = now;
+    }
+  }
+
+  synchronized void copyVoters(byte[] entry) {
+    if (!Arrays.equals(readChecked(votersCopy).orElse(null), entry)) {
+      writeChecked(votersCopy, entry);
+    }
+  }
+
+  /// The term of Ratis' file, if it is further above the copy's than one election explains.
+  OptionalLong doubtfulTerm() {
+    long term = term(read(vote).flatMap(Vote::parse));
+    return term > term(readChecked(voteCopy).flatMap(Vote::parse)) + 1 ? OptionalLong.of(term) : OptionalLong.empty();
+  }
+
+  private static long term(Optional<Vote> found) {
+    return found.map(Vote::term).orElse(0L);
+  }
+
+  /// Makes Ratis' files fit to be believed, before it starts. Where the two votes differ, the higher
+  /// term is kept, and the vote in it counts as cast. The voters are taken from the copy: if that is
+  /// older, the log still has the newer entry.
+  synchronized void settle(MasterId self) {
+    Optional<Vote> own = read(vote).flatMap(Vote::parse);
+    Optional<Vote> copy = readChecked(voteCopy).flatMap(Vote::parse);
+    if (!own.equals(copy)) {
+      Vote cast = new Vote(Math.max(term(own), term(copy)), self.toString());
+      LOG.warn("event=master-vote-settled term={} copy={}", term(own), term(copy));
+      write(vote, cast.text());
+      writeChecked(voteCopy, cast.text());
+    }
+    readChecked(votersCopy).filter(entry -> !Arrays.equals(entry, read(voters).orElse(null))).ifPresent(entry -> write(voters, entry));
+  }
+
+  private static Optional<byte[]> read(Path file) {
+    try {
+      return Optional.of(Files.readAllBytes(file));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw Disk.failure(file, e);
+    }
+  }
+
+  /// Empty when the file is missing or damaged.
+  private static Optional<byte[]> readChecked(Path file) {
+    return read(file).flatMap(stored -> {
+      byte[] content = Arrays.copyOf(stored, Math.max(0, stored.length - Integer.BYTES));
+      return content.length > 0 && Arrays.equals(withChecksum(content), stored) ? Optional.of(content) : Optional.empty();
+    });
+  }
+
+  private static void writeChecked(Path file, byte[] content) {
+    write(file, withChecksum(content));
+  }
+
+  private static byte[] withChecksum(byte[] content) {
+    CRC32C crc = new CRC32C();
+    crc.update(content);
+    return ByteBuffer.allocate(content.length + Integer.BYTES).put(content).putInt((int) crc.getValue()).array();
+  }
+
+  private static void write(Path file, byte[] content) {
+    try {
+      Disk.replace(file, content);
+    } catch (IOException e) {
+      throw Disk.failure(file, e);
+    }
+  }
+}
