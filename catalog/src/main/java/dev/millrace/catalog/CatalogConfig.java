@@ -86,6 +86,15 @@ public record CatalogConfig(
 
   /// The same for a master of a cluster.
   public CatalogConfig withRecordedVoters() {
-    return new CatalogConfig(folder, self, Voters.RECORDED, clock, ids, freeReserveBytes, checkpointEntries, checkpointBytes, checkpointInterval);
+    return new CatalogConfig(
+        folder,
+        self,
+        Voters.RECORDED,
+        clock,
+        ids,
+        freeReserveBytes,
+        checkpointEntries,
+        checkpointBytes,
+        checkpointInterval);
   }
 }

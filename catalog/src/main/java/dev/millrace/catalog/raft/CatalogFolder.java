@@ -1,15 +1,16 @@
 package dev.millrace.catalog.raft;
 
-import dev.millrace.catalog.state.EntryCodec;
-import dev.millrace.catalog.CatalogConfig;
-import dev.millrace.model.ClusterId;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.Lineage;
+import dev.millrace.catalog.state.EntryCodec;
+import dev.millrace.model.ClusterId;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// Which cluster and which life of its log a catalog's folder is in. For a folder that no process has open.
+/// Which cluster and which life of its log a catalog's folder is in. For a folder that no process
+/// has open.
 public final class CatalogFolder {
   /// The highest feature format that this version knows.
   public static final int FORMAT = EntryCodec.FORMAT;
@@ -48,8 +49,8 @@ public final class CatalogFolder {
     return new ClusterId(MasterFolder.identity(folder).cluster());
   }
 
-  /// Makes an embedded catalog, or one that was just restored, the only voter of a cluster. It keeps
-  /// its data and its lineage. Does nothing when the folder belongs to a master already.
+  /// Makes an embedded catalog, or one that was just restored, the only voter of a cluster. It
+  /// keeps its data and its lineage. Does nothing when the folder belongs to a master already.
   ///
   /// @throws MillraceException as [RaftCatalog#open]
   public static ClusterId found(CatalogConfig config) {
@@ -69,8 +70,10 @@ public final class CatalogFolder {
   /// @throws MillraceException as [RaftCatalog#open]; PRECONDITION_FAILED when it is no master
   public static long recoverAlone(CatalogConfig config) {
     try (FolderLock _ = FolderLock.take(config.folder())) {
-      FolderIdentity was = FolderIdentity.read(config.folder()).filter(FolderIdentity::inCluster)
-          .orElseThrow(() -> MasterFolder.holdsNothing(config.folder()));
+      FolderIdentity was =
+          FolderIdentity.read(config.folder())
+              .filter(FolderIdentity::inCluster)
+              .orElseThrow(() -> MasterFolder.holdsNothing(config.folder()));
       long life = was.state() == FolderIdentity.State.FOUNDING ? was.life() : was.life() + 1;
       new MasterFolder(config).found(new Lineage(life, config.ids().timeOrdered()));
       return life;

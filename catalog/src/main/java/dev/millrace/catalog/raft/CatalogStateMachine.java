@@ -1,12 +1,6 @@
 package dev.millrace.catalog.raft;
 
-import java.time.Duration;
-import java.util.Collection;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import dev.millrace.base.Clock;
-import org.apache.ratis.protocol.exceptions.StateMachineException;
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.rocks.RocksTables;
 import dev.millrace.catalog.state.CatalogCore;
@@ -14,6 +8,8 @@ import dev.millrace.catalog.state.CatalogTables.Applied;
 import dev.millrace.catalog.state.EntryCodec;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -21,14 +17,18 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -224,10 +224,13 @@ final class CatalogStateMachine extends BaseStateMachine {
 
   /// Keeps an entry of an earlier term out of the log. Ratis holds its term still during this call.
   @Override
-  public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
+  public TransactionContext preAppendTransaction(TransactionContext transaction)
+      throws IOException {
     if (transaction.getStateMachineContext() instanceof PendingEntry own
-        && own.term() != PendingEntry.ANY_TERM && own.term() != currentTerm.getAsLong()) {
-      throw new StateMachineException("term " + own.term() + " is over", /* leaderShouldStepDown= */ false);
+        && own.term() != PendingEntry.ANY_TERM
+        && own.term() != currentTerm.getAsLong()) {
+      throw new StateMachineException(
+          "term " + own.term() + " is over", /* leaderShouldStepDown= */ false);
     }
     return transaction;
   }
@@ -247,7 +250,7 @@ final class CatalogStateMachine extends BaseStateMachine {
       List<CatalogCore.Outcome> outcomes = core.apply(at, entry);
       bytesSinceCheckpoint.addAndGet(body.size());
       updateLastAppliedTermIndex(at.term(), at.index());
- progressed();
+      progressed();
       if (own != null) {
         own.answer(outcomes);
         onAnswered.accept(own);
@@ -277,8 +280,8 @@ final class CatalogStateMachine extends BaseStateMachine {
     try {
       core.skip(new Applied(term, index));
       super.notifyTermIndexUpdated(term, index);
- progressed();
- quorum.roleChanged();
+      progressed();
+      quorum.roleChanged();
     } catch (MillraceException e) {
       failed(e, index);
       throw e;
@@ -299,7 +302,12 @@ final class CatalogStateMachine extends BaseStateMachine {
   @Override
   public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto voters) {
     try {
-      quorum.votersChanged(LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(voters).build());
+      quorum.votersChanged(
+          LogEntryProto.newBuilder()
+              .setTerm(term)
+              .setIndex(index)
+              .setConfigurationEntry(voters)
+              .build());
     } catch (MillraceException e) {
       failed(e, index);
       throw e;

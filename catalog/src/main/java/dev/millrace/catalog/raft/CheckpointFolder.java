@@ -1,9 +1,8 @@
 package dev.millrace.catalog.raft;
 
-import java.util.function.LongSupplier;
-import java.io.File;
 import dev.millrace.catalog.rocks.RocksTables;
 import dev.millrace.catalog.state.CatalogTables.Applied;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.server.storage.FileInfo;
@@ -170,7 +170,8 @@ final class CheckpointFolder implements StateMachineStorage {
   public @Nullable SnapshotInfo getLatestSnapshot() {
     SnapshotInfo known = described;
     // Ratis replaces the whole folder when it has received a checkpoint.
-    boolean stillThere = known != null && Files.exists(folder.resolve(known.getTerm() + "_" + known.getIndex()));
+    boolean stillThere =
+        known != null && Files.exists(folder.resolve(known.getTerm() + "_" + known.getIndex()));
     return stillThere ? known : describe();
   }
 
@@ -182,10 +183,13 @@ final class CheckpointFolder implements StateMachineStorage {
       }
       List<FileInfo> files = new ArrayList<>();
       for (Path file : Disk.list(latest.get().path())) {
-        if (!isDigest(file)) { files.add(new FileInfo(file, null)); }
+        if (!isDigest(file)) {
+          files.add(new FileInfo(file, null));
+        }
       }
-      described = new FileListSnapshotInfo(files, latest.get().at().term(), latest.get().at().index());
- return described;
+      described =
+          new FileListSnapshotInfo(files, latest.get().at().term(), latest.get().at().index());
+      return described;
     } catch (IOException e) {
       throw Disk.failure(folder, e);
     }
@@ -199,9 +203,13 @@ final class CheckpointFolder implements StateMachineStorage {
     }
     List<Found> found = all();
     long pinnedIndex = pinnedAbove.getAsLong();
- int pinned = 0;
+    int pinned = 0;
     for (Found old : found.subList(0, Math.max(0, found.size() - keep))) {
-      if (old.at().index() > pinnedIndex && pinned < PINNED) { pinned++; } else { Disk.deleteTree(old.path()); }
+      if (old.at().index() > pinnedIndex && pinned < PINNED) {
+        pinned++;
+      } else {
+        Disk.deleteTree(old.path());
+      }
     }
   }
 }

@@ -9,6 +9,8 @@ import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.peer.Peers;
+import dev.millrace.wire.peer.MasterCalls;
+import dev.millrace.wire.peer.MasterCalls.State;
 import dev.millrace.wire.peer.Procedure;
 import java.time.Duration;
 import java.util.Collection;
@@ -23,8 +25,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import dev.millrace.wire.peer.MasterCalls;
-import dev.millrace.wire.peer.MasterCalls.State;
 
 /// This master's questions to the other masters. Each of them has at most one question about its
 /// state under way, however many queries wait and however slow it is. Thread-safe.
@@ -46,7 +46,10 @@ final class Colleagues {
 
   /// The other nodes that have the role, with or without a seat.
   List<NodeId> others() {
-    return map().with(Role.MASTER).stream().map(Member::id).filter(node -> !node.equals(view.self())).toList();
+    return map().with(Role.MASTER).stream()
+        .map(Member::id)
+        .filter(node -> !node.equals(view.self()))
+        .toList();
   }
 
   boolean hasRole(NodeId node) {
@@ -92,7 +95,8 @@ final class Colleagues {
     try {
       return result.get(atMost.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
-      throw unavailable(what + " failed (" + Objects.requireNonNullElse(e.getCause(), e).getMessage() + ")");
+      throw unavailable(
+          what + " failed (" + Objects.requireNonNullElse(e.getCause(), e).getMessage() + ")");
     } catch (TimeoutException e) {
       throw unavailable(what + " is still under way");
     } catch (InterruptedException e) {
@@ -101,15 +105,18 @@ final class Colleagues {
   }
 
   static MillraceException unavailable(String why) {
-    return new MillraceException(ErrorCode.UNAVAILABLE, "masters: " + why + ": try again in a moment");
+    return new MillraceException(
+        ErrorCode.UNAVAILABLE, "masters: " + why + ": try again in a moment");
   }
 
   static MillraceException notLeader() {
-    return new MillraceException(ErrorCode.NOT_LEADER, "masters: this one does not lead: try again in a moment");
+    return new MillraceException(
+        ErrorCode.NOT_LEADER, "masters: this one does not lead: try again in a moment");
   }
 
   static MillraceException interrupted(InterruptedException cause) {
     Thread.currentThread().interrupt();
-    return new MillraceException(ErrorCode.INTERRUPTED, "masters: interrupted while waiting for them: try again", cause);
+    return new MillraceException(
+        ErrorCode.INTERRUPTED, "masters: interrupted while waiting for them: try again", cause);
   }
 }

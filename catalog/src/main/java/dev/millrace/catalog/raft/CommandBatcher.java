@@ -152,7 +152,8 @@ final class CommandBatcher {
       List<PendingCommand> commands = new ArrayList<>(Math.min(waiting.size(), ENTRY_COMMANDS));
       long bytes = 0;
       long term = waiting.element().term();
-      while (!waiting.isEmpty() && waiting.element().term() == term
+      while (!waiting.isEmpty()
+          && waiting.element().term() == term
           && commands.size() < ENTRY_COMMANDS
           && (commands.isEmpty() || bytes + waiting.element().sizeBytes() <= ENTRY_BYTES)) {
         PendingCommand next = waiting.remove();

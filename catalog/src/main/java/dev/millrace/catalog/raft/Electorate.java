@@ -19,7 +19,9 @@ record Electorate(List<Master> current, List<Master> previous) {
   }
 
   Set<MasterId> ids() {
-    return Stream.concat(current.stream(), previous.stream()).map(Master::id).collect(Collectors.toUnmodifiableSet());
+    return Stream.concat(current.stream(), previous.stream())
+        .map(Master::id)
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   Optional<Master> of(NodeId node) {

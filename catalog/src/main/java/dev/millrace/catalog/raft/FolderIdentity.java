@@ -1,7 +1,5 @@
 package dev.millrace.catalog.raft;
 
-import dev.millrace.model.MasterId;
-import dev.millrace.wire.peer.MasterCalls.Seat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ErrorCode;
@@ -10,15 +8,13 @@ import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.catalog.Lineage;
+import dev.millrace.model.MasterId;
 import dev.millrace.model.NodeId;
+import dev.millrace.wire.peer.MasterCalls.Seat;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
@@ -37,7 +33,8 @@ import java.util.zip.CRC32C;
 /// ```
 ///
 /// @param incarnation 0 outside a cluster
-record FolderIdentity(Id128 cluster, Id128 group, NodeId node, State state, long life, long incarnation) {
+record FolderIdentity(
+    Id128 cluster, Id128 group, NodeId node, State state, long life, long incarnation) {
   private static final String FORMAT_OF_MASTER = "millrace-catalog 3";
   private static final String FORMAT = "millrace-catalog 2";
   private static final String FORMAT_WITHOUT_LIFE = "millrace-catalog 1";
@@ -92,7 +89,8 @@ record FolderIdentity(Id128 cluster, Id128 group, NodeId node, State state, long
             + "\nstate "
             + state
             + "\nlife "
-            + life + (inCluster() ? "\nincarnation " + incarnation : "")
+            + life
+            + (inCluster() ? "\nincarnation " + incarnation : "")
             + "\n";
     return lines + "crc32c " + crc(lines) + "\n";
   }
@@ -147,7 +145,8 @@ record FolderIdentity(Id128 cluster, Id128 group, NodeId node, State state, long
             Id128.parse(value(lines[2])),
             NodeId.parse(value(lines[3])),
             State.valueOf(value(lines[4])),
-            withLife ? Long.parseLong(value(lines[5])) : Lineage.FIRST_LIFE, ofMaster ? Long.parseLong(value(lines[6])) : 0));
+            withLife ? Long.parseLong(value(lines[5])) : Lineage.FIRST_LIFE,
+            ofMaster ? Long.parseLong(value(lines[6])) : 0));
   }
 
   private static String value(String line) {

@@ -103,8 +103,11 @@ final class FolderLayout {
                 + ": give this node its own folder");
       }
       if (found.get().inCluster() && config.voters() == CatalogConfig.Voters.EMBEDDED) {
-        throw new MillraceException(ErrorCode.HOME_VERSION,
-            "catalog " + config.folder() + ": it belongs to a master of a cluster: start the node with 'millrace up'");
+        throw new MillraceException(
+            ErrorCode.HOME_VERSION,
+            "catalog "
+                + config.folder()
+                + ": it belongs to a master of a cluster: start the node with 'millrace up'");
       }
       return found.get();
     }
@@ -160,7 +163,8 @@ final class FolderLayout {
       }
     }
     RocksTables tables = new RocksTables(database());
-    if (config.voters() == CatalogConfig.Voters.RECORDED && checkpoint.isPresent()
+    if (config.voters() == CatalogConfig.Voters.RECORDED
+        && checkpoint.isPresent()
         && checkpoint.get().at().index() > tables.applied().index()) {
       // The process ended between receiving a checkpoint and using it.
       try (RocksTables older = tables) {

@@ -143,8 +143,8 @@ final class FreeSpace {
 
   /// Whether ordinary commands are admitted.
   boolean hasRoom() {
- return freeBytes.get() >= reserveBytes;
- }
+    return freeBytes.get() >= reserveBytes;
+  }
 
   /// Whether a log that failed can be opened again.
   boolean enoughToStart() {

@@ -9,18 +9,18 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
+import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.util.SizeInBytes;
-import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.rpc.SupportedRpcType;
-import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.ExitUtils;
+import org.apache.ratis.util.SizeInBytes;
+import org.apache.ratis.util.TimeDuration;
 
 /// The masters of a cluster, over gRPC with mutual TLS.
 final class GrpcQuorum implements Quorum {
@@ -40,14 +40,18 @@ final class GrpcQuorum implements Quorum {
   /// Each may be as large as the largest entry, and the follower holds them in memory.
   private static final int APPENDS_IN_FLIGHT = 2;
 
-  /// Pauses and their counts after failed appends. With Ratis' own, up to 5 s, a master that is back
-  /// would wait that long for its leader.
+  /// Pauses and their counts after failed appends. With Ratis' own, up to 5 s, a master that is
+  /// back would wait that long for its leader.
   private static final String APPEND_RETRIES = "10ms,5, 400ms,2000000000";
 
   static {
-    Check.that(RaftSettings.ENTRY_MAX_BYTES + RaftSettings.ENTRY_OVERHEAD_BYTES + ByteUnits.MIB <= MESSAGE_BYTES, "an entry fits into a message");
+    Check.that(
+        RaftSettings.ENTRY_MAX_BYTES + RaftSettings.ENTRY_OVERHEAD_BYTES + ByteUnits.MIB
+            <= MESSAGE_BYTES,
+        "an entry fits into a message");
     // A resumed session would not have its certificate checked again.
-    System.setProperty("org.apache.ratis.thirdparty.io.netty.handler.ssl.openssl.sessionCacheClient", "false");
+    System.setProperty(
+        "org.apache.ratis.thirdparty.io.netty.handler.ssl.openssl.sessionCacheClient", "false");
     // Ratis ends the process when its port is taken. Its class for that also installs a handler.
     Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
     ExitUtils.disableSystemExit();
@@ -60,7 +64,8 @@ final class GrpcQuorum implements Quorum {
   private final RaftGate gate;
   private final Runnable onRoleChange;
 
-  GrpcQuorum(Replication replication, Master self, VoteFiles files, RaftGate gate, Runnable onRoleChange) {
+  GrpcQuorum(
+      Replication replication, Master self, VoteFiles files, RaftGate gate, Runnable onRoleChange) {
     this.replication = replication;
     this.self = self;
     this.files = files;
@@ -69,11 +74,18 @@ final class GrpcQuorum implements Quorum {
   }
 
   static RaftPeer peer(Master master) {
-    return RaftPeer.newBuilder().setId(master.id().toString()).setAddress(master.raft().toString()).setClientAddress(master.data().toString()).build();
+    return RaftPeer.newBuilder()
+        .setId(master.id().toString())
+        .setAddress(master.raft().toString())
+        .setClientAddress(master.data().toString())
+        .build();
   }
 
   static Master master(RaftPeer peer) {
-    return new Master(MasterId.parse(peer.getId().toString()), Endpoint.parse(peer.getAddress()), Endpoint.parse(peer.getClientAddress()));
+    return new Master(
+        MasterId.parse(peer.getId().toString()),
+        Endpoint.parse(peer.getAddress()),
+        Endpoint.parse(peer.getClientAddress()));
   }
 
   @Override
@@ -87,9 +99,13 @@ final class GrpcQuorum implements Quorum {
   }
 
   @Override
-  public RaftServer.Builder server(RaftProperties properties, boolean logIsThere) throws IOException {
-    if (!logIsThere) {
+  public RaftServer.Builder server(RaftProperties properties, FolderLayout.Prepared folder)
+      throws IOException {
+    if (!folder.logIsThere()) {
       files.markBirth();
+    }
+    if (beginsAlone(folder.identity())) {
+      RaftSettings.electAtOnce(properties);
     }
     elections(properties);
     transfers(properties);
@@ -97,16 +113,27 @@ final class GrpcQuorum implements Quorum {
     GrpcConfigKeys.Server.setHost(properties, replication.bindHost());
     GrpcConfigKeys.Server.setPort(properties, self.raft().port());
     Parameters parameters = new Parameters();
-    GrpcConfigKeys.TLS.setConf(parameters, GrpcTlsConfig.newBuilder().setMutualTls(true).setKeyManager(replication.key()).setTrustManager(replication.trust()).build());
-    GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, _) -> server.intercept(gate)
-        .maxConnectionAge(CONNECTION_AGE.toSeconds(), TimeUnit.SECONDS)
-        .maxConnectionAgeGrace(CONNECTION_GRACE.toSeconds(), TimeUnit.SECONDS));
+    GrpcConfigKeys.TLS.setConf(
+        parameters,
+        GrpcTlsConfig.newBuilder()
+            .setMutualTls(true)
+            .setKeyManager(replication.key())
+            .setTrustManager(replication.trust())
+            .build());
+    GrpcConfigKeys.Server.setServicesCustomizer(
+        parameters,
+        (server, _) ->
+            server
+                .intercept(gate)
+                .maxConnectionAge(CONNECTION_AGE.toSeconds(), TimeUnit.SECONDS)
+                .maxConnectionAgeGrace(CONNECTION_GRACE.toSeconds(), TimeUnit.SECONDS));
     return RaftServer.newBuilder().setProperties(properties).setParameters(parameters);
   }
 
   private void elections(RaftProperties properties) {
     RaftServerConfigKeys.Rpc.setTimeoutMin(properties, time(replication.electionTimeout()));
-    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, time(replication.electionTimeout().multipliedBy(2)));
+    RaftServerConfigKeys.Rpc.setTimeoutMax(
+        properties, time(replication.electionTimeout().multipliedBy(2)));
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
     RaftServerConfigKeys.setStagingTimeout(properties, time(JOINER_SILENCE));
   }
@@ -116,10 +143,12 @@ final class GrpcQuorum implements Quorum {
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, APPEND_RETRIES);
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
-    RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(CHECKPOINT_PIECE_BYTES));
+    RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
+        properties, SizeInBytes.valueOf(CHECKPOINT_PIECE_BYTES));
     GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(MESSAGE_BYTES));
     GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, APPENDS_IN_FLIGHT);
-    GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(properties, CHECKPOINT_PIECES_IN_FLIGHT);
+    GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(
+        properties, CHECKPOINT_PIECES_IN_FLIGHT);
     GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, time(CHECKPOINT_PIECE_TIME));
   }
 

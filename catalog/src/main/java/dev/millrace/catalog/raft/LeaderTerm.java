@@ -11,6 +11,9 @@ import dev.millrace.model.catalog.CommandId;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.CatalogMaster;
 import dev.millrace.net.CommandSender;
+import dev.millrace.net.Term;
+import dev.millrace.wire.peer.MasterCalls.Seat;
+import dev.millrace.wire.peer.MasterCalls.State;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -21,17 +24,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import dev.millrace.wire.peer.MasterCalls.Seat;
-import dev.millrace.wire.peer.MasterCalls.State;
-import dev.millrace.net.Term;
 
 /// One term of this master as the leader: its commands, and the barrier before its queries.
 /// Thread-safe.
 ///
 /// Ratis' own linearizable reads are stale in a partition. Here the leader notes its commit index
 /// and then asks the other voters for their terms. A vote raises the voter's term before it counts.
-/// So if a majority is still in this term, no other leader had committed anything when the index was
-/// noted (Ongaro, "Consensus: Bridging Theory and Practice", section 6.4).
+/// So if a majority is still in this term, no other leader had committed anything when the index
+/// was noted (Ongaro, "Consensus: Bridging Theory and Practice", section 6.4).
 final class LeaderTerm implements Term, CatalogMaster {
   private final Replica replica;
   private final long number;
@@ -107,7 +107,10 @@ final class LeaderTerm implements Term, CatalogMaster {
     try {
       return replica.catalog().execute(id, command, atMost, number);
     } catch (MillraceException e) {
-      boolean onlyHere = e.code() == ErrorCode.DISK_FULL ? othersHaveRoom() : e.code().kind() == ErrorCode.Kind.CORRUPT;
+      boolean onlyHere =
+          e.code() == ErrorCode.DISK_FULL
+              ? othersHaveRoom()
+              : e.code().kind() == ErrorCode.Kind.CORRUPT;
       throw onlyHere ? Colleagues.notLeader() : e;
     }
   }
@@ -137,19 +140,27 @@ final class LeaderTerm implements Term, CatalogMaster {
     Set<MasterId> agreeing = poll(voters, counted, _ -> true);
     requireLasting();
     if (!voters.isMajority(agreeing)) {
-      throw Colleagues.unavailable("no majority confirms the leader (missing: "
-          + voters.ids().stream().filter(id -> !agreeing.contains(id)).map(id -> id.node().brief()).sorted().collect(Collectors.joining(", ")) + ")");
+      throw Colleagues.unavailable(
+          "no majority confirms the leader (missing: "
+              + voters.ids().stream()
+                  .filter(id -> !agreeing.contains(id))
+                  .map(id -> id.node().brief())
+                  .sorted()
+                  .collect(Collectors.joining(", "))
+              + ")");
     }
   }
 
   /// Whether a majority has room on its disks without this master.
   boolean othersHaveRoom() {
     Electorate voters = replica.electorate();
-    return voters.isMajority(poll(voters, node -> !node.equals(replica.self().id().node()), State::hasRoom));
+    return voters.isMajority(
+        poll(voters, node -> !node.equals(replica.self().id().node()), State::hasRoom));
   }
 
   /// The voters that are in this term. Returns as soon as they are a majority.
-  private Set<MasterId> poll(Electorate voters, Predicate<NodeId> counted, Predicate<State> condition) {
+  private Set<MasterId> poll(
+      Electorate voters, Predicate<NodeId> counted, Predicate<State> condition) {
     Set<MasterId> agreeing = new HashSet<>();
     Set<MasterId> all = voters.ids();
     BlockingQueue<Optional<MasterId>> answers = new ArrayBlockingQueue<>(all.size());
@@ -162,8 +173,16 @@ final class LeaderTerm implements Term, CatalogMaster {
         agreeing.add(voter);
       } else {
         open++;
-        CompletableFuture<?> _ = colleagues.state(voter.node()).exceptionally(_ -> Optional.empty())
-            .thenAccept(answer -> answers.add(answer.filter(state -> follows(voter, state)).filter(condition).map(_ -> voter)));
+        CompletableFuture<?> _ =
+            colleagues
+                .state(voter.node())
+                .exceptionally(_ -> Optional.empty())
+                .thenAccept(answer ->
+                    answers.add(
+                        answer
+                            .filter(state -> follows(voter, state))
+                            .filter(condition)
+                            .map(_ -> voter)));
       }
     }
     try {

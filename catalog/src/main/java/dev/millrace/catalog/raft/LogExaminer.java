@@ -1,7 +1,5 @@
 package dev.millrace.catalog.raft;
 
-import java.util.function.Consumer;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import java.io.IOException;
@@ -15,8 +13,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Properties;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,7 +85,11 @@ final class LogExaminer {
     for (Segment segment : segments()) {
       SegmentFile file = new SegmentFile(segment.path());
       int offset = file.headerLength();
-      while (offset < file.length() && file.entryAt(offset) instanceof SegmentFile.Entry entry) {
+      while (offset < file.length()) {
+        SegmentFile.Entry entry = file.entryAt(offset);
+        if (entry == null) {
+          break;
+        }
         reader.accept(file.content(offset));
         offset = entry.end();
       }

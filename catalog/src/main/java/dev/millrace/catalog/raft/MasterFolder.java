@@ -6,15 +6,15 @@ import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.Lineage;
 import dev.millrace.catalog.rocks.RocksTables;
 import dev.millrace.catalog.state.CatalogCore;
+import dev.millrace.catalog.state.CatalogTables.Applied;
 import dev.millrace.catalog.state.EntryCodec;
 import dev.millrace.model.ClusterId;
+import dev.millrace.wire.peer.MasterCalls.Seat;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import java.nio.file.Files;
-import dev.millrace.wire.peer.MasterCalls.Seat;
-import dev.millrace.catalog.state.CatalogTables.Applied;
 
 /// What is done to a master's folder while no Raft server has it open. Each step can be repeated
 /// after a crash. Not thread-safe.
@@ -33,12 +33,21 @@ final class MasterFolder {
 
   /// @throws MillraceException CORRUPT_CATALOG, also when the folder is empty
   static FolderIdentity identity(Path folder) {
-    return FolderIdentity.read(folder).orElseThrow(() -> new MillraceException(ErrorCode.CORRUPT_CATALOG,
-        "catalog " + folder + ": it is empty: start the other masters, or restore it with 'millrace catalog restore'"));
+    return FolderIdentity.read(folder)
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.CORRUPT_CATALOG,
+                "catalog "
+                    + folder
+                    + ": it is empty: start the other masters, or restore it with 'millrace catalog restore'"));
   }
 
   static MillraceException holdsNothing(Path folder) {
-    return new MillraceException(ErrorCode.PRECONDITION_FAILED, "catalog " + folder + ": it holds no copy of a cluster's catalog: use the home of a master");
+    return new MillraceException(
+        ErrorCode.PRECONDITION_FAILED,
+        "catalog "
+            + folder
+            + ": it holds no copy of a cluster's catalog: use the home of a master");
   }
 
   VoteFiles votes(FolderIdentity identity) {
@@ -59,7 +68,14 @@ final class MasterFolder {
         }
       }
     }
-    FolderIdentity founding = new FolderIdentity(was.cluster(), lineage.log(), was.node(), FolderIdentity.State.FOUNDING, lineage.life(), FIRST_INCARNATION);
+    FolderIdentity founding =
+        new FolderIdentity(
+            was.cluster(),
+            lineage.log(),
+            was.node(),
+            FolderIdentity.State.FOUNDING,
+            lineage.life(),
+            FIRST_INCARNATION);
     founding.write(folder);
     finishFounding(founding);
   }
@@ -98,15 +114,23 @@ final class MasterFolder {
   FolderIdentity check(long lineage) {
     FolderIdentity identity = identity(folder);
     if (!identity.inCluster() || identity.life() < lineage) {
-      throw new MillraceException(ErrorCode.CORRUPT_CATALOG,
-          "catalog " + folder + ": it is not of the cluster's lineage " + lineage + ": start the other masters, which replace it");
+      throw new MillraceException(
+          ErrorCode.CORRUPT_CATALOG,
+          "catalog "
+              + folder
+              + ": it is not of the cluster's lineage "
+              + lineage
+              + ": start the other masters, which replace it");
     }
     if (identity.state() == FolderIdentity.State.FOUNDING) {
       finishFounding(identity);
     }
     if (identity.state() == FolderIdentity.State.READY && !votes(identity).areOriginal()) {
-      throw new MillraceException(ErrorCode.CORRUPT_LOG,
-          "catalog log " + layout.raft() + ": it is missing or a copy, and may lack what was acknowledged: start the other"
+      throw new MillraceException(
+          ErrorCode.CORRUPT_LOG,
+          "catalog log "
+              + layout.raft()
+              + ": it is missing or a copy, and may lack what was acknowledged: start the other"
               + " masters; if there are none, run 'millrace masters recover --only-me'");
     }
     return identity;
@@ -130,13 +154,25 @@ final class MasterFolder {
     try (FolderLock _ = FolderLock.take(folder)) {
       Disk.deleteTree(aside);
       // The identity goes first: without it, the rest never votes again.
-      for (Path part : List.of(FolderIdentity.file(folder), layout.raft(), layout.database(), layout.checkpoints().getSnapshotDir().toPath())) {
+      for (Path part :
+          List.of(
+              FolderIdentity.file(folder),
+              layout.raft(),
+              layout.database(),
+              layout.checkpoints().getSnapshotDir().toPath())) {
         if (Files.exists(part)) {
           Files.move(part, Files.createDirectories(aside).resolve(part.getFileName()));
           Disk.syncFolder(folder);
         }
       }
-      new FolderIdentity(cluster.value(), seat.group(), config.self(), FolderIdentity.State.MAKING, seat.lineage(), seat.master().incarnation()).write(folder);
+      new FolderIdentity(
+              cluster.value(),
+              seat.group(),
+              config.self(),
+              FolderIdentity.State.MAKING,
+              seat.lineage(),
+              seat.master().incarnation())
+          .write(folder);
     } catch (IOException e) {
       throw Disk.failure(folder, e);
     }

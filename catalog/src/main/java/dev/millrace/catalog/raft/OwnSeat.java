@@ -1,12 +1,16 @@
 package dev.millrace.catalog.raft;
 
-import java.nio.file.Files;
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.Lineage;
 import dev.millrace.model.Master;
 import dev.millrace.model.NodeId;
+import dev.millrace.wire.peer.MasterCalls;
+import dev.millrace.wire.peer.MasterCalls.Seat;
+import dev.millrace.wire.peer.MasterCalls.State;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Objects;
@@ -14,10 +18,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.millrace.base.Clock;
-import dev.millrace.wire.peer.MasterCalls;
-import dev.millrace.wire.peer.MasterCalls.Seat;
-import dev.millrace.wire.peer.MasterCalls.State;
 
 /// Keeps this master among the voters: opens its copy of the catalog, opens it again after a
 /// failure, replaces it when it is unfit, and asks the leader for a seat until it has one.
@@ -54,7 +54,8 @@ final class OwnSeat implements AutoCloseable {
   private long lastTryNanos = clock.nanoTime();
   private long backOffNanos;
 
-  OwnSeat(CatalogConfig config, Replication replication, Colleagues colleagues, Runnable onRoleChange) {
+  OwnSeat(
+      CatalogConfig config, Replication replication, Colleagues colleagues, Runnable onRoleChange) {
     this.config = config;
     this.replication = replication;
     this.colleagues = colleagues;
@@ -70,7 +71,11 @@ final class OwnSeat implements AutoCloseable {
     Replica open = replica;
     return open == null
         ? new State(Optional.empty(), 0, false, whyClosed)
-        : new State(Optional.of(open.seat()), open.term(), open.catalog().hasRoom(), Objects.requireNonNullElse(unfit, notice));
+        : new State(
+            Optional.of(open.seat()),
+            open.term(),
+            open.catalog().hasRoom(),
+            Objects.requireNonNullElse(unfit, notice));
   }
 
   /// Has this copy replaced as soon as a majority stands without it.
@@ -90,16 +95,20 @@ final class OwnSeat implements AutoCloseable {
     lastTryNanos = clock.nanoTime();
     try {
       Collection<State> others = colleagues.states(colleagues.others()).values();
-      others.forEach(other -> other.seat().ifPresent(seat -> lineageHeard = Math.max(lineageHeard, seat.lineage())));
+      others.forEach(other ->
+          other.seat().ifPresent(seat -> lineageHeard = Math.max(lineageHeard, seat.lineage())));
       FolderIdentity identity = folder.check(lineage());
       long doubtfulTerm = folder.votes(identity).doubtfulTerm().orElse(0);
       long highestTerm = others.stream().mapToLong(State::term).max().orElse(doubtfulTerm);
       // Without a new incarnation the term is kept: a term that is too high costs only an election.
-      if (doubtfulTerm > highestTerm + 1 && reincarnate("its vote file names term " + doubtfulTerm + ", the others know " + highestTerm)) {
+      if (doubtfulTerm > highestTerm + 1
+          && reincarnate(
+              "its vote file names term " + doubtfulTerm + ", the others know " + highestTerm)) {
         identity = folder.check(lineage());
       }
       folder.settle(identity);
-      replica = new Replica(config, replication, identity.seat(), folder.votes(identity), onRoleChange);
+      replica =
+          new Replica(config, replication, identity.seat(), folder.votes(identity), onRoleChange);
       LOG.info("event=master-up master={} lineage={}", identity.seat().master(), identity.life());
       onRoleChange.run();
     } catch (MillraceException e) {
@@ -147,7 +156,10 @@ final class OwnSeat implements AutoCloseable {
       retire(reason);
     }
     boolean wasSteady = clock.nanoTime() - lastTryNanos > STEADY.toNanos();
-    backOffNanos = wasSteady ? 0 : Math.clamp(2 * backOffNanos, Ticker.PAUSE.toNanos(), LONGEST_BACK_OFF.toNanos());
+    backOffNanos =
+        wasSteady
+            ? 0
+            : Math.clamp(2 * backOffNanos, Ticker.PAUSE.toNanos(), LONGEST_BACK_OFF.toNanos());
     close();
   }
 
@@ -160,7 +172,9 @@ final class OwnSeat implements AutoCloseable {
       LOG.info("event=master-awaits-incarnation reason=\"{}\"", e.getMessage());
       return false;
     }
-    if (seat.lineage() < Math.max(lineage(), CatalogFolder.lineage(config.folder()).map(Lineage::life).orElse(0L))) {
+    if (seat.lineage()
+        < Math.max(
+            lineage(), CatalogFolder.lineage(config.folder()).map(Lineage::life).orElse(0L))) {
       return false;
     }
     close();
@@ -172,14 +186,16 @@ final class OwnSeat implements AutoCloseable {
 
   private void claim(Replica open) {
     Electorate voters = open.electorate();
-    Optional<Master> recorded = voters.of(config.self()).filter(voter -> voter.id().equals(open.self().id()));
+    Optional<Master> recorded =
+        voters.of(config.self()).filter(voter -> voter.id().equals(open.self().id()));
     if (recorded.isPresent() && voters.current().size() == 1) {
       return;
     }
     if (recorded.isPresent() && !recorded.get().raft().equals(open.self().raft())) {
       retire("its address was " + recorded.get().raft() + " and is " + open.self().raft());
     } else if (recorded.isEmpty() || open.leader().isEmpty()) {
-      MasterCalls.Claim claim = new MasterCalls.Claim(open.seat(), open.self().raft(), recorded.isPresent());
+      MasterCalls.Claim claim =
+          new MasterCalls.Claim(open.seat(), open.self().raft(), recorded.isPresent());
       // One try at each master: a search for the leader would keep this thread from its other work.
       for (NodeId other : colleagues.others()) {
         try {

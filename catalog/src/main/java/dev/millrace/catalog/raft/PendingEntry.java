@@ -37,21 +37,21 @@ final class PendingEntry {
 
   /// The only term in which it may be appended, or [#ANY_TERM].
   long term() {
- return commands.getFirst().term;
- }
+    return commands.getFirst().term;
+  }
 
   /// A command on its way, and its caller.
   static final class PendingCommand {
     private final CommandId id;
     private final CatalogCommand<?> command;
     private final byte[] encoded;
- private final long term;
+    private final long term;
     private final CountDownLatch answered = new CountDownLatch(1);
     private final AtomicReference<@Nullable Answer> answer = new AtomicReference<>();
 
     /// @param encoded with its id
     PendingCommand(CommandId id, CatalogCommand<?> command, byte[] encoded, long term) {
- this.term = term;
+      this.term = term;
       this.id = id;
       this.command = command;
       this.encoded = encoded;
@@ -63,7 +63,9 @@ final class PendingEntry {
       record Failed(ErrorCode code, String message) implements Answer {}
     }
 
-long term() { return term; }
+    long term() {
+      return term;
+    }
 
     int sizeBytes() {
       return encoded.length;

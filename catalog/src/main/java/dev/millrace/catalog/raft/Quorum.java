@@ -10,32 +10,34 @@ import org.apache.ratis.server.RaftServer;
 /// away from an embedded node.
 interface Quorum {
   /// One voter without a port.
-  Quorum ALONE = new Quorum() {
-    @Override
-    public RaftPeer self(FolderIdentity identity) {
-      return RaftPeer.newBuilder().setId(identity.node().toString()).build();
-    }
+  Quorum ALONE =
+      new Quorum() {
+        @Override
+        public RaftPeer self(FolderIdentity identity) {
+          return RaftPeer.newBuilder().setId(identity.node().toString()).build();
+        }
 
-    @Override
-    public boolean beginsAlone(FolderIdentity identity) {
-      return true;
-    }
+        @Override
+        public boolean beginsAlone(FolderIdentity identity) {
+          return true;
+        }
 
-    @Override
-    public RaftServer.Builder server(RaftProperties properties, boolean logIsThere) {
-      RaftSettings.alone(properties);
-      return RaftServer.newBuilder().setProperties(properties);
-    }
-  };
+        @Override
+        public RaftServer.Builder server(RaftProperties properties, FolderLayout.Prepared folder) {
+          RaftSettings.alone(properties);
+          return RaftServer.newBuilder().setProperties(properties);
+        }
+      };
 
   RaftPeer self(FolderIdentity identity);
 
-  /// Whether this server is known to be the only voter. Otherwise it begins with an empty group, and
-  /// learns the voters from its folder or from a leader.
+  /// Whether this server is known to be the only voter. Otherwise it begins with an empty group,
+  /// and learns the voters from its folder or from a leader.
   boolean beginsAlone(FolderIdentity identity);
 
   /// A server with these properties and the transport.
-  RaftServer.Builder server(RaftProperties properties, boolean logIsThere) throws IOException;
+  RaftServer.Builder server(RaftProperties properties, FolderLayout.Prepared folder)
+      throws IOException;
 
   /// This server may have begun or ceased to lead. Must not block.
   default void roleChanged() {}

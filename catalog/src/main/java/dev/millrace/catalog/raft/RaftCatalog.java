@@ -1,6 +1,5 @@
 package dev.millrace.catalog.raft;
 
-import org.rocksdb.Checkpoint;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
@@ -29,6 +28,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.Checkpoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,10 +89,10 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   /// @throws MillraceException HOME_IN_USE, HOME_VERSION, CONFIGURATION, CORRUPT_CATALOG,
   ///   CORRUPT_LOG, DISK_FULL, IO_ERROR
   public static RaftCatalog open(CatalogConfig config) {
- return open(config, Quorum.ALONE);
- }
+    return open(config, Quorum.ALONE);
+  }
 
- static RaftCatalog open(CatalogConfig config, Quorum quorum) {
+  static RaftCatalog open(CatalogConfig config, Quorum quorum) {
     FolderLock folderLock = FolderLock.take(config.folder());
     boolean opened = false;
     try {
@@ -107,7 +107,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   }
 
   private RaftCatalog(CatalogConfig config, Quorum quorum, FolderLock folderLock) {
- this.quorum = quorum;
+    this.quorum = quorum;
     this.config = config;
     this.folderLock = folderLock;
     this.space = new FreeSpace(config.folder(), config.freeReserveBytes(), this::unflushedBytes);
@@ -245,7 +245,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     return entry.fail(
         ErrorCode.TIMEOUT,
         "catalog: its log failed or its leader changed while the change was under way: check"
- + " whether it was made, then try again");
+            + " whether it was made, then try again");
   }
 
   private void answered(PendingEntry entry) {

@@ -1,6 +1,5 @@
 package dev.millrace.catalog.raft;
 
-import org.apache.ratis.util.ExitUtils;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -39,6 +38,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.ExitUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,7 +69,8 @@ final class RaftDivision implements AutoCloseable {
   /// @param onFailure hears of a failure after which this division is of no use
   /// @throws MillraceException CORRUPT_CATALOG, CORRUPT_LOG, HOME_VERSION, DISK_FULL, IO_ERROR
   static RaftDivision open(
-      CatalogConfig config, Quorum quorum,
+      CatalogConfig config,
+      Quorum quorum,
       Consumer<PendingEntry> onDurable,
       Consumer<PendingEntry> onAnswered,
       Consumer<Throwable> onFailure) {
@@ -91,7 +92,8 @@ final class RaftDivision implements AutoCloseable {
 
   private RaftDivision(
       CatalogConfig config,
-Quorum quorum, FolderLayout layout,
+      Quorum quorum,
+      FolderLayout layout,
       FolderLayout.Prepared prepared,
       Consumer<PendingEntry> onDurable,
       Consumer<PendingEntry> onAnswered,
@@ -121,9 +123,10 @@ Quorum quorum, FolderLayout layout,
     boolean started = false;
     try {
       made =
-quorum.server(RaftSettings.properties(layout.raft(), config.checkpointEntries()), prepared.logIsThere())
- .setServerId(peer)
- .setGroup(RaftGroup.valueOf(group, alone ? List.of(self) : List.of()))
+          quorum
+              .server(RaftSettings.properties(layout.raft(), config.checkpointEntries()), prepared)
+              .setServerId(peer)
+              .setGroup(RaftGroup.valueOf(group, alone ? List.of(self) : List.of()))
               .setStateMachine(machine)
               .setOption(
                   prepared.logIsThere()
@@ -134,8 +137,10 @@ quorum.server(RaftSettings.properties(layout.raft(), config.checkpointEntries())
       server = made;
       division = made.getDivision(group);
       submitter = division instanceof RaftClientAsynchronousProtocol direct ? direct : server;
-machine.started(division.getInfo()::getCurrentTerm);
- if (alone) { awaitLeadership(layout.raft()); }
+      machine.started(division.getInfo()::getCurrentTerm);
+      if (alone) {
+        awaitLeadership(layout.raft());
+      }
       started = true;
     } catch (IOException e) {
       throw Disk.failure(layout.raft(), e);
@@ -160,8 +165,12 @@ machine.started(division.getInfo()::getCurrentTerm);
       return RaftCatalog.asMillrace(raft, first);
     }
     if (first instanceof ExitUtils.ExitException) {
-      return new MillraceException(ErrorCode.CONFIGURATION,
-          "catalog: its Raft port can't be opened (" + first.getCause() + "): end what uses it, or set cluster.raft-port", why);
+      return new MillraceException(
+          ErrorCode.CONFIGURATION,
+          "catalog: its Raft port can't be opened ("
+              + first.getCause()
+              + "): end what uses it, or set cluster.raft-port",
+          why);
     }
     if (first instanceof OutOfMemoryError) {
       return new MillraceException(

@@ -1,13 +1,12 @@
 package dev.millrace.catalog.raft;
 
 import dev.millrace.model.MasterId;
+import dev.millrace.net.trust.Identity;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import dev.millrace.net.trust.Identity;
 import org.apache.ratis.proto.RaftProtos;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -17,6 +16,7 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 
 /// Checks every message that comes to the Raft port. Ratis itself would serve its admin and client
 /// protocols there, believe any sender's name, and answer messages that are meant for another
@@ -33,9 +33,12 @@ final class RaftGate implements ServerInterceptor {
   }
 
   @Override
-  public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     Optional<Identity> caller = caller(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
-    if (caller.isEmpty() || !RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+    if (caller.isEmpty()
+        || !RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(
+            call.getMethodDescriptor().getServiceName())) {
       refuse(call);
       return new ServerCall.Listener<>() {};
     }
@@ -66,26 +69,30 @@ final class RaftGate implements ServerInterceptor {
 
   private static Optional<Identity> caller(@Nullable SSLSession session) {
     try {
-      return session == null ? Optional.empty() : Optional.of(Identity.of((X509Certificate) session.getPeerCertificates()[0]));
+      return session == null
+          ? Optional.empty()
+          : Optional.of(Identity.of((X509Certificate) session.getPeerCertificates()[0]));
     } catch (SSLPeerUnverifiedException e) {
       return Optional.empty();
     }
   }
 
   private boolean allows(Identity caller, Object message) {
-    RaftProtos.RaftRpcRequestProto header = switch (message) {
-      case RaftProtos.AppendEntriesRequestProto append -> append.getServerRequest();
-      case RaftProtos.RequestVoteRequestProto vote -> vote.getServerRequest();
-      case RaftProtos.InstallSnapshotRequestProto install -> install.getServerRequest();
-      case RaftProtos.StartLeaderElectionRequestProto handOver -> handOver.getServerRequest();
-      default -> RaftProtos.RaftRpcRequestProto.getDefaultInstance();
-    };
+    RaftProtos.RaftRpcRequestProto header =
+        switch (message) {
+          case RaftProtos.AppendEntriesRequestProto append -> append.getServerRequest();
+          case RaftProtos.RequestVoteRequestProto vote -> vote.getServerRequest();
+          case RaftProtos.InstallSnapshotRequestProto install -> install.getServerRequest();
+          case RaftProtos.StartLeaderElectionRequestProto handOver -> handOver.getServerRequest();
+          default -> RaftProtos.RaftRpcRequestProto.getDefaultInstance();
+        };
     return header.getReplyId().toStringUtf8().equals(self)
         && header.getRequestorId().toStringUtf8().startsWith(caller.node() + "-")
         && admitted.test(caller);
   }
 
   private static void refuse(ServerCall<?, ?> call) {
-    call.close(Status.PERMISSION_DENIED.withDescription("not from a master to this one"), new Metadata());
+    call.close(
+        Status.PERMISSION_DENIED.withDescription("not from a master to this one"), new Metadata());
   }
 }

@@ -89,13 +89,17 @@ final class RaftSettings {
   /// A single voter need not listen for others before it elects itself, nor step down for a pause
   /// in which no one else could have been elected.
   static void alone(RaftProperties properties) {
-    TimeDuration soon = TimeDuration.valueOf(FIRST_ELECTION_MILLIS, TimeUnit.MILLISECONDS);
-    TimeDuration bitLater = TimeDuration.valueOf(2 * FIRST_ELECTION_MILLIS, TimeUnit.MILLISECONDS);
-    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, soon);
-    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, bitLater);
+    electAtOnce(properties);
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, PAUSE_MAX);
     RaftServerConfigKeys.setSleepDeviationThreshold(properties, PAUSE_MAX);
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, false);
     RaftConfigKeys.Rpc.setType(properties, new LocalRpcType());
+  }
+
+  static void electAtOnce(RaftProperties properties) {
+    TimeDuration soon = TimeDuration.valueOf(FIRST_ELECTION_MILLIS, TimeUnit.MILLISECONDS);
+    TimeDuration bitLater = TimeDuration.valueOf(2 * FIRST_ELECTION_MILLIS, TimeUnit.MILLISECONDS);
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, soon);
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, bitLater);
   }
 }

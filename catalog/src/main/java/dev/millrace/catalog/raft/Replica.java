@@ -7,6 +7,7 @@ import dev.millrace.model.Master;
 import dev.millrace.model.MasterId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.wire.peer.MasterCalls.Seat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,19 +18,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.RaftLog;
-import org.jspecify.annotations.Nullable;
-import dev.millrace.wire.peer.MasterCalls.Seat;
-import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.jspecify.annotations.Nullable;
 
 /// A master's running copy of the catalog: what its Raft server knows and can be told, in
 /// Millrace's terms. Thread-safe.
@@ -54,13 +54,20 @@ final class Replica implements AutoCloseable {
   /// Opens it, without waiting for a leader.
   ///
   /// @throws MillraceException as [RaftCatalog#open]
-  Replica(CatalogConfig config, Replication replication, Seat seat, VoteFiles votes, Runnable onRoleChange) {
+  Replica(
+      CatalogConfig config,
+      Replication replication,
+      Seat seat,
+      VoteFiles votes,
+      Runnable onRoleChange) {
     this.seat = seat;
     this.replication = replication;
     this.votes = votes;
-    self = new Master(seat.master(), replication.addresses().raft(), replication.addresses().data());
+    self =
+        new Master(seat.master(), replication.addresses().raft(), replication.addresses().data());
     RaftGate gate = new RaftGate(self.id(), replication.trust()::admits);
-    catalog = RaftCatalog.open(config, new GrpcQuorum(replication, self, votes, gate, onRoleChange));
+    catalog =
+        RaftCatalog.open(config, new GrpcQuorum(replication, self, votes, gate, onRoleChange));
     try {
       division = catalog.division();
     } catch (MillraceException e) {
@@ -69,7 +76,14 @@ final class Replica implements AutoCloseable {
     }
     raft = division.raft();
     info = raft.getInfo();
-    division.checkpoints().pinAbove(() -> followers().stream().filter(Follower::answers).mapToLong(Follower::matchIndex).min().orElse(Long.MAX_VALUE));
+    division
+        .checkpoints()
+        .pinAbove(() ->
+            followers().stream()
+                .filter(Follower::answers)
+                .mapToLong(Follower::matchIndex)
+                .min()
+                .orElse(Long.MAX_VALUE));
   }
 
   Seat seat() {
@@ -96,7 +110,9 @@ final class Replica implements AutoCloseable {
   OptionalLong leadingTerm() {
     // In this order: a leader that steps down raises its term before it gives up its role.
     long term = division.machine().getLastAppliedTermIndex().getTerm();
-    return info.isLeaderReady() && term() == term && failure().isEmpty() ? OptionalLong.of(term) : OptionalLong.empty();
+    return info.isLeaderReady() && term() == term && failure().isEmpty()
+        ? OptionalLong.of(term)
+        : OptionalLong.empty();
   }
 
   Optional<NodeId> leader() {
@@ -127,18 +143,23 @@ final class Replica implements AutoCloseable {
     RaftConfiguration now = raft.getRaftConf();
     Parsed known = parsed;
     if (known == null || !known.configuration().equals(now)) {
-      known = new Parsed(now, new Electorate(masters(now.getCurrentPeers()), masters(now.getPreviousPeers())));
+      known =
+          new Parsed(
+              now, new Electorate(masters(now.getCurrentPeers()), masters(now.getPreviousPeers())));
       parsed = known;
     }
     return known.electorate();
   }
 
   private static List<Master> masters(Collection<RaftPeer> peers) {
-    return peers.stream().map(GrpcQuorum::master).sorted(Comparator.comparing(master -> master.id().node())).toList();
+    return peers.stream()
+        .map(GrpcQuorum::master)
+        .sorted(Comparator.comparing(master -> master.id().node()))
+        .toList();
   }
 
-  /// Empty unless it leads. Ratis gives names and indexes in two calls, so in the moment of a change
-  /// they may be missing or mixed up: nothing that must be right depends on them.
+  /// Empty unless it leads. Ratis gives names and indexes in two calls, so in the moment of a
+  /// change they may be missing or mixed up: nothing that must be right depends on them.
   List<Follower> followers() {
     long[] matches = info.getFollowerMatchIndices();
     List<ServerRpcProto> heard = info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
@@ -147,8 +168,11 @@ final class Replica implements AutoCloseable {
     }
     List<Follower> followers = new ArrayList<>();
     for (int i = 0; i < matches.length; i++) {
-      followers.add(new Follower(MasterId.parse(heard.get(i).getId().getId().toStringUtf8()),
-          heard.get(i).getLastRpcElapsedTimeMs() < 2 * replication.electionTimeout().toMillis(), matches[i]));
+      followers.add(
+          new Follower(
+              MasterId.parse(heard.get(i).getId().getId().toStringUtf8()),
+              heard.get(i).getLastRpcElapsedTimeMs() < 2 * replication.electionTimeout().toMillis(),
+              matches[i]));
     }
     return followers;
   }
@@ -156,13 +180,22 @@ final class Replica implements AutoCloseable {
   /// Replaces the voters, if they still are the expected ones.
   CompletableFuture<Void> changeVoters(List<Master> expected, List<Master> next) {
     // A sole voter may have moved since it was recorded.
-    List<RaftPeer> peers = next.stream().map(voter -> GrpcQuorum.peer(voter.id().equals(self.id()) ? self : voter)).toList();
-    SetConfigurationRequest.Arguments change = SetConfigurationRequest.Arguments.newBuilder()
-        .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-        .setServersInCurrentConf(expected.stream().map(GrpcQuorum::peer).toList())
-        .setServersInNewConf(peers).build();
+    List<RaftPeer> peers =
+        next.stream()
+            .map(voter -> GrpcQuorum.peer(voter.id().equals(self.id()) ? self : voter))
+            .toList();
+    SetConfigurationRequest.Arguments change =
+        SetConfigurationRequest.Arguments.newBuilder()
+            .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+            .setServersInCurrentConf(expected.stream().map(GrpcQuorum::peer).toList())
+            .setServersInNewConf(peers)
+            .build();
     try {
-      return raft.getRaftServer().setConfigurationAsync(new SetConfigurationRequest(ClientId.randomId(), raft.getId(), raft.getMemberId().getGroupId(), 0, change)).thenCompose(RaftDivision::outcome);
+      return raft.getRaftServer()
+          .setConfigurationAsync(
+              new SetConfigurationRequest(
+                  ClientId.randomId(), raft.getId(), raft.getMemberId().getGroupId(), 0, change))
+          .thenCompose(RaftDivision::outcome);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -171,8 +204,16 @@ final class Replica implements AutoCloseable {
   /// Brings another voter up to date and lets it stand for election at once.
   CompletableFuture<Void> handOver(MasterId successor) {
     try {
-      return raft.getRaftServer().transferLeadershipAsync(new TransferLeadershipRequest(ClientId.randomId(), raft.getId(), raft.getMemberId().getGroupId(), 0,
-          RaftPeerId.valueOf(successor.toString()), patience().toMillis())).thenCompose(RaftDivision::outcome);
+      return raft.getRaftServer()
+          .transferLeadershipAsync(
+              new TransferLeadershipRequest(
+                  ClientId.randomId(),
+                  raft.getId(),
+                  raft.getMemberId().getGroupId(),
+                  0,
+                  RaftPeerId.valueOf(successor.toString()),
+                  patience().toMillis()))
+          .thenCompose(RaftDivision::outcome);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -197,8 +238,14 @@ final class Replica implements AutoCloseable {
 
   /// Why it has stopped working.
   Optional<MillraceException> failure() {
-    return division.machine().failure().map(cause -> RaftCatalog.asMillrace(Path.of("raft"), cause))
-        .or(() -> info.isAlive() ? Optional.empty() : Optional.of(Colleagues.unavailable("the Raft server of this one has stopped")));
+    return division
+        .machine()
+        .failure()
+        .map(cause -> RaftCatalog.asMillrace(Path.of("raft"), cause))
+        .or(() ->
+            info.isAlive()
+                ? Optional.empty()
+                : Optional.of(Colleagues.unavailable("the Raft server of this one has stopped")));
   }
 
   /// Brings the copy of the vote up to date, and deletes what failed transfers left.

@@ -11,11 +11,15 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
 import dev.millrace.model.cluster.MasterStatus;
+import dev.millrace.model.cluster.Problem;
 import dev.millrace.net.CatalogMaster;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.Registration;
+import dev.millrace.net.Term;
+import dev.millrace.net.Voters;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.net.peer.Procedures;
+import dev.millrace.wire.peer.MasterCalls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,13 +30,9 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.millrace.net.Term;
-import dev.millrace.net.Voters;
-import dev.millrace.wire.peer.MasterCalls;
-import dev.millrace.model.cluster.Problem;
 
-/// The catalog at one master of a cluster. Commands are executed by the leader; queries are answered
-/// by any master, after a majority has confirmed the leader. Thread-safe.
+/// The catalog at one master of a cluster. Commands are executed by the leader; queries are
+/// answered by any master, after a majority has confirmed the leader. Thread-safe.
 ///
 /// Its folder was made a master's by [CatalogFolder#found], or is empty. A master whose folder is
 /// empty or unfit gets its copy and its seat from the leader, by itself.
@@ -64,8 +64,18 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   /// Opens it, without waiting for a leader.
   ///
   /// @throws MillraceException as [RaftCatalog#open], unless other masters can mend it
-  public static ReplicatedCatalog open(CatalogConfig config, Replication replication, ClusterView view, Peers peers, Procedures procedures) {
-    ReplicatedCatalog catalog = new ReplicatedCatalog(config.withRecordedVoters(), replication, new Colleagues(view, peers, replication.patience()), procedures);
+  public static ReplicatedCatalog open(
+      CatalogConfig config,
+      Replication replication,
+      ClusterView view,
+      Peers peers,
+      Procedures procedures) {
+    ReplicatedCatalog catalog =
+        new ReplicatedCatalog(
+            config.withRecordedVoters(),
+            replication,
+            new Colleagues(view, peers, replication.patience()),
+            procedures);
     try {
       catalog.seat.open();
     } catch (RuntimeException e) {
@@ -77,16 +87,21 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     return catalog;
   }
 
-  private ReplicatedCatalog(CatalogConfig config, Replication replication, Colleagues colleagues, Procedures procedures) {
+  private ReplicatedCatalog(
+      CatalogConfig config, Replication replication, Colleagues colleagues, Procedures procedures) {
     this.config = config;
     this.colleagues = colleagues;
     seat = new OwnSeat(config, replication, colleagues, termKeeper::wake);
     seatKeeper = new Ticker("master-seat", seat::step);
-    served = Registration.of(
-        procedures.serve(MasterCalls.STATE, (_, _) -> seat.state()),
-        procedures.serve(MasterCalls.READ_INDEX, (_, asker) -> readIndex(asker)),
-        procedures.serve(MasterCalls.NEW_INCARNATION, (node, raft) -> leading().seats().newIncarnation(node, raft)),
-        procedures.serve(MasterCalls.CLAIM_SEAT, (node, claim) -> leading().seats().claim(node, claim)));
+    served =
+        Registration.of(
+            procedures.serve(MasterCalls.STATE, (_, _) -> seat.state()),
+            procedures.serve(MasterCalls.READ_INDEX, (_, asker) -> readIndex(asker)),
+            procedures.serve(
+                MasterCalls.NEW_INCARNATION,
+                (node, raft) -> leading().seats().newIncarnation(node, raft)),
+            procedures.serve(
+                MasterCalls.CLAIM_SEAT, (node, claim) -> leading().seats().claim(node, claim)));
   }
 
   /// Runs duties in each term in which this master leads. To be called once.
@@ -104,13 +119,16 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
       return;
     }
     endTerm();
-    seat.replica().ifPresent(replica -> replica.leadingTerm().ifPresent(number -> beginTerm(replica, number)));
+    seat.replica()
+        .ifPresent(
+            replica -> replica.leadingTerm().ifPresent(number -> beginTerm(replica, number)));
   }
 
   private void beginTerm(Replica replica, long number) {
     LeaderTerm term = new LeaderTerm(replica, number, colleagues, config);
     Seats seats = new Seats(term, colleagues);
-    Ticker steward = new Ticker("master-steward", new Steward(term, seats, colleagues, seat::report)::step);
+    Ticker steward =
+        new Ticker("master-steward", new Steward(term, seats, colleagues, seat::report)::step);
     LOG.info("event=master-leads term={} lineage={}", number, term.lineage());
     leading = new Leading(term, seats, steward);
     steward.start();
@@ -156,7 +174,13 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   }
 
   Replica replica() {
-    return seat.replica().orElseThrow(() -> Colleagues.unavailable(config.self().brief() + " has no working copy of the catalog (" + seat.state().trouble() + ")"));
+    return seat.replica()
+        .orElseThrow(() ->
+            Colleagues.unavailable(
+                config.self().brief()
+                    + " has no working copy of the catalog ("
+                    + seat.state().trouble()
+                    + ")"));
   }
 
   @Override
@@ -182,7 +206,8 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
         throw e;
       }
       seat.retire(String.valueOf(e.getMessage()));
-      throw Colleagues.unavailable("the copy of " + config.self().brief() + " is damaged and will be replaced");
+      throw Colleagues.unavailable(
+          "the copy of " + config.self().brief() + " is damaged and will be replaced");
     }
   }
 
@@ -225,6 +250,11 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     };
   }
 
+  /// The last identifier in use in this master's copy.
+  public Id128 lastId() {
+    return replica().catalog().lastId();
+  }
+
   /// Reads all table files of this master and verifies them. A damaged copy is then replaced by one
   /// from the other masters.
   ///
@@ -264,7 +294,11 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   @Override
   public void close() {
     if (!closed.getAndSet(true)) {
-      try (seat; served; Registration _ = this::endTerm; termKeeper; seatKeeper) {
+      try (seat;
+          served;
+          Registration _ = this::endTerm;
+          termKeeper;
+          seatKeeper) {
         dutyKeeper.close();
         endDuties();
         handOver();

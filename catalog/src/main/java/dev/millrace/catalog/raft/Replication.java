@@ -10,9 +10,11 @@ import java.time.Duration;
 ///
 /// @param bindHost the address that the Raft port listens on
 /// @param addresses where the others reach this node
-/// @param electionTimeout a follower that hears no leader for one to two of these stands for election
+/// @param electionTimeout a follower that hears no leader for one to two of these stands for
+///   election
 /// @param trust anchored at the masters' authority
-public record Replication(String bindHost, Addresses addresses, Duration electionTimeout, OwnKey key, PeerTrust trust) {
+public record Replication(
+    String bindHost, Addresses addresses, Duration electionTimeout, OwnKey key, PeerTrust trust) {
   private static final Duration LEAST_PATIENCE = Duration.ofSeconds(2);
 
   public Replication {

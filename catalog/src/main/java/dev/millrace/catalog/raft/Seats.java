@@ -1,5 +1,6 @@
 package dev.millrace.catalog.raft;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Endpoint;
@@ -9,7 +10,12 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.MasterStatus;
 import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Role;
+import dev.millrace.net.Voters;
+import dev.millrace.wire.peer.MasterCalls.Claim;
+import dev.millrace.wire.peer.MasterCalls.Seat;
+import dev.millrace.wire.peer.MasterCalls.State;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,12 +28,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import dev.millrace.base.Clock;
-import dev.millrace.net.Voters;
-import dev.millrace.wire.peer.MasterCalls.Claim;
-import dev.millrace.wire.peer.MasterCalls.Seat;
-import dev.millrace.wire.peer.MasterCalls.State;
-import dev.millrace.model.cluster.Problem;
 
 /// Gives and takes the seats of voters during one term, one change at a time. Thread-safe.
 final class Seats implements Voters {
@@ -80,7 +80,8 @@ final class Seats implements Voters {
     if (voters.ids().contains(id)) {
       return true;
     }
-    if (claim.wasVoter() || voters.of(node).filter(held -> held.id().incarnation() > id.incarnation()).isPresent()) {
+    if (claim.wasVoter()
+        || voters.of(node).filter(held -> held.id().incarnation() > id.incarnation()).isPresent()) {
       return false;
     }
     List<Master> next = new ArrayList<>(voters.without(node));
@@ -91,14 +92,24 @@ final class Seats implements Voters {
 
   /// Only the process that the map names may have a node's seat. Another one runs in a copied home.
   private Member applicant(NodeId node, Endpoint raft) {
-    return colleagues.map().member(node)
-        .filter(member -> member.addresses().host().equals(raft.host()) && member.addresses().raftPort() == raft.port() && !removedNanos.containsKey(node))
-        .orElseThrow(() -> refused(node, "the cluster expects no master at " + raft, "see 'millrace nodes'"));
+    return colleagues
+        .map()
+        .member(node)
+        .filter(member ->
+            member.addresses().host().equals(raft.host())
+                && member.addresses().raftPort() == raft.port()
+                && !removedNanos.containsKey(node))
+        .orElseThrow(() ->
+            refused(node, "the cluster expects no master at " + raft, "see 'millrace nodes'"));
   }
 
   /// Lets removed masters apply again.
   void forgetRemovals() {
-    removedNanos.entrySet().removeIf(removal -> !colleagues.hasRole(removal.getKey()) || clock.nanoTime() - removal.getValue() > REMOVED_FOR.toNanos());
+    removedNanos
+        .entrySet()
+        .removeIf(removal ->
+            !colleagues.hasRole(removal.getKey())
+                || clock.nanoTime() - removal.getValue() > REMOVED_FOR.toNanos());
   }
 
   @Override
@@ -116,7 +127,11 @@ final class Seats implements Voters {
       term.confirmBy(new Electorate(rest, List.of()), _ -> true);
     } catch (MillraceException e) {
       throw e.code() == ErrorCode.UNAVAILABLE
-          ? refused(node, "the others that answer would be no majority", "start or remove the silent ones first") : e;
+          ? refused(
+              node,
+              "the others that answer would be no majority",
+              "start or remove the silent ones first")
+          : e;
     }
     if (node.equals(self)) {
       requireNoChange(changing.get());
@@ -130,31 +145,47 @@ final class Seats implements Voters {
 
   private void change(Electorate voters, List<Master> next) {
     requireNoChange(!voters.previous().isEmpty() || changing.getAndSet(true));
-    CompletableFuture<Void> change = replica.changeVoters(voters.current(), next)
-        .whenComplete((_, _) -> changing.set(false))
-        .thenRun(() -> LOG.info("event=masters-changed voters=\"{}\"", next.stream().map(Master::id).toList()));
+    CompletableFuture<Void> change =
+        replica
+            .changeVoters(voters.current(), next)
+            .whenComplete((_, _) -> changing.set(false))
+            .thenRun(() ->
+                LOG.info(
+                    "event=masters-changed voters=\"{}\"", next.stream().map(Master::id).toList()));
     Colleagues.await("the change of voters", change, replica.patience());
   }
 
   private static void requireNoChange(boolean underWay) {
     if (underWay) {
-      throw new MillraceException(ErrorCode.PRECONDITION_FAILED, "masters: another change is under way: wait until 'millrace masters' shows it");
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "masters: another change is under way: wait until 'millrace masters' shows it");
     }
   }
 
   private static MillraceException refused(NodeId node, String why, String remedy) {
-    return new MillraceException(ErrorCode.PRECONDITION_FAILED, "master " + node.brief() + ": " + why + ": " + remedy);
+    return new MillraceException(
+        ErrorCode.PRECONDITION_FAILED, "master " + node.brief() + ": " + why + ": " + remedy);
   }
 
   /// Lets the fittest other voter lead. Does nothing when none answers.
   ///
   /// @throws MillraceException UNAVAILABLE when that one did not take over
   void handOver() {
-    List<MasterStatus> candidates = list().stream().filter(voter -> voter.answers() && !voter.leads()).toList();
+    List<MasterStatus> candidates =
+        list().stream().filter(voter -> voter.answers() && !voter.leads()).toList();
     Map<NodeId, State> states = colleagues.states(candidates.stream().map(Seats::node).toList());
-    Function<MasterStatus, Optional<State>> stateOf = voter -> Optional.ofNullable(states.get(node(voter))).filter(state -> term.follows(voter.master().id(), state));
-    Optional<MasterStatus> successor = candidates.stream().filter(voter -> stateOf.apply(voter).isPresent())
-        .min(Comparator.comparing((MasterStatus voter) -> stateOf.apply(voter).filter(State::hasRoom).isEmpty()).thenComparingLong(MasterStatus::missingEntries));
+    Function<MasterStatus, Optional<State>> stateOf =
+        voter ->
+            Optional.ofNullable(states.get(node(voter)))
+                .filter(state -> term.follows(voter.master().id(), state));
+    Optional<MasterStatus> successor =
+        candidates.stream()
+            .filter(voter -> stateOf.apply(voter).isPresent())
+            .min(
+                Comparator.comparing((MasterStatus voter) ->
+                        stateOf.apply(voter).filter(State::hasRoom).isEmpty())
+                    .thenComparingLong(MasterStatus::missingEntries));
     if (successor.isPresent()) {
       MasterId id = successor.get().master().id();
       LOG.info("event=master-hands-over term={} successor={}", term.number(), id);
@@ -173,9 +204,16 @@ final class Seats implements Voters {
     List<Replica.Follower> followers = replica.followers();
     List<MasterStatus> all = new ArrayList<>();
     for (Master voter : replica.electorate().current()) {
-      Replica.Follower known = followers.stream().filter(follower -> follower.id().equals(voter.id())).findFirst().orElse(new Replica.Follower(voter.id(), false, -1));
-      all.add(voter.id().node().equals(self) ? new MasterStatus(replica.self(), true, true, 0)
-          : new MasterStatus(voter, false, known.answers(), Math.max(0, committed - known.matchIndex())));
+      Replica.Follower known =
+          followers.stream()
+              .filter(follower -> follower.id().equals(voter.id()))
+              .findFirst()
+              .orElse(new Replica.Follower(voter.id(), false, -1));
+      all.add(
+          voter.id().node().equals(self)
+              ? new MasterStatus(replica.self(), true, true, 0)
+              : new MasterStatus(
+                  voter, false, known.answers(), Math.max(0, committed - known.matchIndex())));
     }
     return all;
   }
@@ -184,27 +222,50 @@ final class Seats implements Voters {
   public List<Problem> problems() {
     List<MasterStatus> voters = list();
     List<Member> masters = colleagues.map().with(Role.MASTER);
-    Map<NodeId, State> states = colleagues.states(masters.stream().filter(master -> master.liveness() == Liveness.OPEN).map(Member::id).toList());
+    Map<NodeId, State> states =
+        colleagues.states(
+            masters.stream()
+                .filter(master -> master.liveness() == Liveness.OPEN)
+                .map(Member::id)
+                .toList());
     List<Problem> problems = new ArrayList<>();
     for (Member master : masters) {
-      problem(master.id(), voters.stream().filter(voter -> node(voter).equals(master.id())).findFirst(), Optional.ofNullable(states.get(master.id()))).ifPresent(problems::add);
+      problem(
+              master.id(),
+              voters.stream().filter(voter -> node(voter).equals(master.id())).findFirst(),
+              Optional.ofNullable(states.get(master.id())))
+          .ifPresent(problems::add);
     }
     if (voters.size() == 2) {
-      problems.add(new Problem("two masters are worse than one: the cluster stops when either fails", "add a third with 'millrace masters add NODE'", false));
+      problems.add(
+          new Problem(
+              "two masters are worse than one: the cluster stops when either fails",
+              "add a third with 'millrace masters add NODE'",
+              false));
     }
     return problems;
   }
 
-  private static Optional<Problem> problem(NodeId node, Optional<MasterStatus> voter, Optional<State> state) {
+  private static Optional<Problem> problem(
+      NodeId node, Optional<MasterStatus> voter, Optional<State> state) {
     String master = "master " + node.brief();
     Optional<String> trouble = state.map(State::trouble).filter(text -> !text.isEmpty());
     if (voter.filter(MasterStatus::answers).isEmpty()) {
-      return Optional.of(new Problem(master + (voter.isEmpty() ? " does not vote yet" : " does not answer") + trouble.map(text -> " (" + text + ")").orElse(""),
-          "start it and check its Raft port, or run 'millrace masters remove " + node.brief() + "'", false));
+      return Optional.of(
+          new Problem(
+              master
+                  + (voter.isEmpty() ? " does not vote yet" : " does not answer")
+                  + trouble.map(text -> " (" + text + ")").orElse(""),
+              "start it and check its Raft port, or run 'millrace masters remove "
+                  + node.brief()
+                  + "'",
+              false));
     }
     if (state.filter(known -> known.seat().isPresent() && !known.hasRoom()).isPresent()) {
-      return Optional.of(new Problem("the catalog's disk of " + master + " is full", "free space on it", false));
+      return Optional.of(
+          new Problem("the catalog's disk of " + master + " is full", "free space on it", false));
     }
-    return trouble.map(text -> new Problem(master + ": " + text, "check its disk and its log", true));
+    return trouble.map(
+        text -> new Problem(master + ": " + text, "check its disk and its log", true));
   }
 }

@@ -1,8 +1,8 @@
 package dev.millrace.catalog.raft;
 
-import java.io.ByteArrayInputStream;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -228,6 +228,7 @@ final class SegmentFile {
 
   /// What the intact entry at an offset holds.
   LogEntryProto content(int offset) throws IOException {
-    return LogEntryProto.parseDelimitedFrom(new ByteArrayInputStream(bytes, offset, length() - offset));
+    return LogEntryProto.parseDelimitedFrom(
+        new ByteArrayInputStream(bytes, offset, length() - offset));
   }
 }

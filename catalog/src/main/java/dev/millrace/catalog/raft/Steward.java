@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 final class Steward {
   private static final Logger LOG = LoggerFactory.getLogger(Steward.class);
 
-  /// A follower that lacks entries and gets none for so many steps is sent a new one: Ratis does not
-  /// fill a follower of an idle group (RATIS-2523). The wait doubles after each time.
+  /// A follower that lacks entries and gets none for so many steps is sent a new one: Ratis does
+  /// not fill a follower of an idle group (RATIS-2523). The wait doubles after each time.
   private static final int STEPS_BEFORE_TOUCH = 4;
 
   /// After so many steps the leader looks for the reason in its own log. Ratis tells no one when it
@@ -60,7 +60,10 @@ final class Steward {
 
   private void helpLaggards() {
     long committed = replica.commitIndex();
-    List<Replica.Follower> lagging = replica.followers().stream().filter(follower -> follower.answers() && follower.matchIndex() < committed).toList();
+    List<Replica.Follower> lagging =
+        replica.followers().stream()
+            .filter(follower -> follower.answers() && follower.matchIndex() < committed)
+            .toList();
     stalled.keySet().retainAll(lagging);
     for (Replica.Follower follower : lagging) {
       int steps = stalled.merge(follower, 1, Integer::sum);
@@ -82,7 +85,11 @@ final class Steward {
 
   private void unseatFormerMasters() {
     boolean ownMap = colleagues.map().leader().equals(Optional.of(replica.self().id().node()));
-    Optional<NodeId> former = replica.electorate().current().stream().map(voter -> voter.id().node()).filter(node -> ownMap && !colleagues.hasRole(node)).findFirst();
+    Optional<NodeId> former =
+        replica.electorate().current().stream()
+            .map(voter -> voter.id().node())
+            .filter(node -> ownMap && !colleagues.hasRole(node))
+            .findFirst();
     stepsWithoutRole = former.isPresent() ? stepsWithoutRole + 1 : 0;
     if (stepsWithoutRole > STEPS_WITHOUT_ROLE) {
       stepsWithoutRole = 0;

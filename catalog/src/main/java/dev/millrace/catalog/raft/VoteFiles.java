@@ -1,11 +1,13 @@
 package dev.millrace.catalog.raft;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.model.MasterId;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -16,7 +18,6 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.nio.file.Files;
 
 /// Checked copies of the two files that Ratis believes without a checksum, the vote and the voters,
 /// and the mark that tells the Raft folder from a copy of it. Each is its content and a CRC32C.
@@ -35,7 +36,8 @@ final class VoteFiles {
         Properties fields = new Properties();
         fields.load(new ByteArrayInputStream(text));
         long term = Long.parseLong(fields.getProperty("term", "none"));
-        return Optional.ofNullable(fields.getProperty("votedFor")).map(name -> new Vote(term, name));
+        return Optional.ofNullable(fields.getProperty("votedFor"))
+            .map(name -> new Vote(term, name));
       } catch (IOException | IllegalArgumentException e) {
         return Optional.empty();
       }
@@ -69,7 +71,8 @@ final class VoteFiles {
   }
 
   private byte[] birth() throws IOException {
-    return (Files.getAttribute(born, "unix:ino") + " " + Files.getAttribute(born, "creationTime")).getBytes(UTF_8);
+    return (Files.getAttribute(born, "unix:ino") + " " + Files.getAttribute(born, "creationTime"))
+        .getBytes(UTF_8);
   }
 
   /// Whether these are the files that were marked. A copy may lack what the original acknowledged.
@@ -97,16 +100,18 @@ final class VoteFiles {
   /// The term of Ratis' file, if it is further above the copy's than one election explains.
   OptionalLong doubtfulTerm() {
     long term = term(read(vote).flatMap(Vote::parse));
-    return term > term(readChecked(voteCopy).flatMap(Vote::parse)) + 1 ? OptionalLong.of(term) : OptionalLong.empty();
+    return term > term(readChecked(voteCopy).flatMap(Vote::parse)) + 1
+        ? OptionalLong.of(term)
+        : OptionalLong.empty();
   }
 
   private static long term(Optional<Vote> found) {
     return found.map(Vote::term).orElse(0L);
   }
 
-  /// Makes Ratis' files fit to be believed, before it starts. Where the two votes differ, the higher
-  /// term is kept, and the vote in it counts as cast. The voters are taken from the copy: if that is
-  /// older, the log still has the newer entry.
+  /// Makes Ratis' files fit to be believed, before it starts. Where the two votes differ, the
+  /// higher term is kept, and the vote in it counts as cast. The voters are taken from the copy: if
+  /// that is older, the log still has the newer entry.
   synchronized void settle(MasterId self) {
     Optional<Vote> own = read(vote).flatMap(Vote::parse);
     Optional<Vote> copy = readChecked(voteCopy).flatMap(Vote::parse);
@@ -116,7 +121,9 @@ final class VoteFiles {
       write(vote, cast.text());
       writeChecked(voteCopy, cast.text());
     }
-    readChecked(votersCopy).filter(entry -> !Arrays.equals(entry, read(voters).orElse(null))).ifPresent(entry -> write(voters, entry));
+    readChecked(votersCopy)
+        .filter(entry -> !Arrays.equals(entry, read(voters).orElse(null)))
+        .ifPresent(entry -> write(voters, entry));
   }
 
   private static Optional<byte[]> read(Path file) {
@@ -131,10 +138,13 @@ final class VoteFiles {
 
   /// Empty when the file is missing or damaged.
   private static Optional<byte[]> readChecked(Path file) {
-    return read(file).flatMap(stored -> {
-      byte[] content = Arrays.copyOf(stored, Math.max(0, stored.length - Integer.BYTES));
-      return content.length > 0 && Arrays.equals(withChecksum(content), stored) ? Optional.of(content) : Optional.empty();
-    });
+    return read(file)
+        .flatMap(stored -> {
+          byte[] content = Arrays.copyOf(stored, Math.max(0, stored.length - Integer.BYTES));
+          return content.length > 0 && Arrays.equals(withChecksum(content), stored)
+              ? Optional.of(content)
+              : Optional.empty();
+        });
   }
 
   private static void writeChecked(Path file, byte[] content) {
@@ -144,7 +154,10 @@ final class VoteFiles {
   private static byte[] withChecksum(byte[] content) {
     CRC32C crc = new CRC32C();
     crc.update(content);
-    return ByteBuffer.allocate(content.length + Integer.BYTES).put(content).putInt((int) crc.getValue()).array();
+    return ByteBuffer.allocate(content.length + Integer.BYTES)
+        .put(content)
+        .putInt((int) crc.getValue())
+        .array();
   }
 
   private static void write(Path file, byte[] content) {

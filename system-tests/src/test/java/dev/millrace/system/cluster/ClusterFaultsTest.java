@@ -187,7 +187,7 @@ final class ClusterFaultsTest {
   void aFollowerWithAnEmptyFolderComesBackAsANewIncarnationWhoseVoteCounts() throws Exception {
     Machine follower = machines.follower();
     NodeId id = follower.id();
-    int before = incarnation(cluster.awaitHealth(), id);
+    long before = incarnation(cluster.awaitHealth(), id);
     follower.kill();
     Homes.delete(follower.home().resolve("catalog"));
     machines.startAll();
@@ -198,8 +198,8 @@ final class ClusterFaultsTest {
     Cluster.assertStored(cluster.cli(), "lab/files/", files);
   }
 
-  private static int incarnation(ClusterStatus status, NodeId node) {
-    return status.seat(node).map(seat -> seat.master().id().incarnation()).orElse(0);
+  private static long incarnation(ClusterStatus status, NodeId node) {
+    return status.seat(node).map(seat -> seat.master().id().incarnation()).orElse(0L);
   }
 
   @Test

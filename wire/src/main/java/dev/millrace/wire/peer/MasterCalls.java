@@ -4,8 +4,8 @@ import dev.millrace.base.Id128;
 import dev.millrace.model.Endpoint;
 import dev.millrace.model.MasterId;
 import dev.millrace.model.catalog.CatalogCommand.Done;
-import java.util.Optional;
 import dev.millrace.wire.proto.MasterMessages;
+import java.util.Optional;
 
 /// What masters ask each other outside Raft.
 public final class MasterCalls {
@@ -25,51 +25,94 @@ public final class MasterCalls {
   /// @param wasVoter whether its own log says that it is one
   public record Claim(Seat seat, Endpoint raft, boolean wasVoter) {}
 
-  private static final Codec<Seat> SEAT = Codec.of(MasterMessages.Seat.parser(), MasterCalls::writeSeat, MasterCalls::readSeat);
+  private static final Codec<Seat> SEAT =
+      Codec.of(MasterMessages.Seat.parser(), MasterCalls::writeSeat, MasterCalls::readSeat);
 
   /// Asks any master how it is.
-  public static final Procedure<Done, State> STATE = new Procedure<>(Service.MASTERS, "master-state", Codec.NOTHING,
-      Codec.of(MasterMessages.State.parser(), MasterCalls::writeState, MasterCalls::readState));
+  public static final Procedure<Done, State> STATE =
+      new Procedure<>(
+          Service.MASTERS,
+          "master-state",
+          Codec.NOTHING,
+          Codec.of(MasterMessages.State.parser(), MasterCalls::writeState, MasterCalls::readState));
 
   /// Asks the leader for the index of an entry that includes all that was acknowledged so far.
-  public static final Procedure<Seat, Long> READ_INDEX = new Procedure<>(Service.MASTERS, "read-index", SEAT,
-      Codec.of(MasterMessages.ReadIndex.parser(), index -> MasterMessages.ReadIndex.newBuilder().setIndex(index).build(), MasterMessages.ReadIndex::getIndex));
+  public static final Procedure<Seat, Long> READ_INDEX =
+      new Procedure<>(
+          Service.MASTERS,
+          "read-index",
+          SEAT,
+          Codec.of(
+              MasterMessages.ReadIndex.parser(),
+              index -> MasterMessages.ReadIndex.newBuilder().setIndex(index).build(),
+              MasterMessages.ReadIndex::getIndex));
 
   /// Asks the leader for a name that was never used, for the caller at this Raft address. It is
   /// given only while a majority stands without the caller.
-  public static final Procedure<Endpoint, Seat> NEW_INCARNATION = new Procedure<>(Service.MASTERS, "new-incarnation",
-      Codec.of(MasterMessages.Applicant.parser(), raft -> MasterMessages.Applicant.newBuilder().setRaft(raft.toString()).build(), applicant -> Endpoint.parse(applicant.getRaft())), SEAT);
+  public static final Procedure<Endpoint, Seat> NEW_INCARNATION =
+      new Procedure<>(
+          Service.MASTERS,
+          "new-incarnation",
+          Codec.of(
+              MasterMessages.Applicant.parser(),
+              raft -> MasterMessages.Applicant.newBuilder().setRaft(raft.toString()).build(),
+              applicant -> Endpoint.parse(applicant.getRaft())),
+          SEAT);
 
   /// Asks the leader to make the caller a voter. False means that it needs a new incarnation.
-  public static final Procedure<Claim, Boolean> CLAIM_SEAT = new Procedure<>(Service.MASTERS, "claim-seat",
-      Codec.of(MasterMessages.Claim.parser(), MasterCalls::writeClaim, MasterCalls::readClaim),
-      Codec.of(MasterMessages.Verdict.parser(), seated -> MasterMessages.Verdict.newBuilder().setSeated(seated).build(), MasterMessages.Verdict::getSeated));
+  public static final Procedure<Claim, Boolean> CLAIM_SEAT =
+      new Procedure<>(
+          Service.MASTERS,
+          "claim-seat",
+          Codec.of(MasterMessages.Claim.parser(), MasterCalls::writeClaim, MasterCalls::readClaim),
+          Codec.of(
+              MasterMessages.Verdict.parser(),
+              seated -> MasterMessages.Verdict.newBuilder().setSeated(seated).build(),
+              MasterMessages.Verdict::getSeated));
 
   private MasterCalls() {}
 
   private static MasterMessages.Seat writeSeat(Seat seat) {
-    return MasterMessages.Seat.newBuilder().setLineage(seat.lineage()).setGroup(seat.group().toString()).setMaster(seat.master().toString()).build();
+    return MasterMessages.Seat.newBuilder()
+        .setLineage(seat.lineage())
+        .setGroup(seat.group().toString())
+        .setMaster(seat.master().toString())
+        .build();
   }
 
   private static Seat readSeat(MasterMessages.Seat seat) {
-    return new Seat(seat.getLineage(), Id128.parse(seat.getGroup()), MasterId.parse(seat.getMaster()));
+    return new Seat(
+        seat.getLineage(), Id128.parse(seat.getGroup()), MasterId.parse(seat.getMaster()));
   }
 
   private static MasterMessages.State writeState(State state) {
-    MasterMessages.State.Builder message = MasterMessages.State.newBuilder().setTerm(state.term()).setHasRoom(state.hasRoom()).setTrouble(state.trouble());
+    MasterMessages.State.Builder message =
+        MasterMessages.State.newBuilder()
+            .setTerm(state.term())
+            .setHasRoom(state.hasRoom())
+            .setTrouble(state.trouble());
     state.seat().ifPresent(seat -> message.setSeat(writeSeat(seat)));
     return message.build();
   }
 
   private static State readState(MasterMessages.State state) {
-    return new State(state.hasSeat() ? Optional.of(readSeat(state.getSeat())) : Optional.empty(), state.getTerm(), state.getHasRoom(), state.getTrouble());
+    return new State(
+        state.hasSeat() ? Optional.of(readSeat(state.getSeat())) : Optional.empty(),
+        state.getTerm(),
+        state.getHasRoom(),
+        state.getTrouble());
   }
 
   private static MasterMessages.Claim writeClaim(Claim claim) {
-    return MasterMessages.Claim.newBuilder().setSeat(writeSeat(claim.seat())).setRaft(claim.raft().toString()).setWasVoter(claim.wasVoter()).build();
+    return MasterMessages.Claim.newBuilder()
+        .setSeat(writeSeat(claim.seat()))
+        .setRaft(claim.raft().toString())
+        .setWasVoter(claim.wasVoter())
+        .build();
   }
 
   private static Claim readClaim(MasterMessages.Claim claim) {
-    return new Claim(readSeat(claim.getSeat()), Endpoint.parse(claim.getRaft()), claim.getWasVoter());
+    return new Claim(
+        readSeat(claim.getSeat()), Endpoint.parse(claim.getRaft()), claim.getWasVoter());
   }
 }

@@ -1,0 +1,169 @@
+package dev.millrace.catalog.raft;
+
+import static dev.millrace.catalog.raft.TestMasters.assertFails;
+import static dev.millrace.catalog.raft.TestMasters.await;
+import static dev.millrace.catalog.raft.TestMasters.bucket;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.catalog.raft.TestMasters.Node;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.MasterId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CommandId;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.Term;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ReplicatedCatalogTest {
+  private static final Duration LONG = Duration.ofMinutes(1);
+
+  @AutoClose private final TestMasters masters;
+
+  ReplicatedCatalogTest(@TempDir Path temp) {
+    masters = new TestMasters(temp);
+  }
+
+  @Test
+  void aCommandIsExecutedOnceThroughTheLossOfTheLeaderAndARestartOfAll() {
+    masters.found(3);
+    CommandId id = new CommandId(new Id128(0, 7), 1, 1);
+    Supplier<Bucket> command = () -> masters.leader().catalog().execute(id, bucket("once"), LONG);
+    Bucket made = TestMasters.eventually(command);
+    List<Node> all = masters.running();
+    for (Node node : all) {
+      assertThat(TestMasters.eventually(node::buckets)).contains("files", "once");
+    }
+
+    masters.leader().kill();
+    assertThat(TestMasters.eventually(command)).isEqualTo(made);
+
+    List<MasterId> names = all.stream().map(Node::name).toList();
+    all.forEach(Node::kill);
+    all.forEach(Node::start);
+    masters.awaitAgreement();
+    assertThat(TestMasters.eventually(command)).isEqualTo(made);
+    assertThat(all).map(Node::name).isEqualTo(names);
+  }
+
+  @Test
+  void aLeaderThatIsCutOffAnswersNothingThoughRatisStillTakesItForTheLeader() {
+    masters.electionTimeout = LONG;
+    Node old = masters.found(3);
+    Term term = old.terms.getLast();
+    List<Node> others = masters.followers();
+    assertThat(old.buckets()).contains("files");
+
+    old.cut();
+    masters.electionTimeout = Duration.ofMillis(400);
+    others.forEach(Node::stop);
+    others.forEach(Node::start);
+    masters.leader();
+    masters.client.execute(bucket("newer"));
+
+    assertThat(old.replica().leadingTerm()).hasValue(term.number());
+    assertFails(ErrorCode.UNAVAILABLE, others.getFirst().id.brief(), old::buckets);
+    masters.cluster.heal(old.id); // now the others answer its questions, with a higher term
+    assertFails(ErrorCode.UNAVAILABLE, "no majority", old::buckets);
+
+    old.heal();
+    assertThat(TestMasters.eventually(old::buckets)).contains("newer");
+    await(() -> assertThat(old.endedTerms).containsExactly(term));
+    assertFails(
+        ErrorCode.NOT_LEADER, "does not lead", () -> term.catalog().execute(bucket("late")));
+  }
+
+  @Test
+  void aLeaderThatStopsHandsOverAndCommandsOfItsTermStayOutOfTheLog() {
+    masters.electionTimeout = Duration.ofMinutes(10); // no one would be elected in this test's time
+    Node first = masters.found(3);
+    long term = first.terms.getLast().number();
+    CommandId id = new CommandId(new Id128(0, 7), 1, 1);
+    assertFails(
+        ErrorCode.NOT_LEADER,
+        "does not lead",
+        () -> masters.followers().getFirst().catalog().execute(id, bucket("late"), LONG));
+
+    first.stop();
+
+    Node second = masters.leader();
+    assertFails(
+        ErrorCode.TIMEOUT,
+        "leader changed",
+        () -> second.replica().catalog().execute(id, bucket("late"), LONG, term));
+    masters.client.execute(bucket("timely"));
+    assertThat(second.buckets()).contains("timely").doesNotContain("late");
+  }
+
+  @Test
+  void votersAreRemovedDownToTheLastButNeverBelowAMajority() {
+    masters.found(3);
+    Node silent = masters.followers().getFirst();
+    silent.kill();
+    Node needed = masters.running().getLast();
+    await(() -> assertFails(ErrorCode.PRECONDITION_FAILED, "no majority", () -> remove(needed)));
+    awaitProblem(silent.id.brief() + " does not answer");
+
+    silent.enter(Role.STORAGE);
+    awaitProblem("two masters are worse than one");
+
+    Node leader = masters.leader();
+    await(() -> remove(leader));
+    leader.enter(Role.STORAGE);
+    leader.stop();
+    Node last = masters.leader();
+    await(() -> assertThat(last.catalog().voters().list()).hasSize(1));
+    assertFails(ErrorCode.PRECONDITION_FAILED, "the last one", () -> remove(last));
+
+    MasterId before = silent.name();
+    silent.start();
+    masters.awaitAgreement();
+    assertThat(silent.name().incarnation()).isGreaterThan(before.incarnation());
+  }
+
+  @Test
+  void aLeaderWithAFullDiskHandsOverAndWhenAllAreFullOnlyDeletesAndReadsGoOn() {
+    Node full = masters.found(1);
+    fill(full);
+    masters.add().start();
+    masters.add().start();
+    masters.awaitAgreement();
+    masters.client.execute(bucket("fits"));
+    await(() -> assertThat(masters.leader()).isNotEqualTo(full));
+    awaitProblem(full.id.brief() + " is full");
+
+    masters.running().stream().filter(node -> !node.equals(full)).forEach(this::fill);
+    masters.awaitAgreement();
+    await(() ->
+        assertFails(
+            ErrorCode.DISK_FULL, "free space", () -> masters.client.execute(bucket("refused"))));
+    masters.client.execute(new CatalogCommand.DeleteBucket(new BucketName("fits")));
+    assertThat(TestMasters.eventually(full::buckets)).doesNotContain("fits", "refused");
+  }
+
+  private void fill(Node node) {
+    node.stop();
+    node.config = node.config.withFreeReserve(Long.MAX_VALUE / 2);
+    node.start();
+  }
+
+  private void remove(Node node) {
+    masters.leader().catalog().voters().remove(node.id);
+  }
+
+  private void awaitProblem(String text) {
+    await(() ->
+        assertThat(masters.leader().catalog().voters().problems())
+            .map(Problem::what)
+            .anyMatch(what -> what.contains(text)));
+  }
+}
