@@ -29,7 +29,8 @@ public final class Recent<K, V> {
     return added;
   }
 
-  public synchronized void remove(K key) {
-    entries.remove(key);
+  /// Forgets a key, and returns its value.
+  public synchronized Optional<V> remove(K key) {
+    return Optional.ofNullable(entries.remove(key));
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.cli;
 
+import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -16,6 +17,7 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ReadStats;
 import dev.millrace.model.VersionId;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -24,6 +26,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /// Downloads an object to standard output or a file, or everything under a prefix to a folder.
@@ -36,6 +39,7 @@ final class GetCommand implements Command {
         .value("FILE", "Write to this file or folder (default: standard output)", "-o", "--output")
         .value("RANGE", "Only these bytes: 0-99, 100- or -100 (the last 100)", "--range")
         .value("VERSION", "Use this version instead of the current one", "--version")
+        .flag("Show which nodes delivered the bytes, on standard error", "--stats")
         .words(
             "BUCKET/KEY…",
             1,
@@ -52,6 +56,7 @@ final class GetCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
     if (arguments.words().size() > 1) {
+      refuseStats(arguments);
       several(arguments, session);
       return;
     }
@@ -67,15 +72,43 @@ final class GetCommand implements Command {
             : Selected.of(files, name, options, false);
     if (selected.selection().single()) {
       options.refuseFilter();
-      try (OpenObject object = find(files, selected, () -> files.open(name.ref(version), range))) {
+      ObjectRef ref = name.ref(version);
+      boolean stats = arguments.flag("--stats");
+      try (OpenObject object =
+          find(
+              files,
+              selected,
+              () -> stats ? files.openWithStats(ref, range) : files.open(ref, range))) {
         one(selected, object, range, output, session);
+        if (stats) {
+          showStats(object, session);
+        }
       }
     } else if (version.isPresent() || arguments.flag("--range")) {
       throw new UsageException(
           "--range and --version need one object, but '" + selected + "' may be many: name one");
     } else {
+      refuseStats(arguments);
       many(selected, output, session);
     }
+  }
+
+  private static void refuseStats(Arguments arguments) {
+    if (arguments.flag("--stats")) {
+      throw new UsageException("--stats needs a single object: name one");
+    }
+  }
+
+  private static void showStats(OpenObject object, Session session) {
+    if (object.stats().isEmpty()) {
+      session.remark("read through the gateway: no figures by node");
+      return;
+    }
+    ReadStats stats = object.stats().get();
+    new TreeMap<>(stats.bytesByNode())
+        .forEach((node, bytes) ->
+            session.remark(ByteUnits.format(bytes) + " from node " + node.brief()));
+    session.remark("hedges: " + stats.hedges() + ", copies replaced: " + stats.replaced());
   }
 
   /// Returns what `look` finds. Otherwise throws a failure that says what exists instead.

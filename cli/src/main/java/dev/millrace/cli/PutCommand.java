@@ -21,6 +21,7 @@ final class PutCommand implements Command {
   public void define(Syntax syntax) {
     LinkOptions.define(syntax);
     SelectionOptions.defineFilter(syntax)
+        .flag("Fail when a file can't have all its copies now", "--require-full")
         .words(
             "FILE… BUCKET/KEY",
             2,
@@ -45,7 +46,8 @@ final class PutCommand implements Command {
     Links links = LinkOptions.links(arguments);
     KeyFilter filter = SelectionOptions.filter(arguments);
     try (PutReport report = new PutReport(session)) {
-      new Put(session, target, links, filter, report).run(sources);
+      new Put(session, target, links, filter, arguments.flag("--require-full"), report)
+          .run(sources);
       report.summarise();
     }
   }
@@ -68,7 +70,12 @@ final class PutCommand implements Command {
   ///
   /// @param filter selects some of the files
   private record Put(
-      Session session, ObjectName target, Links links, KeyFilter filter, PutReport report) {
+      Session session,
+      ObjectName target,
+      Links links,
+      KeyFilter filter,
+      boolean requireFull,
+      PutReport report) {
     void run(List<String> typed) {
       List<PutSource> found = look(typed);
       if (filtered() && found.size() == 1 && !found.getFirst().folder()) {
@@ -111,7 +118,7 @@ final class PutCommand implements Command {
     }
 
     private Uploads uploads() {
-      return new Uploads(session.millrace().files(), session.stop());
+      return new Uploads(session.millrace().files(), session.stop(), requireFull);
     }
 
     // A source that can't be read is reported, and the others are still stored.

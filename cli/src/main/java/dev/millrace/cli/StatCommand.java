@@ -49,6 +49,9 @@ final class StatCommand implements Command {
         Printable.time(found.createdMillis(), session.terminal().surroundings().zone()));
     file(found, session);
     line(session, "etag", found.etag());
+    found
+        .shortfall()
+        .ifPresent(shortfall -> line(session, "stored", "with " + shortfall + " (at that time)"));
     origin(found, session);
     found.metadata().forEach((header, value) -> line(session, "metadata", header + "=" + value));
   }

@@ -24,10 +24,16 @@ import java.util.function.LongConsumer;
 final class Uploads {
   private final Files files;
   private final Stop stop;
+  private final boolean requireFull;
 
   Uploads(Files files, Stop stop) {
+    this(files, stop, false);
+  }
+
+  Uploads(Files files, Stop stop, boolean requireFull) {
     this.files = files;
     this.stop = stop;
+    this.requireFull = requireFull;
   }
 
   /// The result for one file.
@@ -71,10 +77,17 @@ final class Uploads {
     }
   }
 
-  private static PutRequest request(
+  private PutRequest request(
       BucketName bucket, ObjectKey key, Optional<Long> expectedBytes, LongConsumer progress) {
     return new PutRequest(
-        bucket, key, Map.of(), new Precondition.None(), expectedBytes, Optional.empty(), progress);
+            bucket,
+            key,
+            Map.of(),
+            new Precondition.None(),
+            expectedBytes,
+            Optional.empty(),
+            progress)
+        .requiringFull(requireFull);
   }
 
   /// Standard input. An interrupt ends it with a failure, and not with an end of file.

@@ -269,4 +269,15 @@ final class GetTest {
     assertThat(shell.run("get", "box/zero", "-o", "-").out()).isEqualTo("a\0b");
     assertThat(shell.run("get", "box/a").out()).isEqualTo("0123456789");
   }
+
+  @Test
+  void statsGoToStandardError() throws IOException {
+    shell.write("counted", "a".repeat(5000));
+    shell.run("put", "counted", "box/");
+    Outcome outcome = shell.run("get", "box/counted", "--stats");
+    assertThat(outcome.out()).hasSize(5000);
+    assertThat(outcome.err()).contains("KiB from node", "hedges: 0, copies replaced: 0");
+    assertThat(shell.run("get", "box/", "-o", "all/", "--stats").err())
+        .contains("needs a single object");
+  }
 }

@@ -31,11 +31,11 @@ import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.net.VolumeLeases;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestKeys;
+import dev.millrace.testkit.WatchedLeases;
 import java.io.ByteArrayOutputStream;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -52,7 +52,8 @@ final class MemoryMillrace implements Millrace {
   private final IdSource ids = new IdSource(clock, new SecureRandom());
   private final MemoryNodes nodes = new MemoryNodes(1);
   final MemoryCatalog catalog = new MemoryCatalog(clock);
-  private final VolumeLeases leases = new OpenVolumes(catalog, nodes.volumes(), new SecureRandom());
+  final WatchedLeases leases =
+      new WatchedLeases(new OpenVolumes(catalog, nodes.volumes(), new SecureRandom()));
   private final SealedContentStore content =
       new SealedContentStore(
           catalog, nodes, leases, TestKeys.ring(), ids, Clock.system(), BUFFER_BYTES);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.Shell.Outcome;
+import dev.millrace.model.Shortfall;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -373,5 +375,20 @@ final class PutTest {
       assertThat(outcome.err()).contains("k\\xff").doesNotContain("\udcff");
     }
     assertThat(shell.keys("box")).isEmpty();
+  }
+
+  @Test
+  void missingCopiesAreAnnouncedOnceOrRefused() throws IOException {
+    shell.write("a", "a".repeat(5000));
+    shell.write("b", "b".repeat(5000));
+    shell.millrace.leases.shortfall = Optional.of(new Shortfall(2, 3, "node 8c11 is lost"));
+    Outcome refused = shell.run("put", "--require-full", "a", "box/");
+    assertThat(refused.status()).isEqualTo(1);
+    assertThat(refused.err()).contains("node 8c11 is lost");
+    assertThat(shell.keys("box")).isEmpty();
+    Outcome stored = shell.run("put", "a", "b", "box/");
+    assertThat(stored.status()).isZero();
+    assertThat(stored.err()).isEqualTo("millrace: stored with 2 of 3 copies: node 8c11 is lost\n");
+    assertThat(shell.run("stat", "box/a").out()).contains("with 2 of 3 copies");
   }
 }

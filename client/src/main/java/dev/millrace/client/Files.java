@@ -49,6 +49,7 @@ public interface Files {
   /// @param file what it is as a file; of a [FileBody] the holes are found while it is read
   /// @param version the id of the new version, at most a day ahead in time. The same put again is
   ///   then answered with the first one's version. PRECONDITION_FAILED when that has other bytes
+  /// @param requireFull TOO_FEW_COPIES rather than fewer copies than the policy asks for
   record PutRequest(
       BucketName bucket,
       ObjectKey key,
@@ -58,7 +59,8 @@ public interface Files {
       Optional<Bytes> expectedMd5,
       LongConsumer progress,
       FileAttributes file,
-      Optional<VersionId> version) {
+      Optional<VersionId> version,
+      boolean requireFull) {
     /// Of bytes that were no file.
     public PutRequest(
         BucketName bucket,
@@ -77,7 +79,8 @@ public interface Files {
           expectedMd5,
           progress,
           FileAttributes.NONE,
-          Optional.empty());
+          Optional.empty(),
+          false);
     }
 
     /// The same request for what was this file.
@@ -91,7 +94,8 @@ public interface Files {
           expectedMd5,
           progress,
           other,
-          version);
+          version,
+          requireFull);
     }
 
     /// The same request with the id of its version.
@@ -105,7 +109,23 @@ public interface Files {
           expectedMd5,
           progress,
           file,
-          Optional.of(id));
+          Optional.of(id),
+          requireFull);
+    }
+
+    /// The same request, with or without the demand for all copies.
+    public PutRequest requiringFull(boolean full) {
+      return new PutRequest(
+          bucket,
+          key,
+          metadata,
+          precondition,
+          expectedBytes,
+          expectedMd5,
+          progress,
+          file,
+          version,
+          full);
     }
 
     public static PutRequest of(BucketName bucket, ObjectKey key) {
@@ -126,6 +146,11 @@ public interface Files {
   /// Opens a part of an object for reading. The catalog is asked once, here. Fails as [#stat] does,
   /// and with INVALID_RANGE.
   OpenObject open(ObjectRef ref, ByteRange range);
+
+  /// The same, in a way that gives [OpenObject#stats] where that is possible.
+  default OpenObject openWithStats(ObjectRef ref, ByteRange range) {
+    return open(ref, range);
+  }
 
   /// Writes a part of an object to `sink`, as [OpenObject#writeTo].
   ///

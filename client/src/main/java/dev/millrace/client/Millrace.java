@@ -1,5 +1,8 @@
 package dev.millrace.client;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+
 /// Everything a person or a program can ask of Millrace: the same whether the node runs in this
 /// process or is reached over its API. Thread-safe. All failures are `MillraceException`.
 public interface Millrace extends AutoCloseable {
@@ -8,6 +11,12 @@ public interface Millrace extends AutoCloseable {
   Jobs jobs();
 
   Admin admin();
+
+  /// Plans for direct transfers. UNSUPPORTED outside of a cluster.
+  default Plans plans() {
+    throw new MillraceException(
+        ErrorCode.UNSUPPORTED, "plan: only a cluster makes plans: do without one");
+  }
 
   @Override
   void close();

@@ -20,6 +20,9 @@ interface ChunkPlaces {
   /// @param recovery the sealed header of the chunk
   record Place(ChunkId id, Volume volume, Bytes recovery) {}
 
+  /// Fails when no chunk can have a place. A writer calls it before it takes more input.
+  default void check() {}
+
   /// Finds a place.
   ///
   /// @param avoid nodes that have failed this chunk

@@ -41,6 +41,7 @@ final class ChunksUnderWay {
 
   /// Waits until another chunk may be sent.
   void begin() {
+    places.check();
     lock.lock();
     try {
       awaitAtMost(MAX_UNDER_WAY - 1);

@@ -59,8 +59,7 @@ final class LeasedPlaces implements ChunkPlaces {
   private final WriteOrder order;
   private final Map<ChunkId, Shortfall> degraded = new ConcurrentHashMap<>();
 
-  @GuardedBy("this")
-  private @Nullable Bucket bucket;
+  private volatile @Nullable Bucket knownBucket;
 
   @GuardedBy("this")
   private @Nullable VolumeLease lease;
@@ -75,6 +74,20 @@ final class LeasedPlaces implements ChunkPlaces {
   LeasedPlaces(Tools tools, WriteOrder order) {
     this.tools = tools;
     this.order = order;
+  }
+
+  @Override
+  public void check() {
+    bucket();
+  }
+
+  private Bucket bucket() {
+    Bucket bucket = knownBucket;
+    if (bucket == null) {
+      bucket = tools.catalog().query(new CatalogQuery.GetBucket(order.bucket()));
+      knownBucket = bucket;
+    }
+    return bucket;
   }
 
   @Override
@@ -122,9 +135,7 @@ final class LeasedPlaces implements ChunkPlaces {
 
   @GuardedBy("this")
   private VolumeLease newLease(Set<NodeId> avoid) {
-    if (bucket == null) {
-      bucket = tools.catalog().query(new CatalogQuery.GetBucket(order.bucket()));
-    }
+    Bucket bucket = bucket();
     VolumeLease fresh = tools.leases().open(bucket.policy(), avoid);
     if (fresh.shortfall().isPresent() && (order.requireFull() || bucket.fullWrites())) {
       throw new MillraceException(

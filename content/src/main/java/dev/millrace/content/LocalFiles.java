@@ -8,6 +8,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.FileBody;
 import dev.millrace.client.Files;
+import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.SparseFiles;
 import dev.millrace.content.ContentWriter.Written;
@@ -28,7 +29,6 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
-import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -102,10 +102,8 @@ public final class LocalFiles implements Files {
 
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
-    VersionId id = versionOf(request);
-    WrappedKey dataKey = content.newDataKey();
-    ContentWriter writer =
-        content.write(new WriteOrder(request.bucket(), request.key(), id, dataKey, 0, true, true));
+    WriteOrder order = order(request);
+    ContentWriter writer = content.write(order);
     FileAttributes file = request.file();
     Written written;
     if (body instanceof FileBody local && !file.equals(FileAttributes.NONE)) {
@@ -115,6 +113,24 @@ public final class LocalFiles implements Files {
     } else {
       written = fill(writer, request, body);
     }
+    return commit(request.with(file), order, written);
+  }
+
+  /// A put that requires all copies is never inline: the catalog may have fewer than the policy.
+  WriteOrder order(PutRequest request) {
+    return new WriteOrder(
+        request.bucket(),
+        request.key(),
+        versionOf(request),
+        content.newDataKey(),
+        0,
+        !request.requireFull(),
+        true,
+        request.requireFull());
+  }
+
+  ObjectInfo commit(PutRequest request, WriteOrder order, Written written) {
+    VersionId id = order.version();
     String etag =
         written
             .md5()
@@ -124,10 +140,10 @@ public final class LocalFiles implements Files {
             written.sizeBytes(),
             etag,
             written.content(),
-            dataKey,
+            order.dataKey(),
             request.metadata(),
             Optional.empty(),
-            file);
+            request.file());
     Runnable discard = () -> content.discard(written.content());
     checkMd5(request, etag, discard);
     ObjectInfo committed;
@@ -165,7 +181,7 @@ public final class LocalFiles implements Files {
     return id;
   }
 
-  private static Written fill(ContentWriter writer, PutRequest request, InputStream body) {
+  static Written fill(ContentWriter writer, PutRequest request, InputStream body) {
     try {
       new BodyCopy(request).copy(body, writer);
       return writer.finish(true);
@@ -198,7 +214,7 @@ public final class LocalFiles implements Files {
     return ObjectInfo.of(find(ref));
   }
 
-  private StoredVersion find(ObjectRef ref) {
+  StoredVersion find(ObjectRef ref) {
     return switch (catalog.query(new CatalogQuery.GetVersion(ref))) {
       case StoredVersion stored -> stored;
       case DeleteMarker marker -> throw Missing.deleted(ref, marker.id());

@@ -1,6 +1,7 @@
 package dev.millrace.content;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.model.Content;
@@ -67,8 +68,12 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
     this.reads = new ChunkReads(map, nodes, pool);
     this.placing =
         new LeasedPlaces.Tools(catalog, leases, nodes, map, members, new RecoveryCodec(keys), ids);
+    this.tools = tools(pool, ids, writers);
+  }
+
+  static SealedContentWriter.Tools tools(BufferPool pool, IdSource ids, WritersAtWork writers) {
     ThreadPoolExecutor md5 = digesters(Runtime.getRuntime().availableProcessors());
-    this.tools = new SealedContentWriter.Tools(pool, ids, () -> new Md5Lane(md5), writers);
+    return new SealedContentWriter.Tools(pool, ids, () -> new Md5Lane(md5), writers);
   }
 
   /// Threads that end when they have been idle for a while.
@@ -85,7 +90,7 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
     return pool;
   }
 
-  private static long defaultBudgetBytes() {
+  static long defaultBudgetBytes() {
     return Math.clamp(
         (long) (Runtime.getRuntime().maxMemory() * HEAP_SHARE),
         BufferPool.MIN_BUDGET_BYTES,
@@ -110,7 +115,19 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
         order.allowInline(),
         order.md5(),
         keys.unwrap(order.dataKey()),
-        new ChunksUnderWay(new LeasedPlaces(placing, order), members));
+        new ChunksUnderWay(places(order), members));
+  }
+
+  ChunkPlaces places(WriteOrder order) {
+    return new LeasedPlaces(placing, order);
+  }
+
+  VolumeRows rows() {
+    return map;
+  }
+
+  Bytes reveal(WrappedKey key) {
+    return keys.unwrap(key).reveal();
   }
 
   @Override

@@ -1,7 +1,14 @@
 package dev.millrace.content;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
 import dev.millrace.cluster.OpenVolumes;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
@@ -11,26 +18,29 @@ import dev.millrace.net.Catalog;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.Registration;
 import dev.millrace.net.Term;
-import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.VolumeService;
 import dev.millrace.net.storage.ChunkRoutes;
 import dev.millrace.net.storage.ClusterStorageNodes;
 import dev.millrace.net.storage.LeaseDuty;
+import dev.millrace.net.storage.RemoteLeases;
 import dev.millrace.testkit.LoopbackCluster;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryChunks;
+import dev.millrace.testkit.TestKeys;
+import dev.millrace.testkit.WatchedLeases;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /// A leading master, a gateway and storage nodes that talk over real data ports. Chunks and the
 /// catalog are in memory.
-final class ChunkCluster implements AutoCloseable {
+public final class ChunkCluster implements AutoCloseable {
   private static final Bytes SECRET = Bytes.copyOf(new byte[32]);
 
   /// A storage node.
-  record Store(
+  public record Store(
       LoopbackCluster.Node node, MemoryChunks chunks, ChunkRoutes routes, BufferPool pool) {
     NodeId id() {
       return node.id();
@@ -43,13 +53,20 @@ final class ChunkCluster implements AutoCloseable {
     public void confirm() {}
   }
 
-  final LoopbackCluster network = new LoopbackCluster();
-  final MemoryCatalog catalog = new MemoryCatalog(Clock.system());
-  final LoopbackCluster.Node master = network.start(101, Role.MASTER);
-  final LoopbackCluster.Node gateway = network.start(102, Role.GATEWAY);
-  final List<Store> stores = new ArrayList<>();
-  final ClusterStorageNodes nodes = nodesOf(gateway);
-  final VolumeLeases volumes;
+  public final LoopbackCluster network = new LoopbackCluster();
+  public final MemoryCatalog catalog = new MemoryCatalog(Clock.system());
+  public final LoopbackCluster.Node master = network.start(101, Role.MASTER);
+  public final LoopbackCluster.Node gateway = network.start(102, Role.GATEWAY);
+  public final List<Store> stores = new ArrayList<>();
+  public final ClusterStorageNodes nodes = nodesOf(gateway);
+  public final WatchedLeases volumes;
+
+  public final IdSource ids = new IdSource(Clock.system(), new SecureRandom());
+  public final RemoteLeases leases = new RemoteLeases(gateway.view(), gateway.peers());
+  public final SealedContentStore content =
+      new SealedContentStore(
+          catalog, nodes, leases, TestKeys.ring(), ids, Clock.system(), 64 * ByteUnits.MIB);
+  public final LocalFiles files = new LocalFiles(catalog, content, leases, ids);
 
   /// Added to the leader's time as the storage nodes know it.
   volatile long laterMillis;
@@ -57,7 +74,7 @@ final class ChunkCluster implements AutoCloseable {
   private Registration duty = () -> {};
 
   /// @param tls whether the storage nodes insist on it
-  ChunkCluster(int count, boolean tls) {
+  public ChunkCluster(int count, boolean tls) {
     network.members().lead(master.id());
     for (int number = 1; number <= count; number++) {
       LoopbackCluster.Node node = network.start(number, Role.STORAGE);
@@ -69,11 +86,12 @@ final class ChunkCluster implements AutoCloseable {
       stores.add(new Store(node, chunks, routes, pool));
     }
     volumes =
-        new OpenVolumes(
-            catalog,
-            stores.stream().<VolumeService>map(Store::chunks).toList(),
-            new SecureRandom());
-    lead(1, volumes);
+        new WatchedLeases(
+            new OpenVolumes(
+                catalog,
+                stores.stream().<VolumeService>map(Store::chunks).toList(),
+                new SecureRandom()));
+    lead(1);
   }
 
   static ClusterStorageNodes nodesOf(LoopbackCluster.Node node) {
@@ -82,10 +100,17 @@ final class ChunkCluster implements AutoCloseable {
   }
 
   /// Begins another term.
-  void lead(long lineage, VolumeLeases leases) {
+  void lead(long lineage) {
     duty.close();
     duty =
-        new LeaseDuty(new FixedTerm(lineage, 1, catalog, 0), leases, SECRET, master.procedures());
+        new LeaseDuty(new FixedTerm(lineage, 1, catalog, 0), volumes, SECRET, master.procedures());
+  }
+
+  public static MillraceException assertFails(ErrorCode code, ThrowingCallable call) {
+    MillraceException failure = catchThrowableOfType(MillraceException.class, call);
+    assertThat(failure).isNotNull();
+    assertThat(failure.code()).as(failure.getMessage()).isEqualTo(code);
+    return failure;
   }
 
   private final class LaterView implements ClusterView {

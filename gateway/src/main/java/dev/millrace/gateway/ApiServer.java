@@ -32,7 +32,8 @@ public final class ApiServer implements AutoCloseable {
     ApiMetrics metrics = new ApiMetrics(backend.admin());
     List<Route> routes = new ArrayList<>();
     routes.addAll(new BucketRoutes(backend.files()).routes());
-    routes.addAll(new ObjectRoutes(backend.files()).routes());
+    routes.addAll(new ObjectRoutes(backend.files(), backend::plans).routes());
+    routes.addAll(new PlanRoutes(backend::plans).routes());
     routes.addAll(new JobRoutes(backend.jobs()).routes());
     routes.addAll(new AdminRoutes(backend.admin()).routes());
     routes.addAll(new ClusterRoutes(backend.admin().cluster()).routes());

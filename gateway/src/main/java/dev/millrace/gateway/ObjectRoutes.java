@@ -4,10 +4,12 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
 import dev.millrace.client.OpenObject;
+import dev.millrace.client.Plans;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.FileJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.ObjectHeaders;
+import dev.millrace.client.api.PlanJson;
 import dev.millrace.client.api.VersionJson;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// Objects: their bytes and what is known of them. The key travels as a query parameter, where
 /// nothing on the way normalises it.
@@ -37,15 +40,17 @@ final class ObjectRoutes {
   private static final int RANGE_NOT_SATISFIABLE = 416;
 
   private final Files files;
+  private final Supplier<Plans> plans;
 
-  ObjectRoutes(Files files) {
+  ObjectRoutes(Files files, Supplier<Plans> plans) {
     this.files = files;
+    this.plans = plans;
   }
 
   List<Route> routes() {
     return List.of(
-        Route.of("PUT", OBJECTS, this::put, "key"),
-        Route.of("GET", OBJECTS, this::get, "key", "version"),
+        Route.of("PUT", OBJECTS, this::put, "key", "plan"),
+        Route.of("GET", OBJECTS, this::get, "key", "version", "plan"),
         Route.of("DELETE", OBJECTS, this::delete, "key", "version", "current"),
         Route.of("GET", ApiNames.ROOT + "/stat/{bucket}", this::stat, "key", "version"),
         Route.of("GET", ApiNames.ROOT + "/versions/{bucket}", this::versions, "key"),
@@ -56,6 +61,11 @@ final class ObjectRoutes {
     BucketName bucket = BucketRoutes.bucket(path);
     ObjectKey key = new ObjectKey(exchange.query().required("key"));
     return new ObjectRef(bucket, key, exchange.query().parsed("version", VersionId::parse));
+  }
+
+  private static boolean wantsPlan(Exchange exchange) {
+    return exchange.query().optional("plan").equals(Optional.of(""))
+        || exchange.query().flag("plan");
   }
 
   private void put(Exchange exchange, Map<String, String> path) {
@@ -69,6 +79,11 @@ final class ObjectRoutes {
       return;
     }
     Files.PutRequest request = PutHeaders.read(exchange, ref);
+    if (wantsPlan(exchange)) {
+      exchange.body(Json.REQUEST_BYTES); // so that the connection can be kept
+      Json.respond(exchange, PlanJson.of(plans.get().write(request)));
+      return;
+    }
     Optional<SharedTransfer> shared = SharedTransfer.ofUpload(exchange);
     if (shared.isPresent()) {
       shared.get().put(files, request);
@@ -79,6 +94,10 @@ final class ObjectRoutes {
 
   private void get(Exchange exchange, Map<String, String> path) {
     ObjectRef ref = ref(exchange, path);
+    if (wantsPlan(exchange)) {
+      Json.respond(exchange, PlanJson.of(plans.get().read(ref)));
+      return;
+    }
     Optional<ByteRange> asked = exchange.header("Range").flatMap(RangeHeader::parse);
     try (OpenObject object = files.open(ref, asked.orElse(ByteRange.whole()))) {
       if (asked.isEmpty() || ofThisVersion(exchange, object.info())) {

@@ -35,7 +35,16 @@ final class PutHeaders {
         exchange.header("Content-MD5").map(PutHeaders::md5),
         _ -> {},
         file(exchange),
-        exchange.header(ApiNames.VERSION).map(VersionId::parse));
+        exchange.header(ApiNames.VERSION).map(VersionId::parse),
+        requireFull(exchange));
+  }
+
+  private static boolean requireFull(Exchange exchange) {
+    String value = exchange.header(ApiNames.REQUIRE_FULL).orElse("false");
+    if (!value.matches("true|false")) {
+      throw invalid(ApiNames.REQUIRE_FULL, value, "not true or false: send one of them");
+    }
+    return value.equals("true");
   }
 
   private static Map<String, String> metadata(Exchange exchange) {

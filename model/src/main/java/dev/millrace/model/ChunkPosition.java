@@ -1,5 +1,9 @@
 package dev.millrace.model;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+
 /// Where a chunk lies in the piece that is being written.
 ///
 /// @param extent its number in the piece, from 0
@@ -7,4 +11,18 @@ package dev.millrace.model;
 /// @param lastExtent whether the piece ends with it
 /// @param lastPiece whether the version ends with it
 public record ChunkPosition(
-    int extent, long offset, int plainBytes, boolean lastExtent, boolean lastPiece) {}
+    int extent, long offset, int plainBytes, boolean lastExtent, boolean lastPiece) {
+  public ChunkPosition {
+    if (extent < 0 || offset < 0 || plainBytes < 1 || plainBytes > Limits.CHUNK_BYTES) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "chunk "
+              + extent
+              + " with "
+              + plainBytes
+              + " bytes at "
+              + offset
+              + ": not possible: count from 0, and send 1 byte to 8 MiB");
+    }
+  }
+}

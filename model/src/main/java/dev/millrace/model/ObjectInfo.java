@@ -10,6 +10,7 @@ import java.util.Optional;
 /// @param metadata user metadata, names in lower case
 /// @param producer the job that made it, if one did
 /// @param file what it was as a file
+/// @param shortfall present when it was stored with fewer copies than its policy asked for
 public record ObjectInfo(
     BucketName bucket,
     ObjectKey key,
@@ -20,7 +21,8 @@ public record ObjectInfo(
     String etag,
     Map<String, String> metadata,
     Optional<JobId> producer,
-    FileAttributes file)
+    FileAttributes file,
+    Optional<Shortfall> shortfall)
     implements VersionInfo {
   public ObjectInfo {
     metadata = Map.copyOf(metadata);
@@ -38,6 +40,9 @@ public record ObjectInfo(
         stored.etag(),
         stored.metadata(),
         stored.producer(),
-        stored.file());
+        stored.file(),
+        stored.content() instanceof Content.Chunked chunked
+            ? chunked.manifest().shortfall()
+            : Optional.empty());
   }
 }

@@ -8,6 +8,7 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.remote.Gateway;
 import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.content.DirectFiles;
 import dev.millrace.node.home.GatewayList;
 import dev.millrace.node.home.Home;
 import dev.millrace.node.home.RunningNode;
@@ -31,6 +32,7 @@ final class ClusterEntry {
   /// The folder of the homes that `millrace local` makes.
   static final String LOCAL = "local";
 
+  private static final String DIRECT = "MILLRACE_DIRECT";
   private static final Duration PAUSE = Duration.ofMillis(100);
 
   private final Path folder;
@@ -48,7 +50,24 @@ final class ClusterEntry {
     if (!listed() && Files.exists(folder.resolve("catalog")) && ofLocal().isEmpty()) {
       return Optional.empty();
     }
-    return Optional.of(RemoteMillrace.ofCluster(this::gateways));
+    RemoteMillrace cluster = RemoteMillrace.ofCluster(this::gateways);
+    long leastDirectBytes = direct() ? DirectFiles.WORTHWHILE_BYTES : Long.MAX_VALUE;
+    return Optional.of(
+        cluster.with(new DirectFiles(cluster.files(), cluster.plans(), leastDirectBytes)));
+  }
+
+  /// Whether large files pass by the gateway. Through a gateway on this machine they cross the
+  /// network only once, too.
+  private boolean direct() {
+    return switch (System.getenv(DIRECT)) {
+      case null -> gateways().getFirst().socket().isEmpty();
+      case "always" -> true;
+      case "never" -> false;
+      default ->
+          throw new MillraceException(
+              ErrorCode.CONFIGURATION,
+              DIRECT + ": not 'always' or 'never': set one of them, or unset it");
+    };
   }
 
   private boolean listed() {

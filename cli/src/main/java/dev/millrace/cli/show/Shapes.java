@@ -13,6 +13,7 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.Remaining;
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.VersionInfo;
 import java.time.Instant;
@@ -50,9 +51,18 @@ public final class Shapes {
         fields.put("metadata", stored.metadata());
         fields.put("producer", stored.producer().map(Object::toString).orElse(null));
         file(fields, stored.file());
+        stored.shortfall().ifPresent(shortfall -> fields.put("shortfall", shortfall(shortfall)));
       }
       case DeleteMarker _ -> fields.put("deleteMarker", true);
     }
+    return fields;
+  }
+
+  private static Map<String, @Nullable Object> shortfall(Shortfall shortfall) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("copies", shortfall.copies());
+    fields.put("target", shortfall.target());
+    fields.put("reason", shortfall.reason());
     return fields;
   }
 

@@ -34,5 +34,8 @@ public final class ApiNames {
   /// A long poll takes at most this long; a client that wants more asks again.
   public static final long POLL_MILLIS = 20_000;
 
+  /// `true` in an upload that must fail rather than be stored with fewer copies.
+  public static final String REQUIRE_FULL = "x-millrace-require-full";
+
   private ApiNames() {}
 }

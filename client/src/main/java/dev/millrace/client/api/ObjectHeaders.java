@@ -18,6 +18,7 @@ public final class ObjectHeaders {
   private static final String CREATED = "x-millrace-created-millis";
   private static final String SIZE = "x-millrace-size-bytes";
   private static final String PRODUCER = "x-millrace-producer";
+  private static final String SHORTFALL = "x-millrace-shortfall";
 
   private ObjectHeaders() {}
 
@@ -36,6 +37,9 @@ public final class ObjectHeaders {
     if (!object.file().equals(FileAttributes.NONE)) {
       fields.put(ApiNames.FILE_ATTRIBUTES, file(object.file()));
     }
+    object
+        .shortfall()
+        .ifPresent(shortfall -> fields.put(SHORTFALL, base64(VersionJson.of(shortfall))));
     return fields;
   }
 
@@ -56,7 +60,8 @@ public final class ObjectHeaders {
           etag.substring(1, etag.length() - 1),
           json(fields, ApiNames.METADATA).map(JsonObject::asTextMap).orElse(Map.of()),
           Optional.ofNullable(fields.get(PRODUCER)).map(JobId::parse),
-          json(fields, ApiNames.FILE_ATTRIBUTES).map(FileJson::read).orElse(FileAttributes.NONE));
+          json(fields, ApiNames.FILE_ATTRIBUTES).map(FileJson::read).orElse(FileAttributes.NONE),
+          json(fields, SHORTFALL).map(VersionJson::shortfall));
     } catch (IllegalArgumentException | IndexOutOfBoundsException | MillraceException e) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,

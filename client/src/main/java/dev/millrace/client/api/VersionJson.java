@@ -7,8 +7,10 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
+import java.util.Optional;
 
 /// Versions as JSON.
 public final class VersionJson {
@@ -31,11 +33,23 @@ public final class VersionJson {
                 .with("etag", object.etag())
                 .withTextMap("metadata", object.metadata())
                 .withOptional("producer", object.producer());
+        object.shortfall().ifPresent(shortfall -> full.with("shortfall", of(shortfall)));
         yield object.file().equals(FileAttributes.NONE)
             ? full
             : full.with("file", FileJson.of(object.file()));
       }
     };
+  }
+
+  static JsonObject of(Shortfall shortfall) {
+    return new JsonObject()
+        .with("copies", shortfall.copies())
+        .with("target", shortfall.target())
+        .with("reason", shortfall.reason());
+  }
+
+  static Shortfall shortfall(JsonObject json) {
+    return new Shortfall(json.integer("copies"), json.integer("target"), json.text("reason"));
   }
 
   public static VersionInfo version(JsonObject json) {
@@ -53,7 +67,10 @@ public final class VersionJson {
         json.text("etag"),
         json.textMap("metadata"),
         json.optionalParsed("producer", JobId::parse),
-        FileJson.in(json));
+        FileJson.in(json),
+        json.has("shortfall")
+            ? Optional.of(shortfall(json.object("shortfall")))
+            : Optional.empty());
   }
 
   public static DeleteMarker marker(JsonObject json) {

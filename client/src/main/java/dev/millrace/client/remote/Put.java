@@ -14,6 +14,7 @@ import dev.millrace.client.api.TransferLine;
 import dev.millrace.client.api.VersionJson;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.Link;
+import dev.millrace.http.client.Target;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectRef;
@@ -66,7 +67,9 @@ final class Put {
     if (!rewind()) {
       throw unreadable(new IOException("a gateway failed, and it can be read only once"));
     }
-    Call call = call();
+    Target target =
+        RemoteFiles.object("objects", ObjectRef.current(request.bucket(), request.key()));
+    Call call = call(request, target).with("Content-Type", "application/octet-stream");
     Call asked = with(call, request.file());
     if (body instanceof FileBody file && request.expectedBytes().orElse(0L) >= SHARED_BYTES) {
       Optional<Api.Reply> shared =
@@ -99,7 +102,7 @@ final class Put {
     return file.withSparse(likely && SparseFiles.hasHoles(local.path()));
   }
 
-  private static Call with(Call call, FileAttributes file) {
+  static Call with(Call call, FileAttributes file) {
     return file.equals(FileAttributes.NONE)
         ? call
         : call.with(ApiNames.FILE_ATTRIBUTES, ObjectHeaders.file(file));
@@ -147,11 +150,12 @@ final class Put {
     }
   }
 
-  private Call call() {
-    ObjectRef ref = ObjectRef.current(request.bucket(), request.key());
-    Call call =
-        Call.of("PUT", RemoteFiles.object("objects", ref))
-            .with("Content-Type", "application/octet-stream");
+  /// The head of a put, without the attributes of its file.
+  static Call call(PutRequest request, Target target) {
+    Call call = Call.of("PUT", target);
+    if (request.requireFull()) {
+      call = call.with(ApiNames.REQUIRE_FULL, "true");
+    }
     if (!request.metadata().isEmpty()) {
       call = call.with(ApiNames.METADATA, ObjectHeaders.metadata(request.metadata()));
     }

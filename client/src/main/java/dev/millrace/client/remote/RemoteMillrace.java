@@ -5,6 +5,7 @@ import dev.millrace.client.Admin;
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.Plans;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.http.client.Call;
@@ -20,7 +21,7 @@ import java.util.function.Supplier;
 /// the first call.
 public final class RemoteMillrace implements Millrace {
   private final Dispatch api;
-  private final RemoteFiles files;
+  private final Files files;
   private final RemoteJobs jobs;
   private final RemoteAdmin admin;
 
@@ -35,8 +36,12 @@ public final class RemoteMillrace implements Millrace {
   }
 
   RemoteMillrace(Dispatch api) {
+    this(api, new RemoteFiles(api));
+  }
+
+  private RemoteMillrace(Dispatch api, Files files) {
     this.api = api;
-    this.files = new RemoteFiles(api);
+    this.files = files;
     this.jobs = new RemoteJobs(api);
     this.admin = new RemoteAdmin(api);
   }
@@ -47,6 +52,16 @@ public final class RemoteMillrace implements Millrace {
   /// @param gateways gives at least one, the nearest first. It is asked again after a failure
   public static RemoteMillrace ofCluster(Supplier<List<Gateway>> gateways) {
     return new RemoteMillrace(new AnyGateway(gateways, Clock.system()));
+  }
+
+  /// The same connections, with files that build on those of this one.
+  public RemoteMillrace with(Files other) {
+    return new RemoteMillrace(api, other);
+  }
+
+  @Override
+  public Plans plans() {
+    return new RemotePlans(api);
   }
 
   @Override

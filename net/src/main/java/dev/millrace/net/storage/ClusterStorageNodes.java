@@ -8,15 +8,21 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
 import dev.millrace.net.ChunkService;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.Registration;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.peer.DataLinks;
 import dev.millrace.net.peer.Peers;
+import dev.millrace.wire.access.Access;
+import dev.millrace.wire.access.ChunkUse;
+import dev.millrace.wire.access.Grant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /// The storage nodes of the cluster map: this node by a direct call, the others over HTTP with
 /// tokens from the leading master. Thread-safe.
@@ -93,6 +99,23 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
     return machine.equals(map.member(view.self()).map(Member::machine))
         ? Reach.SAME_MACHINE
         : Reach.NETWORK;
+  }
+
+  /// Whether chunks always travel under mutual TLS.
+  public boolean alwaysTls() {
+    return tls;
+  }
+
+  /// The data ports of all storage nodes.
+  public Map<NodeId, Endpoint> addresses() {
+    return view.map().with(Role.STORAGE).stream()
+        .filter(member -> member.addresses().dataPort() > 0)
+        .collect(Collectors.toMap(Member::id, member -> member.addresses().data()));
+  }
+
+  /// New grants to pass on to a caller, in the order of the nodes.
+  public List<Grant> grants(List<NodeId> nodes, Access access) {
+    return grants.fetch(nodes.stream().map(node -> new ChunkUse(node, access)).toList());
   }
 
   private void closeEnded() {

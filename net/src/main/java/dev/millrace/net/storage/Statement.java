@@ -17,7 +17,7 @@ sealed interface Statement {
 
   /// A request: `PUT 00000000000000070000000000000001 plain=5000 5016 0a1b2c3d 0123456789abcdef`.
   ///
-  /// @param detail the query of the request; `-` when it has none
+  /// @param detail what the header field `Millrace-Detail` has; `-` when it has none
   /// @param bodyBytes length of its body
   /// @param crc CRC32C of its body
   /// @param nonce a random number, which the answer repeats

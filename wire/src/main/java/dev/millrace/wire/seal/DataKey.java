@@ -1,5 +1,6 @@
 package dev.millrace.wire.seal;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
 import java.security.SecureRandom;
 
@@ -26,6 +27,11 @@ public final class DataKey {
     byte[] value = new byte[BYTES];
     random.nextBytes(value);
     return new DataKey(value);
+  }
+
+  /// The key, for a caller who may read the version anyway.
+  public Bytes reveal() {
+    return Bytes.copyOf(value);
   }
 
   /// The key itself, not a copy. Only for this package, which must not change it.

@@ -11,7 +11,9 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
 import dev.millrace.model.FileAttributes;
+import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
@@ -104,5 +106,11 @@ final class FileRowTest {
                 FileAttributes.Kind.FILE, Optional.empty(), Optional.of(04755), false))
         .isInstanceOf(MillraceException.class)
         .hasMessageContaining("4755");
+  }
+
+  @Test
+  void aManifestKeepsItsShortfall() {
+    Manifest manifest = new Manifest(List.of(), Optional.of(new Shortfall(2, 3, "a node is lost")));
+    assertThat(NounCodec.read(NounCodec.write(manifest))).isEqualTo(manifest);
   }
 }

@@ -1,0 +1,158 @@
+package dev.millrace.client.api;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.client.Plans;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.ChunkPosition;
+import dev.millrace.model.Endpoint;
+import dev.millrace.model.Extent;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.VolumeId;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/// Read plans and write plans as JSON. Bytes are written in base64url.
+public final class PlanJson {
+  private PlanJson() {}
+
+  public static JsonObject of(Plans.ReadPlan plan) {
+    return new JsonObject()
+        .with("version", VersionJson.of(plan.version()))
+        .with("dataKey", text(plan.dataKey()))
+        .withObjects(
+            "extents",
+            plan.extents(),
+            extent ->
+                new JsonObject()
+                    .with("chunk", extent.chunk().toString())
+                    .with("bytes", extent.lengthBytes()))
+        .withObjects("volumes", plan.volumes(), PlanJson::of);
+  }
+
+  public static JsonObject of(Plans.WritePlan plan) {
+    return new JsonObject()
+        .with("plan", plan.id().toString())
+        .with("dataKey", text(plan.dataKey()))
+        .withTexts("nodes", plan.nodes().stream().map(Endpoint::toString).toList());
+  }
+
+  public static JsonObject of(ChunkPosition position, Set<NodeId> avoid) {
+    return new JsonObject()
+        .with("extent", position.extent())
+        .with("offset", position.offset())
+        .with("bytes", position.plainBytes())
+        .with("last", position.lastExtent())
+        .withTexts("avoid", avoid.stream().map(NodeId::toString).toList());
+  }
+
+  public static JsonObject of(Plans.Placed placed) {
+    return of(placed.holders())
+        .with("chunk", placed.chunk().toString())
+        .with("recovery", text(placed.recovery()));
+  }
+
+  public static JsonObject of(ChunkId chunk, Map<NodeId, ErrorCode> reasons) {
+    return new JsonObject()
+        .with("chunk", chunk.toString())
+        .withObjects(
+            "members",
+            List.copyOf(reasons.entrySet()),
+            reason ->
+                new JsonObject()
+                    .with("node", reason.getKey().toString())
+                    .with("code", reason.getValue().number()));
+  }
+
+  private static JsonObject of(Plans.Holders holders) {
+    return new JsonObject()
+        .with("volume", holders.volume().value())
+        .with("epoch", holders.epoch())
+        .withObjects("members", holders.passes(), PlanJson::of);
+  }
+
+  private static JsonObject of(Plans.Pass pass) {
+    return new JsonObject()
+        .with("node", pass.node().toString())
+        .with("address", pass.address().toString())
+        .with("silent", pass.silent())
+        .with("token", text(pass.token()))
+        .with("proof", text(pass.proof()));
+  }
+
+  public static Plans.ReadPlan readPlan(JsonObject json) {
+    return new Plans.ReadPlan(
+        VersionJson.object(json.object("version")),
+        json.parsed("dataKey", PlanJson::bytes),
+        json.objects("extents", extent -> new Extent(chunk(extent), extent.integer("bytes"))),
+        json.objects("volumes", PlanJson::holders));
+  }
+
+  public static Plans.WritePlan writePlan(JsonObject json) {
+    return new Plans.WritePlan(
+        json.parsed("plan", Id128::parse),
+        json.parsed("dataKey", PlanJson::bytes),
+        json.texts("nodes").stream().map(Endpoint::parse).toList());
+  }
+
+  public static ChunkPosition position(JsonObject json) {
+    boolean last = json.flag("last");
+    return new ChunkPosition(
+        json.integer("extent"), json.number("offset"), json.integer("bytes"), last, last);
+  }
+
+  public static Set<NodeId> avoid(JsonObject json) {
+    return json.texts("avoid").stream().map(PlanJson::node).collect(Collectors.toUnmodifiableSet());
+  }
+
+  public static Plans.Placed placed(JsonObject json) {
+    return new Plans.Placed(chunk(json), json.parsed("recovery", PlanJson::bytes), holders(json));
+  }
+
+  public static ChunkId chunk(JsonObject json) {
+    return json.parsed("chunk", ChunkId::parse);
+  }
+
+  public static Map<NodeId, ErrorCode> reasons(JsonObject json) {
+    Map<NodeId, ErrorCode> reasons = new HashMap<>();
+    for (JsonObject member : json.objects("members", Function.identity())) {
+      reasons.put(
+          member.parsed("node", PlanJson::node), ErrorCode.ofNumber(member.integer("code")));
+    }
+    return reasons;
+  }
+
+  private static Plans.Holders holders(JsonObject json) {
+    return new Plans.Holders(
+        new VolumeId(json.number("volume")),
+        json.number("epoch"),
+        json.objects("members", PlanJson::pass));
+  }
+
+  private static Plans.Pass pass(JsonObject json) {
+    return new Plans.Pass(
+        json.parsed("node", PlanJson::node),
+        json.parsed("address", Endpoint::parse),
+        json.flag("silent"),
+        json.parsed("token", PlanJson::bytes),
+        json.parsed("proof", PlanJson::bytes));
+  }
+
+  private static NodeId node(String text) {
+    return new NodeId(Id128.parse(text));
+  }
+
+  private static String text(Bytes bytes) {
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toArray());
+  }
+
+  private static Bytes bytes(String text) {
+    return Bytes.copyOf(Base64.getUrlDecoder().decode(text));
+  }
+}

@@ -1,0 +1,71 @@
+package dev.millrace.client.remote;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.client.Files.PutRequest;
+import dev.millrace.client.Plans;
+import dev.millrace.client.api.ApiNames;
+import dev.millrace.client.api.JsonObject;
+import dev.millrace.client.api.PlanJson;
+import dev.millrace.client.api.VersionJson;
+import dev.millrace.http.client.Call;
+import dev.millrace.http.client.Target;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.ChunkPosition;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectRef;
+import java.util.Map;
+import java.util.Set;
+
+/// `Plans` over the API.
+final class RemotePlans implements Plans {
+  private final Dispatch api;
+
+  RemotePlans(Dispatch api) {
+    this.api = api;
+  }
+
+  @Override
+  public Plans.ReadPlan read(ObjectRef ref) {
+    return PlanJson.readPlan(api.json(Call.of("GET", plan(ref))));
+  }
+
+  @Override
+  public Plans.WritePlan write(PutRequest request) {
+    Call call = Put.call(request, plan(ObjectRef.current(request.bucket(), request.key())));
+    return PlanJson.writePlan(api.idempotent(Put.with(call, request.file()), new JsonObject()));
+  }
+
+  private static Target plan(ObjectRef ref) {
+    return RemoteFiles.object("objects", ref).with("plan", "true");
+  }
+
+  @Override
+  public Plans.Placed place(Id128 plan, ChunkPosition position, Set<NodeId> avoid) {
+    return PlanJson.placed(step(plan, "place", PlanJson.of(position, avoid)));
+  }
+
+  @Override
+  public void failed(Id128 plan, ChunkId chunk, Map<NodeId, ErrorCode> reasons) {
+    step(plan, "failed", PlanJson.of(chunk, reasons));
+  }
+
+  @Override
+  public ObjectInfo commit(Id128 plan, String md5) {
+    return VersionJson.object(step(plan, "commit", new JsonObject().with("md5", md5)));
+  }
+
+  @Override
+  public void abort(Id128 plan) {
+    step(plan, "abort", new JsonObject());
+  }
+
+  private JsonObject step(Id128 plan, String name, JsonObject body) {
+    return api.json(
+        Call.of(
+            "POST",
+            Target.of(ApiNames.ROOT).segment("plans").segment(plan.toString()).segment(name)),
+        body);
+  }
+}

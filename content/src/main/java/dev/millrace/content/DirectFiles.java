@@ -1,0 +1,164 @@
+package dev.millrace.content;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.FileBody;
+import dev.millrace.client.Files;
+import dev.millrace.client.Files.PutRequest;
+import dev.millrace.client.OpenObject;
+import dev.millrace.client.Plans;
+import dev.millrace.client.SparseFiles;
+import dev.millrace.content.SealedContentWriter.Tools;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionInfo;
+import dev.millrace.net.BufferPool;
+import java.io.InputStream;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The files of a cluster for a caller outside of it. The bytes of large files go to and from the
+/// storage nodes directly, by [Plans]. Everything else goes through a gateway, and so does a
+/// transfer whose plan fails. Thread-safe.
+public final class DirectFiles implements Files {
+  /// From this size on a transfer is worth its plan and its connections.
+  public static final long WORTHWHILE_BYTES = 2L * Limits.CHUNK_BYTES;
+
+  private final Files gateway;
+  private final Plans plans;
+  private final long leastBytes;
+
+  @GuardedBy("this")
+  private @Nullable Tools tools;
+
+  /// @param leastBytes the smallest transfer that uses a plan
+  public DirectFiles(Files gateway, Plans plans, long leastBytes) {
+    this.gateway = gateway;
+    this.plans = plans;
+    this.leastBytes = leastBytes;
+  }
+
+  /// Made at the first transfer, since most commands have none.
+  private synchronized Tools tools() {
+    if (tools == null) {
+      Clock clock = Clock.system();
+      tools =
+          SealedContentStore.tools(
+              new BufferPool(SealedContentStore.defaultBudgetBytes()),
+              new IdSource(clock, new SecureRandom()),
+              new WritersAtWork(clock));
+    }
+    return tools;
+  }
+
+  /// Whether a transfer that failed in this way may succeed through a gateway.
+  static boolean gatewayMayHelp(MillraceException failure) {
+    return switch (failure.code()) {
+      case UNSUPPORTED, UNAVAILABLE, TIMEOUT, BUSY, TOO_LARGE -> true;
+      default -> false;
+    };
+  }
+
+  /// Only a file that can be read again uses a plan.
+  @Override
+  public ObjectInfo put(PutRequest request, InputStream body) {
+    if (request.expectedBytes().orElse(0L) < leastBytes
+        || !(body instanceof FileBody file)
+        || !file.rewind()) {
+      return gateway.put(request, body);
+    }
+    // One id for both ways: when the answer to the commit is lost, the file is still stored once.
+    PutRequest named =
+        request.as(request.version().orElseGet(() -> new VersionId(tools().ids().timeOrdered())));
+    if (!request.file().equals(FileAttributes.NONE)) {
+      named = named.with(request.file().withSparse(SparseFiles.hasHoles(file.path())));
+    }
+    try {
+      return new PlannedPut(plans, plans.write(named)).run(tools(), named, body);
+    } catch (MillraceException e) {
+      if (!gatewayMayHelp(e) || !file.rewind()) {
+        throw e;
+      }
+      return gateway.put(named, body);
+    }
+  }
+
+  /// Begins a download at the gateway, so that a small file costs one request.
+  @Override
+  public OpenObject open(ObjectRef ref, ByteRange range) {
+    OpenObject object = gateway.open(ref, range);
+    if (object.part().length() < leastBytes) {
+      return object;
+    }
+    try (object) {
+      return new PlannedObject(gateway, plans, tools().pool(), object.info(), object.part());
+    }
+  }
+
+  @Override
+  public OpenObject openWithStats(ObjectRef ref, ByteRange range) {
+    ObjectInfo info = gateway.stat(ref);
+    return new PlannedObject(gateway, plans, tools().pool(), info, range.resolve(info.sizeBytes()));
+  }
+
+  @Override
+  public Bucket createBucket(BucketName name, Optional<StoragePolicy> policy) {
+    return gateway.createBucket(name, policy);
+  }
+
+  @Override
+  public void deleteBucket(BucketName name) {
+    gateway.deleteBucket(name);
+  }
+
+  @Override
+  public List<Bucket> buckets() {
+    return gateway.buckets();
+  }
+
+  @Override
+  public ObjectInfo stat(ObjectRef ref) {
+    return gateway.stat(ref);
+  }
+
+  @Override
+  public ListPage list(ListRequest request) {
+    return gateway.list(request);
+  }
+
+  @Override
+  public List<VersionInfo> versions(BucketName bucket, ObjectKey key) {
+    return gateway.versions(bucket, key);
+  }
+
+  @Override
+  public DeleteMarker delete(BucketName bucket, ObjectKey key, Optional<VersionId> current) {
+    return gateway.delete(bucket, key, current);
+  }
+
+  @Override
+  public void destroy(ObjectRef ref) {
+    gateway.destroy(ref);
+  }
+
+  @Override
+  public ObjectInfo copy(
+      ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
+    return gateway.copy(source, bucket, key, file);
+  }
+}

@@ -1,0 +1,226 @@
+package dev.millrace.content;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Recent;
+import dev.millrace.client.Files.PutRequest;
+import dev.millrace.client.Plans;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.ChunkPosition;
+import dev.millrace.model.Content;
+import dev.millrace.model.Endpoint;
+import dev.millrace.model.Extent;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.Volume;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.net.storage.ClusterStorageNodes;
+import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.access.Access;
+import dev.millrace.wire.access.Grant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Makes read plans and write plans at a gateway. Thread-safe.
+///
+/// The gateway chooses the ids of chunks and builds the manifest, so a caller can neither name nor
+/// free the chunks of another version. That the chunks have arrived is the caller's word.
+public final class GatewayPlans implements Plans {
+  /// When there are more write plans, the one that was idle longest is forgotten. Its chunks are
+  /// swept later.
+  private static final int MOST_WRITES = 1024;
+
+  private static final int NODES_TO_CHECK = 16;
+
+  private record Given(ChunkPlaces.Place place, ChunkPosition position) {}
+
+  private record Write(
+      PutRequest request, WriteOrder order, ChunkPlaces places, Map<ChunkId, Given> given) {}
+
+  private final LocalFiles files;
+  private final SealedContentStore store;
+  private final ClusterStorageNodes nodes;
+  private final IdSource ids;
+  private final Recent<Id128, Write> writes = new Recent<>(MOST_WRITES);
+
+  /// @param store that of `files`
+  public GatewayPlans(
+      LocalFiles files, SealedContentStore store, ClusterStorageNodes nodes, IdSource ids) {
+    this.files = files;
+    this.store = store;
+    this.nodes = nodes;
+    this.ids = ids;
+  }
+
+  @Override
+  public Plans.ReadPlan read(ObjectRef ref) {
+    refuseUnderTls();
+    StoredVersion version = files.find(ref);
+    if (!(version.stored().content() instanceof Content.Chunked chunked)) {
+      throw new MillraceException(
+          ErrorCode.UNSUPPORTED, "plan: the bytes are in the catalog: get them without a plan");
+    }
+    List<Extent> extents = chunked.manifest().extents();
+    List<Plans.Holders> volumes =
+        extents.stream()
+            .map(extent -> extent.chunk().volume())
+            .distinct()
+            .map(store.rows()::refresh)
+            .map(volume ->
+                holders(volume, Access.toAll(Access.Operation.READ, volume.id(), volume.epoch())))
+            .toList();
+    return new Plans.ReadPlan(
+        ObjectInfo.of(version), store.reveal(version.stored().key()), extents, volumes);
+  }
+
+  private void refuseUnderTls() {
+    if (nodes.alwaysTls()) {
+      throw new MillraceException(
+          ErrorCode.UNSUPPORTED,
+          "plan: cluster.data-tls admits only members to storage nodes: do without a plan");
+    }
+  }
+
+  private Plans.Holders holders(Volume volume, Access access) {
+    Map<NodeId, Endpoint> addresses = nodes.addresses();
+    List<Grant> grants = nodes.grants(volume.members(), access);
+    List<Plans.Pass> passes = new ArrayList<>();
+    for (int i = 0; i < grants.size(); i++) {
+      NodeId member = volume.members().get(i);
+      Endpoint address = addresses.get(member);
+      if (address != null) {
+        passes.add(
+            new Plans.Pass(
+                member, address, isSilent(member), grants.get(i).token(), grants.get(i).proof()));
+      } else if (access.operation() == Access.Operation.WRITE) {
+        throw new MillraceException(
+            ErrorCode.UNAVAILABLE,
+            "node " + member.brief() + ": not in the cluster map: try again");
+      }
+    }
+    return new Plans.Holders(volume.id(), volume.epoch(), passes);
+  }
+
+  private boolean isSilent(NodeId node) {
+    return nodes.reach(node) == StorageNodes.Reach.SILENT;
+  }
+
+  @Override
+  public Plans.WritePlan write(PutRequest request) {
+    refuseUnderTls();
+    WriteOrder order = files.order(request);
+    Id128 id = ids.timeOrdered();
+    writes.put(id, new Write(request, order, store.places(order), new ConcurrentHashMap<>()));
+    return new Plans.WritePlan(
+        id,
+        store.reveal(order.dataKey()),
+        nodes.addresses().entrySet().stream()
+            .filter(node -> !isSilent(node.getKey()))
+            .map(Map.Entry::getValue)
+            .limit(NODES_TO_CHECK)
+            .toList());
+  }
+
+  @Override
+  public Plans.Placed place(Id128 plan, ChunkPosition position, Set<NodeId> avoid) {
+    Write write = writes.get(plan).orElseThrow(() -> unknown(plan));
+    ChunkPlaces.Place place = write.places().place(position, avoid);
+    Volume volume = place.volume();
+    int bodyBytes = place.recovery().length() + SealedChunk.sealedLength(position.plainBytes());
+    Plans.Holders holders =
+        holders(
+            volume,
+            new Access(
+                Access.Operation.WRITE,
+                volume.id(),
+                volume.epoch(),
+                Optional.of(place.id()),
+                bodyBytes));
+    write.given().put(place.id(), new Given(place, position));
+    return new Plans.Placed(place.id(), place.recovery(), holders);
+  }
+
+  @Override
+  public void failed(Id128 plan, ChunkId chunk, Map<NodeId, ErrorCode> reasons) {
+    Write write = writes.get(plan).orElseThrow(() -> unknown(plan));
+    Given given = write.given().remove(chunk);
+    if (given != null) {
+      write.places().failed(given.place(), reasons);
+    }
+  }
+
+  @Override
+  public ObjectInfo commit(Id128 plan, String md5) {
+    if (!md5.matches("[0-9a-f]{32}")) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "md5: not 32 hexadecimal digits: send those of the plaintext");
+    }
+    Write write = writes.remove(plan).orElseThrow(() -> unknown(plan));
+    List<Given> chunks = takeAll(write);
+    Manifest manifest = write.places().manifest(extents(chunks));
+    long size = manifest.sizeBytes();
+    if (!isWhole(chunks) || write.request().expectedBytes().orElse(size) != size) {
+      write.places().free(manifest.extents());
+      throw new MillraceException(
+          ErrorCode.INCOMPLETE_BODY,
+          "plan "
+              + plan
+              + ": its chunks are not the whole file, nothing was stored: send it again");
+    }
+    return files.commit(
+        write.request(),
+        write.order(),
+        new ContentWriter.Written(size, Optional.of(md5), new Content.Chunked(manifest)));
+  }
+
+  /// The chunks in order. None of them can be given up afterwards.
+  private static List<Given> takeAll(Write write) {
+    return write.given().keySet().stream()
+        .map(write.given()::remove)
+        .filter(Objects::nonNull)
+        .sorted(Comparator.comparingInt(given -> given.position().extent()))
+        .toList();
+  }
+
+  private static List<Extent> extents(List<Given> chunks) {
+    return chunks.stream()
+        .map(given -> new Extent(given.place().id(), given.position().plainBytes()))
+        .toList();
+  }
+
+  private static boolean isWhole(List<Given> chunks) {
+    long offset = 0;
+    for (int i = 0; i < chunks.size(); i++) {
+      ChunkPosition position = chunks.get(i).position();
+      boolean last = i == chunks.size() - 1;
+      if (!position.equals(new ChunkPosition(i, offset, position.plainBytes(), last, last))) {
+        return false;
+      }
+      offset += position.plainBytes();
+    }
+    return true;
+  }
+
+  @Override
+  public void abort(Id128 plan) {
+    writes.remove(plan).ifPresent(write -> write.places().free(extents(takeAll(write))));
+  }
+
+  private static MillraceException unknown(Id128 plan) {
+    return new MillraceException(
+        ErrorCode.UNAVAILABLE, "plan " + plan + ": not known at this gateway: begin the put again");
+  }
+}

@@ -1,0 +1,110 @@
+package dev.millrace.content;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Recent;
+import dev.millrace.client.Plans;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Endpoint;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.net.ChunkService;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.net.storage.Grants;
+import dev.millrace.net.storage.RemoteChunks;
+import dev.millrace.wire.access.Access;
+import dev.millrace.wire.access.Grant;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The storage nodes as the plan of one transfer names them. Thread-safe.
+final class PlannedNodes implements StorageNodes, Grants, AutoCloseable {
+  /// More than the copies of all volumes that one version lies in.
+  private static final int KEPT_GRANTS = 65_536;
+
+  private static final int CONNECT_MILLIS = 1000;
+
+  /// What a grant is for.
+  private record Scope(NodeId node, VolumeId volume, Optional<ChunkId> only) {}
+
+  private record Address(NodeId node, Endpoint endpoint) {}
+
+  private final Recent<Scope, Grant> grants = new Recent<>(KEPT_GRANTS);
+  private final Map<NodeId, Plans.Pass> newest = new ConcurrentHashMap<>();
+  private final Map<Address, RemoteChunks> services = new ConcurrentHashMap<>();
+
+  /// Whether all of them accept a connection. A firewall may let a caller reach only the gateways.
+  static boolean allListen(Collection<Endpoint> nodes) {
+    for (Endpoint node : nodes) {
+      try (Socket socket = new Socket()) {
+        socket.connect(new InetSocketAddress(node.host(), node.port()), CONNECT_MILLIS);
+      } catch (IOException _) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Takes the passes of a volume.
+  ///
+  /// @param only the chunk that may be written; absent when all may be read
+  /// @return the volume's row, of which only id, members and epoch are known
+  Volume learn(Plans.Holders holders, Optional<ChunkId> only) {
+    for (Plans.Pass pass : holders.passes()) {
+      newest.put(pass.node(), pass);
+      grants.put(
+          new Scope(pass.node(), holders.volume(), only), new Grant(pass.token(), pass.proof()));
+    }
+    return new Volume(
+        holders.volume(),
+        StoragePolicy.AUTO,
+        holders.passes().stream().map(Plans.Pass::node).toList(),
+        Volume.State.OPEN,
+        holders.epoch());
+  }
+
+  @Override
+  public ChunkService chunks(NodeId node) {
+    return services.computeIfAbsent(
+        new Address(node, pass(node).address()),
+        address -> new RemoteChunks(node, address.endpoint(), this, Optional.empty(), false));
+  }
+
+  @Override
+  public StorageNodes.Reach reach(NodeId node) {
+    return pass(node).silent() ? StorageNodes.Reach.SILENT : StorageNodes.Reach.NETWORK;
+  }
+
+  private Plans.Pass pass(NodeId node) {
+    return Optional.ofNullable(newest.get(node)).orElseThrow(() -> notPlanned(node));
+  }
+
+  @Override
+  public Grant grant(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
+    Optional<ChunkId> only =
+        operation == Access.Operation.READ ? Optional.empty() : Optional.of(chunk);
+    return grants.get(new Scope(node, chunk.volume(), only)).orElseThrow(() -> notPlanned(node));
+  }
+
+  @Override
+  public void refused(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
+    // The failure that follows makes the transfer ask the gateway again.
+  }
+
+  private static MillraceException notPlanned(NodeId node) {
+    return new MillraceException(
+        ErrorCode.UNAVAILABLE, "node " + node.brief() + ": not in the plan: ask for another plan");
+  }
+
+  @Override
+  public void close() {
+    services.values().forEach(RemoteChunks::close);
+  }
+}

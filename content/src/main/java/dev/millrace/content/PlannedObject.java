@@ -1,0 +1,159 @@
+package dev.millrace.content;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Files;
+import dev.millrace.client.OpenObject;
+import dev.millrace.client.Plans;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.Content;
+import dev.millrace.model.Endpoint;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ReadStats;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.net.BufferPool;
+import dev.millrace.net.storage.Grants;
+import dev.millrace.wire.seal.DataKey;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/// A part of a version that is read from the storage nodes by a plan. When they can't be reached,
+/// the rest comes through a gateway. Not thread-safe.
+final class PlannedObject implements OpenObject {
+  private final Files gateway;
+  private final Plans plans;
+  private final BufferPool pool;
+  private final ObjectInfo info;
+  private final ByteRange.Resolved part;
+  private Optional<ReadStats> stats = Optional.empty();
+  private long writtenBytes;
+
+  PlannedObject(
+      Files gateway, Plans plans, BufferPool pool, ObjectInfo info, ByteRange.Resolved part) {
+    this.gateway = gateway;
+    this.plans = plans;
+    this.pool = pool;
+    this.info = info;
+    this.part = part;
+  }
+
+  @Override
+  public ObjectInfo info() {
+    return info;
+  }
+
+  @Override
+  public ByteRange.Resolved part() {
+    return part;
+  }
+
+  @Override
+  public Optional<ReadStats> stats() {
+    return stats;
+  }
+
+  @Override
+  public void writeTo(OutputStream sink) {
+    try {
+      readDirectly(new Counted(sink));
+    } catch (MillraceException e) {
+      if (!DirectFiles.gatewayMayHelp(e)) {
+        throw e;
+      }
+    }
+    if (writtenBytes < part.length()) {
+      long last = part.offset() + part.length() - 1;
+      gateway.get(
+          info.ref(), new ByteRange.Between(part.offset() + writtenBytes, last), new Counted(sink));
+    }
+  }
+
+  private void readDirectly(OutputStream sink) {
+    Plans.ReadPlan plan = plans.read(info.ref());
+    List<Endpoint> addresses =
+        plan.volumes().stream()
+            .flatMap(holders -> holders.passes().stream())
+            .filter(pass -> !pass.silent())
+            .map(Plans.Pass::address)
+            .distinct()
+            .toList();
+    if (!PlannedNodes.allListen(addresses)) {
+      return;
+    }
+    try (PlannedNodes nodes = new PlannedNodes()) {
+      ContentReader reader =
+          new SealedContentReader(
+              new ChunkReads(new PlannedRows(nodes, plan), nodes, pool),
+              pool,
+              Clock.system(),
+              DataKey.of(plan.dataKey().toArray()),
+              new Content.Chunked(new Manifest(plan.extents())),
+              info.sizeBytes());
+      new StoredObject(info, part, reader).writeTo(sink);
+      stats = Optional.of(reader.stats());
+    }
+  }
+
+  /// The volumes of the plan. The plan is renewed at half of its life. Thread-safe.
+  private final class PlannedRows implements VolumeRows {
+    private final PlannedNodes nodes;
+
+    @GuardedBy("this")
+    private final Map<VolumeId, Volume> rows = new HashMap<>();
+
+    @GuardedBy("this")
+    private long plannedNanos;
+
+    PlannedRows(PlannedNodes nodes, Plans.ReadPlan plan) {
+      this.nodes = nodes;
+      learn(plan);
+    }
+
+    private synchronized void learn(Plans.ReadPlan plan) {
+      plannedNanos = Clock.system().nanoTime();
+      for (Plans.Holders holders : plan.volumes()) {
+        rows.put(holders.volume(), nodes.learn(holders, Optional.empty()));
+      }
+    }
+
+    @Override
+    public synchronized Volume volume(VolumeId id) {
+      if (Clock.system().nanoTime() - plannedNanos > Grants.LIFE.toNanos() / 2) {
+        learn(plans.read(info.ref()));
+      }
+      return Objects.requireNonNull(rows.get(id));
+    }
+
+    @Override
+    public Volume refresh(VolumeId id) {
+      learn(plans.read(info.ref()));
+      return volume(id);
+    }
+  }
+
+  private final class Counted extends FilterOutputStream {
+    Counted(OutputStream sink) {
+      super(sink);
+    }
+
+    @Override
+    public void write(byte[] source, int offset, int length) throws IOException {
+      out.write(source, offset, length);
+      writtenBytes += length;
+    }
+  }
+
+  @Override
+  public void close() {
+    // Connections are open only while it is written.
+  }
+}

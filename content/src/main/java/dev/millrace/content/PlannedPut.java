@@ -1,0 +1,89 @@
+package dev.millrace.content;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Files.PutRequest;
+import dev.millrace.client.Plans;
+import dev.millrace.model.ChunkPosition;
+import dev.millrace.model.Extent;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.wire.seal.DataKey;
+import java.io.InputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A put whose chunks are sealed here and sent to the places that a gateway names.
+final class PlannedPut implements ChunkPlaces {
+  private static final Logger LOG = LoggerFactory.getLogger(PlannedPut.class);
+
+  private final Plans plans;
+  private final Plans.WritePlan plan;
+  private final PlannedNodes nodes = new PlannedNodes();
+
+  PlannedPut(Plans plans, Plans.WritePlan plan) {
+    this.plans = plans;
+    this.plan = plan;
+  }
+
+  /// Stores the body; once.
+  ObjectInfo run(SealedContentWriter.Tools tools, PutRequest request, InputStream body) {
+    if (!PlannedNodes.allListen(plan.nodes())) {
+      abort();
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE, "storage nodes: not reachable from here: do without a plan");
+    }
+    try (nodes) {
+      ContentWriter writer =
+          new SealedContentWriter(
+              tools,
+              false,
+              true,
+              DataKey.of(plan.dataKey().toArray()),
+              new ChunksUnderWay(this, new Members(nodes)));
+      return plans.commit(plan.id(), LocalFiles.fill(writer, request, body).md5().orElseThrow());
+    }
+  }
+
+  @Override
+  public ChunkPlaces.Place place(ChunkPosition position, Set<NodeId> avoid) {
+    Plans.Placed placed = plans.place(plan.id(), position, avoid);
+    return new ChunkPlaces.Place(
+        placed.chunk(),
+        nodes.learn(placed.holders(), Optional.of(placed.chunk())),
+        placed.recovery());
+  }
+
+  /// Tells only what members have answered. Silence may be the fault of this caller's own line, and
+  /// must not close volumes.
+  @Override
+  public void failed(ChunkPlaces.Place place, Map<NodeId, ErrorCode> reasons) {
+    Map<NodeId, ErrorCode> answered = new HashMap<>(reasons);
+    answered.values().removeIf(code -> code == ErrorCode.TIMEOUT || code == ErrorCode.UNAVAILABLE);
+    plans.failed(plan.id(), place.id(), answered);
+  }
+
+  @Override
+  public Manifest manifest(List<Extent> extents) {
+    return new Manifest(extents);
+  }
+
+  @Override
+  public void free(List<Extent> extents) {
+    abort();
+  }
+
+  private void abort() {
+    try {
+      plans.abort(plan.id());
+    } catch (MillraceException e) {
+      LOG.info("event=chunks-left plan={} reason=\"{}\"", plan.id(), e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,205 @@
+package dev.millrace.content;
+
+import static dev.millrace.content.ChunkCluster.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.client.Files.PutRequest;
+import dev.millrace.client.OpenObject;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.ChunkPosition;
+import dev.millrace.model.Content;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ReadStats;
+import dev.millrace.model.Shortfall;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.net.VolumeLease;
+import dev.millrace.net.storage.RemoteLeases;
+import dev.millrace.testkit.SettableClock;
+import dev.millrace.wire.SealedChunk;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Files over storage nodes that are slow, silent or gone.
+final class ClusterFilesTest {
+  private static final PutRequest PUT = PutRequest.of(Site.BUCKET, new ObjectKey("key"));
+  private static final StoragePolicy TWO = new StoragePolicy.Replicated(2);
+  private static final Shortfall SHORT = new Shortfall(2, 3, "node 8c11 is lost");
+
+  private final ChunkCluster cluster = new ChunkCluster(3, false);
+  private final CountDownLatch end = new CountDownLatch(1);
+  private final byte[] small = Site.bytes(1, 100_000);
+
+  @BeforeEach
+  void makeBucket() {
+    cluster.files.createBucket(Site.BUCKET, Optional.of(TWO));
+  }
+
+  @AfterEach
+  void stop() {
+    end.countDown();
+    cluster.close();
+    assertThat(cluster.content.buffersLentBytes()).isZero();
+  }
+
+  private ObjectInfo put(PutRequest request, byte[] bytes) {
+    return cluster.files.put(request, new ByteArrayInputStream(bytes));
+  }
+
+  private ReadStats assertReads(ObjectInfo version, byte[] bytes) {
+    try (OpenObject object = cluster.files.open(version.ref(), ByteRange.whole())) {
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      object.writeTo(out);
+      assertThat(Arrays.equals(out.toByteArray(), bytes)).isTrue();
+      return object.stats().orElseThrow();
+    }
+  }
+
+  private List<ChunkCluster.Store> holders(ObjectInfo version) {
+    ChunkId chunk =
+        ((Content.Chunked) cluster.files.find(version.ref()).stored().content())
+            .manifest()
+            .extents()
+            .getFirst()
+            .chunk();
+    return cluster.stores.stream().filter(store -> store.chunks().all().contains(chunk)).toList();
+  }
+
+  @Test
+  void aMemberThatPassesItsDeadlineIsReportedAndAvoided() {
+    ChunkCluster.Store stuck = holders(put(PUT, small)).getFirst();
+    stuck.chunks().beforePut(_ -> Waits.uninterrupted(end::await));
+    ObjectInfo version = put(PUT, small);
+    assertThat(cluster.volumes.blamed).contains(stuck.id());
+    assertThat(holders(version)).hasSize(2).doesNotContain(stuck);
+    assertReads(version, small);
+  }
+
+  @Test
+  void readsAndWritesGoOnWithoutANode() {
+    ObjectInfo before = put(PUT, small);
+    List<ChunkCluster.Store> holders = holders(before);
+    holders.getFirst().node().port().close();
+    for (int i = 0; i < 2; i++) {
+      assertThat(assertReads(before, small).bytesByNode()).containsOnlyKeys(holders.getLast().id());
+    }
+    assertReads(put(PUT, small), small);
+    holders.getLast().node().port().close();
+    assertFails(ErrorCode.UNAVAILABLE, () -> assertReads(before, small));
+  }
+
+  @Test
+  void aLateMemberIsOvertaken() {
+    ObjectInfo version = put(PUT, small);
+    List<ChunkCluster.Store> holders = holders(version);
+    holders.getFirst().chunks().beforeRead(_ -> Waits.uninterrupted(end::await));
+    // The two members take turns in being asked first.
+    List<ReadStats> reads = List.of(assertReads(version, small), assertReads(version, small));
+    assertThat(reads)
+        .anyMatch(read -> read.hedges() > 0)
+        .allSatisfy(
+            read -> assertThat(read.bytesByNode()).containsOnlyKeys(holders.getLast().id()));
+  }
+
+  @Test
+  void aWindowComesFromAllMembersAtOnce() {
+    byte[] bytes = Site.bytes(2, Limits.CHUNK_BYTES);
+    ObjectInfo version = put(PUT, bytes);
+    // One run makes two requests at most. Those of the first run pass, then four must meet.
+    AtomicInteger requests = new AtomicInteger();
+    CountDownLatch met = new CountDownLatch(4);
+    for (ChunkCluster.Store store : holders(version)) {
+      store
+          .chunks()
+          .beforeRead(_ -> {
+            if (requests.incrementAndGet() > 2) {
+              met.countDown();
+              Waits.uninterrupted(met::await);
+            }
+          });
+    }
+    ReadStats stats = assertReads(version, bytes);
+    assertThat(stats.bytesByNode()).hasSize(2);
+    assertThat(stats.bytesByNode().values().stream().mapToLong(Long::longValue).sum())
+        .isEqualTo(SealedChunk.sealedLength(bytes.length));
+  }
+
+  @Test
+  void missingCopiesAreRecordedOrRefused() {
+    cluster.volumes.shortfall = Optional.of(SHORT);
+    for (byte[] bytes : List.of(small, new byte[1])) {
+      assertThat(assertFails(ErrorCode.TOO_FEW_COPIES, () -> put(PUT.requiringFull(true), bytes)))
+          .hasMessageContaining(SHORT.toString());
+    }
+    assertThat(cluster.stores).allMatch(store -> store.chunks().puts() == 0);
+    ObjectInfo version = put(PUT, small);
+    assertThat(version.shortfall()).contains(SHORT);
+    assertThat(cluster.files.stat(version.ref())).isEqualTo(version);
+    cluster.catalog.execute(new CatalogCommand.SetBucketPolicy(Site.BUCKET, TWO, true));
+    assertFails(ErrorCode.TOO_FEW_COPIES, () -> put(PUT, small));
+
+    cluster.volumes.shortfall = Optional.empty();
+    cluster.network.members().lead(cluster.master.id());
+    assertThat(put(PUT.requiringFull(true), small).shortfall()).isEmpty();
+  }
+
+  @Test
+  void aWriterAsksForAnotherVolumeAfterEachRun() {
+    ChunkPlaces places = cluster.content.places(cluster.files.order(PUT));
+    for (int i = 0; i < 17; i++) {
+      places.place(
+          new ChunkPosition(i, (long) i * Limits.CHUNK_BYTES, Limits.CHUNK_BYTES, false, false),
+          Set.of());
+      assertThat(cluster.volumes.asked).hasValue(1 + i / 8);
+    }
+  }
+
+  @Test
+  void leasesAreKeptUntilTheyAgeFailOrTheMapChanges() {
+    SettableClock clock = new SettableClock(0);
+    RemoteLeases leases = new RemoteLeases(cluster.gateway.view(), cluster.gateway.peers(), clock);
+    VolumeLease first = leases.open(TWO, Set.of());
+    List<Runnable> events =
+        List.of(
+            () -> clock.advanceMillis(2000),
+            () -> cluster.network.members().lead(cluster.master.id()),
+            () -> leases.report(first, first.volume().members().getFirst(), ErrorCode.TIMEOUT));
+    for (Runnable event : events) {
+      event.run();
+      cluster.volumes.asked.set(0);
+      for (int i = 0; i < 20; i++) {
+        leases.open(TWO, Set.of());
+      }
+      assertThat(cluster.volumes.asked).hasValue(4);
+    }
+  }
+
+  @Test
+  void aWriterWaitsForAVolumeAndThenGetsTheLeadersReason() {
+    SettableClock clock = new SettableClock(0);
+    cluster.volumes.beforeOpen =
+        () -> {
+          clock.advanceMillis(5000);
+          throw new MillraceException(ErrorCode.UNAVAILABLE, "too few nodes");
+        };
+    RemoteLeases leases = new RemoteLeases(cluster.gateway.view(), cluster.gateway.peers(), clock);
+    assertThat(assertFails(ErrorCode.UNAVAILABLE, () -> leases.open(TWO, Set.of())))
+        .hasMessage("too few nodes");
+    assertThat(cluster.volumes.asked.get()).isGreaterThanOrEqualTo(3);
+  }
+}

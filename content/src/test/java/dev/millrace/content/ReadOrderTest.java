@@ -1,0 +1,51 @@
+package dev.millrace.content;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.Id128;
+import dev.millrace.model.NodeId;
+import dev.millrace.net.StorageNodes.Reach;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class ReadOrderTest {
+  private static final long MILLI = 1_000_000;
+  private static final NodeId A = new NodeId(new Id128(0, 1));
+  private static final NodeId B = new NodeId(new Id128(0, 2));
+  private static final NodeId C = new NodeId(new Id128(0, 3));
+  private static final List<NodeId> ALL = List.of(A, B, C);
+
+  private final Map<NodeId, Reach> reach = new HashMap<>();
+  private final ReadOrder order = new ReadOrder(node -> reach.getOrDefault(node, Reach.NETWORK));
+
+  @Test
+  void theNearestComesFirstUnlessItHasJustFailed() {
+    reach.putAll(Map.of(C, Reach.SELF, B, Reach.SAME_MACHINE));
+    order.began(C);
+    assertThat(order.order(ALL, 0)).containsExactly(C, B, A);
+    order.failed(B, 0);
+    assertThat(order.order(ALL, 4999 * MILLI)).containsExactly(C, A, B);
+    assertThat(order.order(ALL, 5000 * MILLI)).containsExactly(C, B, A);
+  }
+
+  @Test
+  void equalMembersTakeTurnsAndBusyOnesWait() {
+    assertThat(ALL.stream().map(_ -> order.order(ALL, 0).getFirst())).containsExactly(A, B, C);
+    order.began(A);
+    reach.put(B, Reach.SILENT);
+    assertThat(order.order(ALL, 0)).containsExactly(C, A, B);
+  }
+
+  @Test
+  void aRequestIsLateAfterWhatItsNodeUsuallyNeeds() {
+    assertThat(order.hedgeNanos(A)).isEqualTo(20 * MILLI);
+    for (int i = 0; i < 200; i++) {
+      order.answered(A, (i % 50 == 0 ? 900 : i % 5 == 0 ? 70 : 1) * MILLI);
+    }
+    assertThat(order.hedgeNanos(A)).isEqualTo(70 * MILLI);
+    reach.put(A, Reach.SILENT);
+    assertThat(order.hedgeNanos(A)).isZero();
+  }
+}

@@ -1,0 +1,240 @@
+package dev.millrace.node;
+
+import static dev.millrace.content.ChunkCluster.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Admin;
+import dev.millrace.client.FileBody;
+import dev.millrace.client.Files;
+import dev.millrace.client.Files.PutRequest;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.OpenObject;
+import dev.millrace.client.Plans;
+import dev.millrace.client.api.BearerToken;
+import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.content.ChunkCluster;
+import dev.millrace.content.DirectFiles;
+import dev.millrace.content.GatewayPlans;
+import dev.millrace.gateway.ApiConfig;
+import dev.millrace.gateway.ApiServer;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.ChunkPosition;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ReadStats;
+import dev.millrace.model.Shortfall;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.net.storage.ClusterStorageNodes;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// A caller outside of a cluster, a gateway's API, and storage nodes on real ports.
+final class PlansTest {
+  private static final BucketName BUCKET = new BucketName("bucket");
+  private static final ObjectKey KEY = new ObjectKey("key");
+  private static final byte[] BYTES = Content.random(1, Limits.CHUNK_BYTES + 300_000);
+  private static final PutRequest PUT =
+      new PutRequest(
+          BUCKET,
+          KEY,
+          Map.of("a", "b"),
+          new Precondition.None(),
+          Optional.of((long) BYTES.length),
+          Optional.empty(),
+          _ -> {});
+
+  private final ChunkCluster cluster = new ChunkCluster(3, false);
+  private final Gate gate = new Gate();
+  private final BearerToken token = BearerToken.random();
+  private final ApiServer server =
+      ApiServer.start(ApiConfig.loopback(0, token), gate, Optional::empty);
+  private final RemoteMillrace remote =
+      new RemoteMillrace(URI.create("http://127.0.0.1:" + server.port()), token);
+  private final Files direct = new DirectFiles(remote.files(), remote.plans(), 1);
+
+  /// A gateway that has files and plans only.
+  private final class Gate implements Millrace {
+    private final Millrace nowhere =
+        new RemoteMillrace(URI.create("http://127.0.0.1:1"), BearerToken.random());
+    private volatile Plans plans = over(cluster.nodes);
+
+    Plans over(ClusterStorageNodes nodes) {
+      return new GatewayPlans(cluster.files, cluster.content, nodes, cluster.ids);
+    }
+
+    @Override
+    public Files files() {
+      return cluster.files;
+    }
+
+    @Override
+    public Plans plans() {
+      return plans;
+    }
+
+    @Override
+    public Jobs jobs() {
+      return nowhere.jobs();
+    }
+
+    @Override
+    public Admin admin() {
+      return nowhere.admin();
+    }
+
+    @Override
+    public void close() {
+      nowhere.close();
+    }
+  }
+
+  private static final class Body extends FileBody {
+    private final ByteArrayInputStream bytes = new ByteArrayInputStream(BYTES);
+
+    @Override
+    public int read(byte[] target, int offset, int length) {
+      return bytes.read(target, offset, length);
+    }
+
+    @Override
+    public boolean rewind() {
+      bytes.reset();
+      return true;
+    }
+
+    @Override
+    public Path path() {
+      return Path.of("/no/such/file");
+    }
+
+    @Override
+    public void readElsewhere() {}
+
+    @Override
+    public void endedElsewhere(long count) {}
+  }
+
+  @BeforeEach
+  void makeBucket() {
+    direct.createBucket(BUCKET, Optional.of(new StoragePolicy.Replicated(2)));
+  }
+
+  @AfterEach
+  void stop() {
+    remote.close();
+    server.close();
+    gate.close();
+    cluster.close();
+  }
+
+  private Optional<ReadStats> assertReads(int from) {
+    try (OpenObject object =
+        direct.openWithStats(ObjectRef.current(BUCKET, KEY), new ByteRange.From(from))) {
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      object.writeTo(out);
+      assertThat(Arrays.equals(out.toByteArray(), 0, out.size(), BYTES, from, BYTES.length))
+          .isTrue();
+      return object.stats();
+    }
+  }
+
+  @Test
+  void noBytePassesTheGatewayEvenWhenMembersRefuse() {
+    cluster.stores.forEach(store -> store.chunks().failNextPut(ErrorCode.VOLUME_FULL));
+    ObjectInfo version = direct.put(PUT, new Body());
+    assertThat(version.etag()).isEqualTo(Content.digest("MD5", BYTES));
+    assertThat(version.metadata()).isEqualTo(PUT.metadata());
+    assertThat(assertReads(777)).isPresent();
+    assertThat(cluster.volumes.blamed).isNotEmpty();
+    assertThat(cluster.content.buffersMostLentBytes()).isZero();
+    for (Files files : List.of(direct, remote.files())) {
+      assertThat(Arrays.equals(Content.get(files, version.ref(), ByteRange.whole()), BYTES))
+          .isTrue();
+    }
+  }
+
+  @Test
+  void missingCopiesAreToldOnBothWays() {
+    cluster.volumes.shortfall = Optional.of(new Shortfall(2, 3, "node 8c11 is lost"));
+    for (Files files : List.of(direct, remote.files())) {
+      assertFails(ErrorCode.TOO_FEW_COPIES, () -> files.put(PUT.requiringFull(true), new Body()));
+      ObjectInfo version = files.put(PUT, new Body());
+      assertThat(version.shortfall()).isEqualTo(cluster.volumes.shortfall);
+      assertThat(files.get(version.ref(), new ByteRange.Suffix(1), OutputStream.nullOutputStream()))
+          .isEqualTo(version);
+    }
+  }
+
+  @Test
+  void aPutWhosePlanIsLostGoesThroughTheGateway() {
+    cluster.stores.forEach(
+        store -> store.chunks().beforePut(_ -> gate.plans = gate.over(cluster.nodes)));
+    direct.put(PUT, new Body());
+    assertThat(cluster.content.buffersMostLentBytes()).isPositive();
+    assertThat(direct.versions(BUCKET, KEY)).hasSize(1);
+    assertReads(0);
+  }
+
+  @Test
+  void aReadThatLosesItsNodesGoesOnThroughTheGateway() {
+    ChunkId last =
+        remote.plans().read(direct.put(PUT, new Body()).ref()).extents().getLast().chunk();
+    cluster.stores.forEach(store ->
+        store
+            .chunks()
+            .beforeRead(chunk -> {
+              if (chunk.equals(last) && cluster.content.buffersMostLentBytes() == 0) {
+                throw new MillraceException(ErrorCode.UNAVAILABLE, "a test");
+              }
+            }));
+    assertThat(assertReads(777)).isEmpty();
+  }
+
+  @Test
+  void underTlsThereAreNoPlans() {
+    try (ClusterStorageNodes strict =
+        new ClusterStorageNodes(
+            cluster.gateway.view(),
+            cluster.gateway.peers(),
+            cluster.gateway.links(),
+            Optional.empty(),
+            true)) {
+      gate.plans = gate.over(strict);
+      assertFails(ErrorCode.UNSUPPORTED, () -> remote.plans().write(PUT));
+      direct.put(PUT, new Body());
+      assertThat(assertReads(0)).isEmpty();
+    }
+  }
+
+  @Test
+  void aPlanWithAGapIsNotCommitted() {
+    Plans plans = remote.plans();
+    Id128 plan = plans.write(PUT).id();
+    plans.place(plan, new ChunkPosition(0, 0, Limits.CHUNK_BYTES, false, false), Set.of());
+    plans.place(plan, new ChunkPosition(2, Limits.CHUNK_BYTES, 300_000, true, true), Set.of());
+    assertFails(ErrorCode.INVALID_ARGUMENT, () -> plans.commit(plan, "x"));
+    assertFails(ErrorCode.INCOMPLETE_BODY, () -> plans.commit(plan, "0".repeat(32)));
+    assertFails(ErrorCode.UNAVAILABLE, () -> plans.commit(plan, "0".repeat(32)));
+    assertFails(ErrorCode.NO_SUCH_KEY, () -> direct.stat(ObjectRef.current(BUCKET, KEY)));
+  }
+}

@@ -1,0 +1,46 @@
+package dev.millrace.testkit;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.Shortfall;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.net.VolumeLease;
+import dev.millrace.net.VolumeLeases;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Leases that a test can count, delay and degrade. Thread-safe.
+public final class WatchedLeases implements VolumeLeases {
+  public final AtomicInteger asked = new AtomicInteger();
+  public final List<NodeId> blamed = new CopyOnWriteArrayList<>();
+  public volatile Optional<Shortfall> shortfall = Optional.empty();
+  public volatile Runnable beforeOpen = () -> {};
+  private final VolumeLeases real;
+
+  public WatchedLeases(VolumeLeases real) {
+    this.real = real;
+  }
+
+  @Override
+  public VolumeLease open(StoragePolicy policy, Set<NodeId> avoid) {
+    asked.incrementAndGet();
+    beforeOpen.run();
+    VolumeLease lease = real.open(policy, avoid);
+    return new VolumeLease(lease.volume(), Bytes.EMPTY, lease.untilNanos(), shortfall);
+  }
+
+  @Override
+  public void report(VolumeLease lease, NodeId member, ErrorCode reason) {
+    blamed.add(member);
+    real.report(lease, member, reason);
+  }
+
+  @Override
+  public StoragePolicy defaultPolicy() {
+    return real.defaultPolicy();
+  }
+}
