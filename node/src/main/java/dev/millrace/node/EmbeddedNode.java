@@ -123,14 +123,14 @@ public final class EmbeddedNode implements Millrace {
             new NodeAdmin.Tasks(
                 upkeep.scrubber(),
                 raft::verify,
-                new KeyRotationTask(catalog, keys, keys::addKey),
+                new KeyRotationTask(catalog, keys, keys::addKey)::run,
                 compute.sandbox()),
             compute.slots());
   }
 
   /// A home whose volumes hold chunks must have a catalog. Continuing without it would show an
   /// empty store, and delete the chunks a day later.
-  private static void refuseLostCatalog(Home home, Disks disks) {
+  static void refuseLostCatalog(Home home, Disks disks) {
     if (disks.usage().chunks() > 0 && isMissingOrEmpty(home.catalog())) {
       throw new MillraceException(
           ErrorCode.CORRUPT_CATALOG,

@@ -76,11 +76,19 @@ final class HomeAccess implements NodeAccess {
 
   @Override
   public int up(UpRequest request, Waiting waiting, Terminal terminal) {
-    try (EmbeddedNode node =
-        EmbeddedNode.over(
-            HomeEntry.own(request.home(), waiting), request.settings(), Resume.AT_ONCE, clock)) {
-      return new UpService(node).run(request, terminal);
+    Home home = HomeEntry.own(request.home(), waiting);
+    if (home.inCluster()
+        || !request.enlistment().equals(Enlistment.NONE)
+        || request.settings().containsKey("cluster.listen")) {
+      try (home) {
+        new ClusterService(home, terminal, clock).run(request);
+      }
+    } else {
+      try (EmbeddedNode node = EmbeddedNode.over(home, request.settings(), Resume.AT_ONCE, clock)) {
+        UpService.run(node, terminal);
+      }
     }
+    return 0;
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.millrace.volumes.StoreUsage;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// The administration of a node, for the owner of its home.
 final class NodeAdmin implements Admin {
@@ -29,7 +30,7 @@ final class NodeAdmin implements Admin {
   ///
   /// @param catalogCheck reads and verifies the catalog's tables; throws CORRUPT_CATALOG
   record Tasks(
-      Scrubber scrubber, Runnable catalogCheck, KeyRotationTask rotation, Sandbox sandbox) {}
+      Scrubber scrubber, Runnable catalogCheck, Supplier<KeyRotation> rotation, Sandbox sandbox) {}
 
   NodeAdmin(NodeId node, DiskSet diskSet, Disks disks, Tasks tasks, int slots) {
     this.node = node;
@@ -77,7 +78,7 @@ final class NodeAdmin implements Admin {
 
   @Override
   public KeyRotation rotateKey() {
-    return tasks.rotation().run();
+    return tasks.rotation().get();
   }
 
   @Override

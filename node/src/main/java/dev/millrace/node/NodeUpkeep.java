@@ -6,6 +6,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.content.SealedContentStore;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Periodic;
+import dev.millrace.net.Registration;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.node.config.NodeConfig;
 import dev.millrace.node.home.Home;
@@ -68,10 +69,6 @@ final class NodeUpkeep {
     return scrubber;
   }
 
-  private Retention retention(Catalog catalog) {
-    return new Retention(catalog, parts.time(), config.keepResults());
-  }
-
   /// Starts the threads.
   ///
   /// @return stops the threads and waits for running work
@@ -84,10 +81,19 @@ final class NodeUpkeep {
                 parts.disks(), parts.catalog(), parts.content()::oldestWriterAge, clock),
             scrubber,
             parts.disks()));
-    threads.add(
-        new Periodic("copy", COPY_LOOK, () -> parts.copier().stepWhenDue(config.backupEvery())));
-    threads.add(new Periodic("retention", RETENTION_PAUSE, retention(parts.catalog())::step));
+    threads.add(keepCatalog(parts.catalog(), parts.copier(), parts.time(), config));
     return threads;
+  }
+
+  /// Copies the catalog and deletes old results. In a cluster the leading master does this.
+  static Registration keepCatalog(
+      Catalog catalog, CatalogCopier copier, HomeTime time, NodeConfig config) {
+    return Registration.of(
+        new Periodic("copy", COPY_LOOK, () -> copier.stepWhenDue(config.backupEvery())),
+        new Periodic(
+            "retention",
+            RETENTION_PAUSE,
+            new Retention(catalog, time, config.keepResults())::step));
   }
 
   /// The last round, at the end of the node. It first shuts the catalog, so that no writer can
@@ -98,7 +104,7 @@ final class NodeUpkeep {
     boolean changed = parts.catalog().changes() > 0;
     try {
       if (parts.time().dailyIsDue()) {
-        retention(parts.own()).step();
+        new Retention(parts.own(), parts.time(), config.keepResults()).step();
         OrphanSweep.atFirstSight(proof, parts.disks(), parts.own(), clock).round();
         parts.time().noteDaily();
         changed = true;

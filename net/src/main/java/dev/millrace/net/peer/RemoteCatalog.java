@@ -19,6 +19,7 @@ import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// The catalog of a cluster, for any node that may use it. Each call goes to the leading master,
@@ -38,6 +39,7 @@ public final class RemoteCatalog implements Catalog {
   private final Peers peers;
   private final Masters masters;
   private final CommandSender sender;
+  private final AtomicLong commandsServed = new AtomicLong();
   private volatile @Nullable CatalogMaster own;
 
   public RemoteCatalog(ClusterView view, Peers peers, IdSource ids) {
@@ -55,7 +57,7 @@ public final class RemoteCatalog implements Catalog {
   }
 
   /// Only a refusal by the catalog's rules is an answer. Any other failure is that of the call.
-  private static byte[] answer(CatalogMaster master, byte[] bytes) {
+  private byte[] answer(CatalogMaster master, byte[] bytes) {
     CallCodec.Call call = CallCodec.readCall(bytes);
     try {
       return switch (call) {
@@ -71,9 +73,22 @@ public final class RemoteCatalog implements Catalog {
     }
   }
 
-  private static <R> byte[] execution(
-      CatalogMaster master, CommandId id, CatalogCommand<R> command) {
-    return CallCodec.answer(command, master.execute(id, command, PATIENCE));
+  private <R> byte[] execution(CatalogMaster master, CommandId id, CatalogCommand<R> command) {
+    return CallCodec.answer(command, executeHere(master, id, command, PATIENCE));
+  }
+
+  private <R> R executeHere(
+      CatalogMaster master, CommandId id, CatalogCommand<R> command, Duration atMost) {
+    try {
+      return master.execute(id, command, atMost);
+    } finally {
+      commandsServed.incrementAndGet();
+    }
+  }
+
+  /// How many commands were passed to this node's master, whatever became of them.
+  public long commandsServed() {
+    return commandsServed.get();
   }
 
   private static <R> byte[] question(CatalogMaster master, CatalogQuery<R> query) {
@@ -109,7 +124,7 @@ public final class RemoteCatalog implements Catalog {
           (master, within) -> {
             CatalogMaster here = here(master);
             return here != null
-                ? here.execute(id, command, within)
+                ? executeHere(here, id, command, within)
                 : CallCodec.readAnswer(command, send(master, CallCodec.call(id, command), within));
           });
     }

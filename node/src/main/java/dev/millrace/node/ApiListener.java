@@ -1,0 +1,92 @@
+package dev.millrace.node;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.api.BearerToken;
+import dev.millrace.gateway.ApiConfig;
+import dev.millrace.gateway.ApiServer;
+import dev.millrace.http.HttpLimits;
+import dev.millrace.model.Endpoint;
+import dev.millrace.node.home.Home;
+import dev.millrace.node.home.RunningNode;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A node's running API, with the file by which commands on its home find it.
+final class ApiListener implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ApiListener.class);
+
+  private final Home home;
+  private final ApiServer server;
+  private final URI address;
+
+  /// Where the API is.
+  ///
+  /// @param host by which it is called
+  /// @param port 0 for any free one
+  record Place(String bind, String host, int port) {}
+
+  /// @param notReady why the node can't serve just now; absent when it can
+  ApiListener(
+      Home home,
+      Place place,
+      Supplier<BearerToken> token,
+      Millrace backend,
+      Supplier<Optional<String>> notReady) {
+    warnWhenWide(place.bind());
+    this.home = home;
+    var config =
+        new ApiConfig(
+            place.bind(),
+            place.port(),
+            Optional.of(RunningNode.socket(home.folder())),
+            token,
+            List.of(place.host()),
+            HttpLimits.standard());
+    this.server = ApiServer.start(config, backend, notReady);
+    try {
+      this.address = URI.create("http://" + new Endpoint(place.host(), server.port()));
+      new RunningNode(ProcessHandle.current().pid(), address).publish(home);
+    } catch (RuntimeException e) {
+      server.close();
+      throw e;
+    }
+    LOG.info("event=up address={} home={}", address, home.folder());
+  }
+
+  URI address() {
+    return address;
+  }
+
+  private static void warnWhenWide(String host) {
+    try {
+      if (!InetAddress.getByName(host).isLoopbackAddress()) {
+        LOG.warn(
+            "event=wide-bind host={} reason=\"the API is not encrypted, and others on the"
+                + " network can read the traffic: set api.host to 127.0.0.1 or use a TLS proxy\"",
+            host);
+      }
+    } catch (UnknownHostException e) {
+      throw new MillraceException(
+          ErrorCode.CONFIGURATION,
+          "api.host '" + host + "': no such host: write an address of this machine",
+          e);
+    }
+  }
+
+  /// The file goes before the API ends, so that new commands wait for the home.
+  @Override
+  public void close() {
+    try (server) {
+      RunningNode.retract(home.folder());
+      LOG.info("event=stopping home={}", home.folder());
+    }
+  }
+}

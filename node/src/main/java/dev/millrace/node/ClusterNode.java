@@ -1,0 +1,175 @@
+package dev.millrace.node;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Admin.KeyRotation;
+import dev.millrace.client.Millrace;
+import dev.millrace.content.LocalFiles;
+import dev.millrace.gateway.PeerApi;
+import dev.millrace.model.cluster.Addresses;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.member.MemberSettings;
+import dev.millrace.net.member.Membership;
+import dev.millrace.node.cluster.GatewayMillrace;
+import dev.millrace.node.cluster.Listeners;
+import dev.millrace.node.home.GatewayList;
+import dev.millrace.wire.peer.Service;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A node of a cluster. It takes up and gives up roles as the cluster map says. One thread opens
+/// it, calls [#step] and closes it.
+final class ClusterNode implements AutoCloseable {
+  private final NodeBasis basis;
+  private final Closing closing;
+  private final Network network;
+  private final StorageRole storage;
+  private final Compute compute;
+  private final NodeAdmin admin;
+  private final PeerApi peerApi;
+  private final Closing gateway = new Closing();
+  private @Nullable KeyHolder holder;
+  private @Nullable ApiListener api;
+  private volatile @Nullable MasterRole master;
+
+  private ClusterNode(
+      NodeBasis basis,
+      MemberSettings settings,
+      Consumer<MillraceException> refused,
+      Closing closing) {
+    this.basis = basis;
+    this.closing = closing;
+    this.network = Network.open(basis, settings, closing);
+    this.storage = StorageRole.open(basis, network, closing);
+    this.compute =
+        closing.add(new Compute(basis.home(), basis.config(), basis.ids(), basis.clock()));
+    var tasks =
+        new NodeAdmin.Tasks(
+            storage.scrubber(),
+            () -> Optional.ofNullable(master).ifPresent(MasterRole::verify),
+            this::rotateKey,
+            compute.sandbox());
+    this.admin =
+        new NodeAdmin(
+            basis.home().node(), storage.diskSet(), storage.disks(), tasks, compute.slots());
+    this.peerApi = new PeerApi(admin);
+    network.port().serveApi(peerApi);
+    network
+        .membership()
+        .start(
+            network.procedures(),
+            () -> storage.usage(compute.slots()),
+            storage.routes()::busy,
+            refused);
+  }
+
+  /// Opens the disks and the ports, and begins to look for the masters.
+  ///
+  /// @param refused told when the cluster refuses this node for good
+  static ClusterNode open(
+      NodeBasis basis, MemberSettings settings, Consumer<MillraceException> refused) {
+    Closing closing = new Closing();
+    try {
+      return new ClusterNode(basis, settings, refused, closing);
+    } catch (RuntimeException | Error e) {
+      closing.close();
+      throw e;
+    }
+  }
+
+  Membership membership() {
+    return network.membership();
+  }
+
+  /// The address of the API; absent at a node that is not a gateway.
+  Optional<URI> api() {
+    return Optional.ofNullable(api).map(ApiListener::address);
+  }
+
+  /// Starts the roles that the map gives this node, and stops a master that it does not name.
+  ///
+  /// @throws MillraceException when a role can't start. The next step tries again
+  void step() {
+    MasterRole present = master;
+    if (present != null && !membership().isMaster()) {
+      master = null;
+      present.close();
+    }
+    Set<Role> roles = network.roles();
+    if (Service.KEYS.admits(roles)) {
+      if (holder == null) {
+        holder = new KeyHolder(basis, network, storage.nodes(), closing);
+      }
+      if (master == null && membership().isMaster()) {
+        master = new MasterRole(basis, network, holder, compute, peerApi);
+      }
+      if (api == null && roles.contains(Role.GATEWAY)) {
+        api = openGateway(holder);
+      }
+    }
+    listGateways();
+  }
+
+  private ApiListener openGateway(KeyHolder keys) {
+    var files = new LocalFiles(keys.catalog(), keys.content(), keys.leases(), basis.ids());
+    Millrace cluster =
+        gateway.add(new GatewayMillrace(files, admin, membership(), network.links()::context));
+    Listeners listeners = basis.listeners();
+    Addresses own = listeners.addresses();
+    String host = listeners.apiBind().equals(listeners.bind()) ? own.host() : listeners.apiBind();
+    ApiListener listener =
+        gateway.add(
+            new ApiListener(
+                basis.home(),
+                new ApiListener.Place(listeners.apiBind(), host, own.apiPort()),
+                keys::token,
+                cluster,
+                this::notReady));
+    admin.reachableAt(listener.address().toString());
+    return listener;
+  }
+
+  private Optional<String> notReady() {
+    return membership().awaitOpen(Duration.ZERO)
+        ? Optional.empty()
+        : Optional.of("it has not reached a leading master yet");
+  }
+
+  /// Commands on this home use the other gateways when its own does not answer.
+  private void listGateways() {
+    Path folder = basis.home().folder();
+    List<URI> gateways =
+        membership().map().with(Role.GATEWAY).stream()
+            .map(Member::addresses)
+            .filter(addresses -> addresses.apiPort() > 0)
+            .map(addresses -> URI.create("http://" + addresses.api()))
+            .sorted()
+            .toList();
+    if (!gateways.equals(GatewayList.read(folder))) {
+      GatewayList.write(folder, gateways);
+    }
+  }
+
+  private KeyRotation rotateKey() {
+    return Optional.ofNullable(master)
+        .flatMap(MasterRole::rotateKey)
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.NOT_LEADER, "node: it is not the leading master: ask that one"));
+  }
+
+  /// The gateway ends first and the master next, while the parts that they use still work.
+  @Override
+  public void close() {
+    Optional.ofNullable(master).ifPresent(closing::add);
+    closing.add(gateway);
+    closing.close();
+  }
+}

@@ -1,0 +1,123 @@
+package dev.millrace.node;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.NodeAccess.UpRequest;
+import dev.millrace.cli.Terminal;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.node.home.Home;
+import dev.millrace.node.log.LogSetup;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs `millrace up` in a cluster, until the node is asked to stop or the cluster refuses it.
+final class ClusterService {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterService.class);
+
+  /// Between steps while the node is not open yet, or a role could not start.
+  private static final Duration PAUSE = Duration.ofMillis(250);
+
+  /// A person is told what the node waits for after this time.
+  private static final Duration TOLD_AFTER = Duration.ofSeconds(10);
+
+  private final Home home;
+  private final Terminal terminal;
+  private final Clock clock;
+  private final Semaphore news = new Semaphore(0);
+  private volatile boolean stopping;
+  private volatile @Nullable MillraceException refusal;
+  private String lastFailure = "";
+
+  ClusterService(Home home, Terminal terminal, Clock clock) {
+    this.home = home;
+    this.terminal = terminal;
+    this.clock = clock;
+  }
+
+  void run(UpRequest request) {
+    LogSetup.toFile(home.folder());
+    Enlisting enlisting = new Enlisting(home, request, clock);
+    enlisting.run(line -> UpService.say(terminal, line));
+    LogSetup.toStandardError();
+    try (var _ = terminal.interrupts().on(this::stop);
+        ClusterNode node = ClusterNode.open(enlisting.basis(), enlisting.settings(), this::refuse);
+        var _ = node.membership().onChange(news::release)) {
+      start(node);
+      while (!stopping) {
+        rest(step(node, false));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    MillraceException refused = refusal;
+    if (refused != null) {
+      throw refused;
+    }
+  }
+
+  private void start(ClusterNode node) throws InterruptedException {
+    long startNanos = clock.nanoTime();
+    boolean told = false;
+    while (!stopping) {
+      if (step(node, true) && node.membership().awaitOpen(Duration.ZERO)) {
+        UpService.sayRunning(terminal, home, node.api());
+        return;
+      }
+      if (!told && clock.nanoTime() - startNanos > TOLD_AFTER.toNanos()) {
+        told = true;
+        UpService.say(
+            terminal,
+            "waiting for a majority of the masters at "
+                + node.membership().map().with(Role.MASTER).stream()
+                    .map(master -> master.addresses().control().toString())
+                    .collect(Collectors.joining(", ")));
+      }
+      rest(false);
+    }
+  }
+
+  /// Whether all roles run. A failure that needs a person ends a node that is starting. A running
+  /// node goes on with the roles that it has.
+  private boolean step(ClusterNode node, boolean starting) {
+    try {
+      node.step();
+      lastFailure = "";
+      return true;
+    } catch (MillraceException e) {
+      ErrorCode.Kind kind = e.code().kind();
+      if (starting && kind != ErrorCode.Kind.RETRYABLE && kind != ErrorCode.Kind.EXHAUSTED) {
+        throw e;
+      }
+      if (!lastFailure.equals(e.getMessage())) {
+        lastFailure = String.valueOf(e.getMessage());
+        LOG.warn("event=role-not-started reason=\"{}\"", lastFailure);
+      }
+      return false;
+    }
+  }
+
+  /// Waits for a new map or for the end.
+  ///
+  /// @param settled false to wait for a moment at most
+  private void rest(boolean settled) throws InterruptedException {
+    if (news.tryAcquire(settled ? Long.MAX_VALUE : PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
+      news.drainPermits();
+    }
+  }
+
+  private void refuse(MillraceException why) {
+    refusal = why;
+    stop();
+  }
+
+  private void stop() {
+    stopping = true;
+    news.release();
+  }
+}

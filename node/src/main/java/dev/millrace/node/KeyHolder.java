@@ -1,0 +1,89 @@
+package dev.millrace.node;
+
+import dev.millrace.client.api.BearerToken;
+import dev.millrace.content.SealedContentStore;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.net.Term;
+import dev.millrace.net.VolumeLeases;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.net.peer.RemoteCatalog;
+import dev.millrace.net.storage.RemoteLeases;
+import dev.millrace.node.cluster.ClusterKeys;
+import dev.millrace.node.home.Home;
+import dev.millrace.node.home.HomeFiles;
+import dev.millrace.node.home.RunningNode;
+import dev.millrace.wire.seal.MasterKeys;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// The part of masters and gateways that reads and writes files: the master keys, and what uses
+/// them. Other nodes never have it. Thread-safe.
+final class KeyHolder {
+  private final Path tokenFile;
+  private final MasterKeys keys;
+  private final ClusterKeys shared;
+  private final RemoteCatalog catalog;
+  private final VolumeLeases leases;
+  private final SealedContentStore content;
+  private volatile BearerToken token;
+
+  /// Gets the keys from the leading master when the home has none.
+  ///
+  /// @throws dev.millrace.base.MillraceException UNAVAILABLE or TIMEOUT when it needs the leading
+  ///   master and does not reach it. Nothing was started then
+  KeyHolder(NodeBasis basis, Network network, StorageNodes nodes, Closing closing) {
+    ClusterView view = network.membership();
+    this.keys = keys(basis, network.peers());
+    this.tokenFile = RunningNode.tokenFile(basis.home().folder());
+    this.token = BearerToken.of(keys.apiToken());
+    publishToken();
+    this.shared = new ClusterKeys(keys, view, network.peers(), this::publishToken);
+    this.catalog = closing.add(new RemoteCatalog(view, network.peers(), basis.ids()));
+    this.leases = new RemoteLeases(view, network.peers());
+    this.content = closing.add(new SealedContentStore(catalog, nodes, leases, keys, basis.ids()));
+    closing.add(shared.follow(network.procedures()));
+  }
+
+  private static MasterKeys keys(NodeBasis basis, Peers peers) {
+    Home home = basis.home();
+    if (Files.exists(home.masterKeys()) || System.getenv(HomeKeys.VARIABLE) != null) {
+      return HomeKeys.existing(home, basis.random());
+    }
+    HomeFiles.makePrivateFolder(home.folder().resolve("keys"));
+    return ClusterKeys.fetch(peers, home.masterKeys(), basis.random());
+  }
+
+  /// Writes only what has changed, so that a node also starts on a full disk.
+  private void publishToken() {
+    BearerToken current = BearerToken.of(keys.apiToken());
+    token = current;
+    if (!Files.exists(tokenFile) || !BearerToken.read(tokenFile).shownBy(current.authorization())) {
+      current.write(tokenFile);
+    }
+  }
+
+  BearerToken token() {
+    return token;
+  }
+
+  ClusterKeys shared() {
+    return shared;
+  }
+
+  KeyRotationTask rotation(Term term) {
+    return new KeyRotationTask(term.catalog(), keys, () -> shared.rotate(term));
+  }
+
+  RemoteCatalog catalog() {
+    return catalog;
+  }
+
+  VolumeLeases leases() {
+    return leases;
+  }
+
+  SealedContentStore content() {
+    return content;
+  }
+}

@@ -1,0 +1,179 @@
+package dev.millrace.node;
+
+import dev.millrace.balancer.Balancer;
+import dev.millrace.base.Clock;
+import dev.millrace.base.MillraceException;
+import dev.millrace.catalog.raft.ReplicatedCatalog;
+import dev.millrace.catalog.raft.Replication;
+import dev.millrace.client.Admin.KeyRotation;
+import dev.millrace.client.Jobs;
+import dev.millrace.cluster.lease.MonitorDesk;
+import dev.millrace.cluster.member.NodeKeeper;
+import dev.millrace.cluster.volume.RepairSettings;
+import dev.millrace.cluster.volume.VolumeKeeper;
+import dev.millrace.gateway.PeerApi;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.net.Registration;
+import dev.millrace.net.Term;
+import dev.millrace.net.member.Membership;
+import dev.millrace.net.peer.Procedures;
+import dev.millrace.net.storage.LeaseDuty;
+import dev.millrace.net.trust.PeerTrust;
+import dev.millrace.node.cluster.LeaderAdmin;
+import dev.millrace.node.config.ClusterConfig;
+import dev.millrace.node.home.HomeTime;
+import dev.millrace.node.recovery.CatalogCopier;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A voter of the catalog. While it leads, it also does everything that must run only once in a
+/// cluster. These duties begin with a term and end with it. Thread-safe.
+final class MasterRole implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MasterRole.class);
+
+  private static final Problem KEEP_KEYS =
+      new Problem(
+          "no one can read the files without the master keys",
+          "keep a copy of the folders 'keys' and 'cluster' of a master's home in another place,"
+              + " and renew it after 'millrace key rotate'",
+          true);
+
+  private final NodeBasis basis;
+  private final Network network;
+  private final KeyHolder holder;
+  private final Compute compute;
+  private final PeerApi api;
+  private final ReplicatedCatalog raft;
+  private final Registration served;
+  private volatile @Nullable Term leading;
+
+  /// A term whose commands are counted, so that the catalog is copied only when it has changed.
+  private record CountedTerm(Term term, CountedCatalog catalog) implements Term {
+    @Override
+    public long lineage() {
+      return term.lineage();
+    }
+
+    @Override
+    public long number() {
+      return term.number();
+    }
+
+    @Override
+    public void confirm() {
+      term.confirm();
+    }
+
+    @Override
+    public long appliedIndex() {
+      return term.appliedIndex();
+    }
+  }
+
+  MasterRole(NodeBasis basis, Network network, KeyHolder holder, Compute compute, PeerApi api) {
+    this.basis = basis;
+    this.network = network;
+    this.holder = holder;
+    this.compute = compute;
+    this.api = api;
+    Membership membership = network.membership();
+    var replication =
+        new Replication(
+            basis.listeners().bind(),
+            basis.listeners().addresses(),
+            basis.config().cluster().electionTimeout(),
+            membership.ownKey(),
+            new PeerTrust(
+                membership.mastersAuthority(),
+                basis.clock(),
+                other -> other.isIn(membership.map())));
+    this.raft =
+        ReplicatedCatalog.open(
+            basis.catalog(), replication, membership, network.peers(), network.procedures());
+    this.served = holder.catalog().serve(raft, network.procedures());
+    raft.start(this::lead);
+  }
+
+  private Registration lead(Term begun) {
+    Closing duties = new Closing();
+    try {
+      CountedTerm term = new CountedTerm(begun, new CountedCatalog(begun.catalog()));
+      basis.ids().startAfter(raft.lastId());
+      LeaderAdmin admin = keepCluster(term, duties);
+      keepCatalog(term, duties);
+      leading = term;
+      duties.add(() -> leading = null);
+      api.lead(runJobs(term, duties), admin);
+      duties.add(api::follow);
+      return duties::close;
+    } catch (RuntimeException e) {
+      duties.close();
+      throw e;
+    }
+  }
+
+  /// Members, keys, volumes and monitors.
+  private LeaderAdmin keepCluster(Term term, Closing duties) {
+    ClusterConfig config = basis.config().cluster();
+    Membership membership = network.membership();
+    Procedures procedures = network.procedures();
+    Clock clock = basis.clock();
+    NodeKeeper nodes = duties.add(new NodeKeeper(term, membership, config.lostAfter(), clock));
+    duties.add(holder.shared().lead(term, procedures));
+    var repair = new RepairSettings(config.repairAfter(), config.repairBytesPerSecond());
+    VolumeKeeper volumes =
+        duties.add(
+            VolumeKeeper.start(
+                term, nodes, raft.voters(), network.peers(), procedures, repair, clock));
+    duties.add(new LeaseDuty(term, volumes, membership.tokenSecret(), procedures));
+    MonitorDesk monitors = duties.add(new MonitorDesk(term, membership, procedures, clock));
+    return new LeaderAdmin(
+        term, nodes, nodes, volumes, raft.voters(), monitors, () -> List.of(KEEP_KEYS));
+  }
+
+  /// Copies of the catalog, and the removal of old results.
+  private void keepCatalog(CountedTerm term, Closing duties) {
+    HomeTime time = new HomeTime(basis.home(), basis.clock());
+    CatalogCopier copier =
+        new CatalogCopier(
+            new CatalogCopier.Places(raft, term.term().catalog(), holder.content(), basis.ids()),
+            basis.clock(),
+            time,
+            () -> term.catalog().changes() + holder.catalog().commandsServed(),
+            basis.home().folder().resolve("catalog.copy"));
+    duties.add(NodeUpkeep.keepCatalog(term.catalog(), copier, time, basis.config()));
+  }
+
+  /// The leading master is the balancer, and its own slots run the tasks. Its term fences it.
+  private Jobs runJobs(Term term, Closing duties) {
+    Balancer balancer = compute.start(term.catalog(), holder.content(), duties);
+    try {
+      balancer.resumeAll(compute.resumeRule());
+    } catch (MillraceException e) {
+      // The cluster must keep its files also when its jobs can't go on.
+      LOG.warn("event=jobs-not-resumed reason=\"{}\"", e.getMessage());
+      balancer.resumeWhenAsked(compute.resumeRule());
+    }
+    return balancer;
+  }
+
+  /// Rotates the master key; absent when this master does not lead.
+  Optional<KeyRotation> rotateKey() {
+    return Optional.ofNullable(leading).map(term -> holder.rotation(term).run());
+  }
+
+  /// Reads and verifies this master's tables.
+  void verify() {
+    raft.verify();
+  }
+
+  @Override
+  public void close() {
+    try (served) {
+      raft.close();
+    }
+  }
+}

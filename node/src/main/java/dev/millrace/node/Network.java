@@ -1,0 +1,47 @@
+package dev.millrace.node;
+
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.member.MemberSettings;
+import dev.millrace.net.member.Membership;
+import dev.millrace.net.peer.DataLinks;
+import dev.millrace.net.peer.DataPort;
+import dev.millrace.net.peer.NetworkPeers;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.net.peer.Procedures;
+import java.util.Set;
+
+/// How a node of a cluster reaches the others, and how they reach it.
+record Network(
+    Membership membership, Procedures procedures, DataLinks links, Peers peers, DataPort port) {
+  /// Opens the data port. Sessions with the masters begin later, when the node's roles answer.
+  static Network open(NodeBasis basis, MemberSettings settings, Closing closing) {
+    Membership membership =
+        closing.add(
+            Membership.open(
+                settings, () -> HomeKeys.existing(basis.home(), basis.random()), basis.clock()));
+    Procedures procedures = new Procedures(membership);
+    DataLinks links =
+        closing.add(
+            new DataLinks(membership, membership.ownKey(), membership.root(), basis.clock()));
+    DataPort port =
+        closing.add(
+            new DataPort(
+                settings.bind(),
+                settings.addresses().dataPort(),
+                links.serverContext(),
+                membership,
+                procedures));
+    return new Network(
+        membership,
+        procedures,
+        links,
+        new NetworkPeers(membership, procedures, links, membership::messenger),
+        port);
+  }
+
+  /// This node's roles, by the newest map.
+  Set<Role> roles() {
+    return membership.map().member(membership.self()).map(Member::roles).orElse(Set.of());
+  }
+}

@@ -1,0 +1,27 @@
+package dev.millrace.node;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.IdSource;
+import dev.millrace.catalog.CatalogConfig;
+import dev.millrace.node.cluster.Listeners;
+import dev.millrace.node.config.NodeConfig;
+import dev.millrace.node.home.Home;
+import java.security.SecureRandom;
+
+/// What all roles of a cluster's node are made from.
+record NodeBasis(
+    Home home,
+    NodeConfig config,
+    Listeners listeners,
+    IdSource ids,
+    SecureRandom random,
+    Clock clock) {
+  /// Whether chunks travel under TLS.
+  boolean dataTls() {
+    return config.cluster().dataTls().orElseGet(listeners::isPublic);
+  }
+
+  CatalogConfig catalog() {
+    return CatalogConfig.embedded(home.catalog(), home.node(), clock, ids);
+  }
+}

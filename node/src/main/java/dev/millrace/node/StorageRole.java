@@ -1,0 +1,63 @@
+package dev.millrace.node;
+
+import dev.millrace.model.cluster.NodeUsage;
+import dev.millrace.net.ChunkService;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.net.storage.ChunkRoutes;
+import dev.millrace.net.storage.ClusterStorageNodes;
+import dev.millrace.node.home.Home;
+import dev.millrace.storage.StorageDuty;
+import dev.millrace.storage.StorageNode;
+import dev.millrace.storage.upkeep.Scrubber;
+import dev.millrace.volumes.Disks;
+import dev.millrace.volumes.StoreUsage;
+import java.util.Optional;
+
+/// A node's disks in the service of its cluster. Every node has this part. The leading master
+/// places volumes only on those that have the role `storage`.
+///
+/// @param nodes the chunks of all storage nodes, this one included
+record StorageRole(
+    DiskSet diskSet, Disks disks, StorageNodes nodes, ChunkRoutes routes, Scrubber scrubber) {
+  static StorageRole open(NodeBasis basis, Network network, Closing closing) {
+    Home home = basis.home();
+    ClusterView view = network.membership();
+    DiskSet diskSet = new DiskSet(home, basis.config(), basis.ids(), basis.clock());
+    Disks disks = closing.add(diskSet.open(true));
+    ChunkService own = new StorageNode(home.node(), disks);
+    StorageNodes nodes =
+        closing.add(
+            new ClusterStorageNodes(
+                view, network.peers(), network.links(), Optional.of(own), basis.dataTls()));
+    ChunkRoutes routes = closing.add(new ChunkRoutes(own, view, network.peers(), basis.dataTls()));
+    network.port().serveChunks(routes);
+    var settings =
+        new StorageDuty.Settings(
+            new Scrubber.Schedule(
+                basis.config().scrubEvery(), basis.config().scrubBytesPerSecond()),
+            home.folder().resolve("scrubbed"));
+    StorageDuty duty =
+        closing.add(
+            new StorageDuty(
+                disks,
+                view,
+                network.peers(),
+                network.procedures(),
+                nodes,
+                settings,
+                basis.clock()));
+    return new StorageRole(diskSet, disks, nodes, routes, duty.scrubber());
+  }
+
+  NodeUsage usage(int slots) {
+    StoreUsage usage = disks.usage();
+    return new NodeUsage(
+        usage.disks(),
+        slots,
+        usage.volumes(),
+        usage.chunks(),
+        usage.liveBytes(),
+        usage.damagedChunks());
+  }
+}
