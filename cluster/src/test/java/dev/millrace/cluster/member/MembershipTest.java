@@ -1,5 +1,11 @@
 package dev.millrace.cluster.member;
 
+import dev.millrace.net.member.Membership;
+import dev.millrace.net.trust.Authority;
+import dev.millrace.net.trust.Der;
+import dev.millrace.wire.member.ClusterSecrets;
+import java.security.SecureRandom;
+import java.util.List;
 import static dev.millrace.cluster.member.Lab.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -74,7 +80,7 @@ final class MembershipTest {
   private static boolean trusts(Node judge, X509Certificate authority, Node other) {
     try {
       new PeerTrust(authority, judge, identity -> identity.isIn(judge.membership().map()))
-          .checkClientTrusted(other.membership().ownKey().getCertificateChain("own"), "EC");
+          .pinnedBy(judge.membership()::map).checkClientTrusted(other.membership().ownKey().getCertificateChain("own"), "EC");
       return true;
     } catch (CertificateException _) {
       return false;
@@ -145,6 +151,19 @@ final class MembershipTest {
 
     lab.shiftMillis.set(Duration.ofDays(1).toMillis()); // The port is closed to strangers by now.
     assertThatThrownBy(() -> lab.home().join(token)).hasMessageContaining("it expired at");
+  }
+
+  @Test
+  void theStolenAuthoritiesDoNotLetAnyonePassAsAMember() {
+    Membership own = first.membership();
+    ClusterSecrets stolen = ClusterSecrets.sealedBy(TestKeys.ring()).read(own.reception().secrets().toArray());
+    Authority root = Authority.of(Der.credential(stolen.rootKey(), List.of(stolen.root())), first, new SecureRandom());
+
+    for (Node victim : List.of(first, lab.join(first, Role.GATEWAY))) {
+      assertThat(trusts(first, own.root(), victim)).isTrue();
+      victim.membership().ownKey().renew(root.newCredential(Identity.of(Lab.CLUSTER, first.sees(victim))));
+      assertThat(trusts(first, own.root(), victim)).isFalse();
+    }
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.util.Set;
 /// @param curveKey its long-lived public key, 32 bytes
 /// @param labels `zone`, `rack` and `machine` make its failure domain; others are for people
 /// @param generation one more at each start of the node
+/// @param tlsKey the public key of all its certificates, in DER; empty where it is not known
 public record Member(
     NodeId id,
     Bytes curveKey,
@@ -19,10 +20,15 @@ public record Member(
     Addresses addresses,
     int generation,
     Standing standing,
-    Liveness liveness) {
+    Liveness liveness, Bytes tlsKey) {
   public Member {
     roles = Set.copyOf(roles);
     labels = Map.copyOf(labels);
+  }
+
+  /// A member whose TLS key is not known, as the API shows it.
+  public Member(NodeId id, Bytes curveKey, Set<Role> roles, Map<String, String> labels, Addresses addresses, int generation, Standing standing, Liveness liveness) {
+    this(id, curveKey, roles, labels, addresses, generation, standing, liveness, Bytes.EMPTY);
   }
 
   public boolean has(Role role) {
@@ -30,15 +36,15 @@ public record Member(
   }
 
   public Member withRoles(Set<Role> other) {
-    return new Member(id, curveKey, other, labels, addresses, generation, standing, liveness);
+    return new Member(id, curveKey, other, labels, addresses, generation, standing, liveness, tlsKey);
   }
 
   public Member with(Standing other) {
-    return new Member(id, curveKey, roles, labels, addresses, generation, other, liveness);
+    return new Member(id, curveKey, roles, labels, addresses, generation, other, liveness, tlsKey);
   }
 
   public Member with(Liveness other) {
-    return new Member(id, curveKey, roles, labels, addresses, generation, standing, other);
+    return new Member(id, curveKey, roles, labels, addresses, generation, standing, other, tlsKey);
   }
 
   public String machine() {

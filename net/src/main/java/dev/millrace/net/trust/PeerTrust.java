@@ -1,5 +1,11 @@
 package dev.millrace.net.trust;
 
+import dev.millrace.base.Bytes;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Member;
+import java.util.function.Supplier;
+import java.util.function.BiPredicate;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import java.net.Socket;
@@ -27,18 +33,31 @@ public final class PeerTrust extends X509ExtendedTrustManager {
   private final X509Certificate authority;
   private final Clock clock;
   private final Predicate<Identity> admitted;
+  private final BiPredicate<NodeId, Bytes> hasKey;
 
   /// @param authority whose certificates are good, directly or by an authority below it
   /// @param admitted asked at each handshake, after the certificate was found good
   public PeerTrust(X509Certificate authority, Clock clock, Predicate<Identity> admitted) {
+    this(authority, clock, admitted, (_, _) -> true);
+  }
+
+  private PeerTrust(X509Certificate authority, Clock clock, Predicate<Identity> admitted, BiPredicate<NodeId, Bytes> hasKey) {
     this.authority = authority;
     this.clock = clock;
     this.admitted = admitted;
+    this.hasKey = hasKey;
   }
 
   /// Whether a node whose certificate was found good is still admitted.
   public boolean admits(Identity identity) {
     return admitted.test(identity);
+  }
+
+  /// Also refuses a certificate whose key is not the one that the map has for its node. So the thief
+  /// of a master, who has the authorities, can't pass as another member.
+  public PeerTrust pinnedBy(Supplier<ClusterMap> map) {
+    return new PeerTrust(authority, clock, admitted, (node, key) ->
+        map.get().member(node).map(Member::tlsKey).filter(pinned -> pinned.length() == 0 || pinned.equals(key)).isPresent());
   }
 
   private void check(X509Certificate[] chain) throws CertificateException {
@@ -52,7 +71,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
       parameters.setDate(Date.from(Instant.ofEpochMilli(clock.currentMillis())));
       CertPathValidator.getInstance("PKIX").validate(path, parameters);
       Identity identity = Identity.of(chain[0]);
-      if (!admitted.test(identity)) {
+      if (!admitted.test(identity) || !hasKey.test(identity.node(), Bytes.copyOf(chain[0].getPublicKey().getEncoded()))) {
         throw new CertificateException(
             "node " + identity.node() + ": not in the cluster, or not allowed here");
       }

@@ -45,6 +45,9 @@ final class MessageCodecTest {
     GOLDEN.put(MessageType.WELCOME, generic("09", "20"));
     GOLDEN.put(MessageType.READY, generic("0a", "20"));
     GOLDEN.put(MessageType.OPEN, generic("0b", "20"));
+    GOLDEN.put(MessageType.INTRODUCE, generic("0c", "20"));
+    GOLDEN.put(MessageType.PROBE, generic("0d", "20"));
+    GOLDEN.put(MessageType.MAP, generic("0e", "20"));
     GOLDEN.put(MessageType.CALL, generic("10", "20"));
     GOLDEN.put(
         MessageType.WORKER_REQUEST,
