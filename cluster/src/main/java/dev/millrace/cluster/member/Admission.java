@@ -111,7 +111,8 @@ record Admission(Identity from, Hello hello, Set<NodeId> running, long nowMillis
             hello.addresses(),
             0,
             Standing.SERVING,
-            Liveness.JOINING, hello.tlsKey());
+            Liveness.JOINING,
+            hello.tlsKey());
     return enter(TokenRules.use(registry, token), new Row(member, Bytes.EMPTY, nowMillis));
   }
 
@@ -157,7 +158,8 @@ record Admission(Identity from, Hello hello, Set<NodeId> running, long nowMillis
             hello.addresses(),
             generation,
             known.standing(),
-            known.liveness(), known.tlsKey());
+            known.liveness(),
+            known.tlsKey());
     return enter(registry, new Row(member, start.nonce(), again ? row.startedMillis() : nowMillis));
   }
 

@@ -1,11 +1,5 @@
 package dev.millrace.cluster.member;
 
-import dev.millrace.net.member.Membership;
-import dev.millrace.net.trust.Authority;
-import dev.millrace.net.trust.Der;
-import dev.millrace.wire.member.ClusterSecrets;
-import java.security.SecureRandom;
-import java.util.List;
 import static dev.millrace.cluster.member.Lab.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -22,16 +16,20 @@ import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.member.Enrollment;
 import dev.millrace.net.member.Entropy;
+import dev.millrace.net.member.Membership;
 import dev.millrace.net.messenger.Members;
 import dev.millrace.net.messenger.Receiver;
 import dev.millrace.net.messenger.Self;
 import dev.millrace.net.messenger.ZmqMessenger;
+import dev.millrace.net.trust.Authority;
 import dev.millrace.net.trust.Credential;
+import dev.millrace.net.trust.Der;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.net.trust.PeerTrust;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.TestKeys;
 import dev.millrace.wire.member.Certificates;
+import dev.millrace.wire.member.ClusterSecrets;
 import dev.millrace.wire.member.Hello;
 import dev.millrace.wire.member.NodeKeys;
 import dev.millrace.wire.member.NodeStart;
@@ -48,9 +46,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -80,7 +80,8 @@ final class MembershipTest {
   private static boolean trusts(Node judge, X509Certificate authority, Node other) {
     try {
       new PeerTrust(authority, judge, identity -> identity.isIn(judge.membership().map()))
-          .pinnedBy(judge.membership()::map).checkClientTrusted(other.membership().ownKey().getCertificateChain("own"), "EC");
+          .pinnedBy(judge.membership()::map)
+          .checkClientTrusted(other.membership().ownKey().getCertificateChain("own"), "EC");
       return true;
     } catch (CertificateException _) {
       return false;
@@ -156,12 +157,18 @@ final class MembershipTest {
   @Test
   void theStolenAuthoritiesDoNotLetAnyonePassAsAMember() {
     Membership own = first.membership();
-    ClusterSecrets stolen = ClusterSecrets.sealedBy(TestKeys.ring()).read(own.reception().secrets().toArray());
-    Authority root = Authority.of(Der.credential(stolen.rootKey(), List.of(stolen.root())), first, new SecureRandom());
+    ClusterSecrets stolen =
+        ClusterSecrets.sealedBy(TestKeys.ring()).read(own.reception().secrets().toArray());
+    Authority root =
+        Authority.of(
+            Der.credential(stolen.rootKey(), List.of(stolen.root())), first, new SecureRandom());
 
     for (Node victim : List.of(first, lab.join(first, Role.GATEWAY))) {
       assertThat(trusts(first, own.root(), victim)).isTrue();
-      victim.membership().ownKey().renew(root.newCredential(Identity.of(Lab.CLUSTER, first.sees(victim))));
+      victim
+          .membership()
+          .ownKey()
+          .renew(root.newCredential(Identity.of(Lab.CLUSTER, first.sees(victim))));
       assertThat(trusts(first, own.root(), victim)).isFalse();
     }
   }

@@ -20,14 +20,23 @@ public record Member(
     Addresses addresses,
     int generation,
     Standing standing,
-    Liveness liveness, Bytes tlsKey) {
+    Liveness liveness,
+    Bytes tlsKey) {
   public Member {
     roles = Set.copyOf(roles);
     labels = Map.copyOf(labels);
   }
 
   /// A member whose TLS key is not known, as the API shows it.
-  public Member(NodeId id, Bytes curveKey, Set<Role> roles, Map<String, String> labels, Addresses addresses, int generation, Standing standing, Liveness liveness) {
+  public Member(
+      NodeId id,
+      Bytes curveKey,
+      Set<Role> roles,
+      Map<String, String> labels,
+      Addresses addresses,
+      int generation,
+      Standing standing,
+      Liveness liveness) {
     this(id, curveKey, roles, labels, addresses, generation, standing, liveness, Bytes.EMPTY);
   }
 
@@ -36,7 +45,8 @@ public record Member(
   }
 
   public Member withRoles(Set<Role> other) {
-    return new Member(id, curveKey, other, labels, addresses, generation, standing, liveness, tlsKey);
+    return new Member(
+        id, curveKey, other, labels, addresses, generation, standing, liveness, tlsKey);
   }
 
   public Member with(Standing other) {

@@ -78,7 +78,8 @@ public final class Enrollment {
             settings.addresses(),
             0,
             Standing.SERVING,
-            Liveness.JOINING, keys.tlsPublic());
+            Liveness.JOINING,
+            keys.tlsPublic());
     ClusterMap map = new ClusterMap(cluster, lineage, 0, Optional.empty(), List.of(founder));
     Authorities authorities = Authorities.create(cluster, clock);
     Bytes sealed = Bytes.copyOf(ClusterSecrets.sealedBy(masterKeys).write(authorities.secrets()));

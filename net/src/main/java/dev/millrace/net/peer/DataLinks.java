@@ -45,12 +45,17 @@ public final class DataLinks implements AutoCloseable {
   /// The context for connections to one node. It is kept, so that sessions are resumed.
   public SSLContext context(NodeId node) {
     return contexts.computeIfAbsent(
-        node, _ -> key.context(new PeerTrust(root, clock, other -> other.node().equals(node)).pinnedBy(view::map)));
+        node,
+        _ ->
+            key.context(
+                new PeerTrust(root, clock, other -> other.node().equals(node))
+                    .pinnedBy(view::map)));
   }
 
   /// The context of this node's own data port, which takes the members of the map.
   public SSLContext serverContext() {
-    return key.context(new PeerTrust(root, clock, other -> other.isIn(view.map())).pinnedBy(view::map));
+    return key.context(
+        new PeerTrust(root, clock, other -> other.isIn(view.map())).pinnedBy(view::map));
   }
 
   Links to(Member member) {

@@ -1,13 +1,11 @@
 package dev.millrace.net.trust;
 
 import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Member;
-import java.util.function.Supplier;
-import java.util.function.BiPredicate;
-import dev.millrace.base.Clock;
-import dev.millrace.base.MillraceException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPath;
@@ -22,7 +20,9 @@ import java.util.Arrays;
 import java.util.Date;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -41,7 +41,11 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     this(authority, clock, admitted, (_, _) -> true);
   }
 
-  private PeerTrust(X509Certificate authority, Clock clock, Predicate<Identity> admitted, BiPredicate<NodeId, Bytes> hasKey) {
+  private PeerTrust(
+      X509Certificate authority,
+      Clock clock,
+      Predicate<Identity> admitted,
+      BiPredicate<NodeId, Bytes> hasKey) {
     this.authority = authority;
     this.clock = clock;
     this.admitted = admitted;
@@ -53,11 +57,19 @@ public final class PeerTrust extends X509ExtendedTrustManager {
     return admitted.test(identity);
   }
 
-  /// Also refuses a certificate whose key is not the one that the map has for its node. So the thief
-  /// of a master, who has the authorities, can't pass as another member.
+  /// Also refuses a certificate whose key is not the one that the map has for its node. So the
+  /// thief of a master, who has the authorities, can't pass as another member.
   public PeerTrust pinnedBy(Supplier<ClusterMap> map) {
-    return new PeerTrust(authority, clock, admitted, (node, key) ->
-        map.get().member(node).map(Member::tlsKey).filter(pinned -> pinned.length() == 0 || pinned.equals(key)).isPresent());
+    return new PeerTrust(
+        authority,
+        clock,
+        admitted,
+        (node, key) ->
+            map.get()
+                .member(node)
+                .map(Member::tlsKey)
+                .filter(pinned -> pinned.length() == 0 || pinned.equals(key))
+                .isPresent());
   }
 
   private void check(X509Certificate[] chain) throws CertificateException {
@@ -71,7 +83,8 @@ public final class PeerTrust extends X509ExtendedTrustManager {
       parameters.setDate(Date.from(Instant.ofEpochMilli(clock.currentMillis())));
       CertPathValidator.getInstance("PKIX").validate(path, parameters);
       Identity identity = Identity.of(chain[0]);
-      if (!admitted.test(identity) || !hasKey.test(identity.node(), Bytes.copyOf(chain[0].getPublicKey().getEncoded()))) {
+      if (!admitted.test(identity)
+          || !hasKey.test(identity.node(), Bytes.copyOf(chain[0].getPublicKey().getEncoded()))) {
         throw new CertificateException(
             "node " + identity.node() + ": not in the cluster, or not allowed here");
       }

@@ -95,12 +95,7 @@ public final class CommandCodec {
       case CatalogCommand.SealVolume seal ->
           message.setSealVolume(Command.SealVolume.newBuilder().setId(seal.id().value()));
       case CatalogCommand.ForgetChunks forget -> message.setForgetChunks(message(forget));
-      case CatalogCommand.SetRegistry(long expected, StoredRegistry next) ->
-          message.setSetRegistry(
-              Command.SetRegistry.newBuilder()
-                  .setExpectedRevision(expected)
-                  .setRevision(next.revision())
-                  .setContent(NounCodec.write(next.content())));
+      case CatalogCommand.SetRegistry set -> message.setSetRegistry(message(set));
       case CatalogCommand.CondemnChunks condemn -> message.setCondemnChunks(message(condemn));
       case CatalogCommand.RewrapKeys rewrap -> message.setRewrapKeys(message(rewrap));
       case CatalogCommand.SetLease set -> message.setSetLease(LeaseCodec.field(set.lease()));
@@ -160,14 +155,7 @@ public final class CommandCodec {
         touch.reason().ifPresent(reason::setReason);
         message.setTouch(reason);
       }
-      case CatalogCommand.ImportVersion version ->
-          message.setImportVersion(
-              Command.ImportVersion.newBuilder()
-                  .setBucket(version.bucket().value())
-                  .setKey(version.key().value())
-                  .setId(NounCodec.write(version.id().value()))
-                  .setCreatedMillis(version.createdMillis())
-                  .setStored(NounCodec.write(version.stored())));
+      case CatalogCommand.ImportVersion version -> message.setImportVersion(message(version));
     }
     return message;
   }
@@ -207,6 +195,24 @@ public final class CommandCodec {
       message.addVolumeNumber(chunk.volumeNumber()).addLocal(chunk.local());
     }
     return message.build();
+  }
+
+  private static Command.SetRegistry message(CatalogCommand.SetRegistry set) {
+    return Command.SetRegistry.newBuilder()
+        .setExpectedRevision(set.expectedRevision())
+        .setRevision(set.next().revision())
+        .setContent(NounCodec.write(set.next().content()))
+        .build();
+  }
+
+  private static Command.ImportVersion message(CatalogCommand.ImportVersion version) {
+    return Command.ImportVersion.newBuilder()
+        .setBucket(version.bucket().value())
+        .setKey(version.key().value())
+        .setId(NounCodec.write(version.id().value()))
+        .setCreatedMillis(version.createdMillis())
+        .setStored(NounCodec.write(version.stored()))
+        .build();
   }
 
   private static Command.CondemnChunks message(CatalogCommand.CondemnChunks condemn) {
@@ -285,12 +291,7 @@ public final class CommandCodec {
               chunks(
                   message.getForgetChunks().getVolumeNumberList(),
                   message.getForgetChunks().getLocalList()));
-      case SET_REGISTRY -> {
-        Command.SetRegistry set = message.getSetRegistry();
-        yield new CatalogCommand.SetRegistry(
-            set.getExpectedRevision(),
-            new StoredRegistry(set.getRevision(), NounCodec.read(set.getContent())));
-      }
+      case SET_REGISTRY -> readSetRegistry(message.getSetRegistry());
       case CONDEMN_CHUNKS ->
           new CatalogCommand.CondemnChunks(
               chunks(
@@ -349,15 +350,7 @@ public final class CommandCodec {
               message.getTouch().hasReason()
                   ? Optional.of(message.getTouch().getReason())
                   : Optional.empty());
-      case IMPORT_VERSION -> {
-        Command.ImportVersion version = message.getImportVersion();
-        yield new CatalogCommand.ImportVersion(
-            new BucketName(version.getBucket()),
-            new ObjectKey(version.getKey()),
-            new VersionId(NounCodec.read(version.getId())),
-            version.getCreatedMillis(),
-            NounCodec.read(version.getStored()));
-      }
+      case IMPORT_VERSION -> readImportVersion(message.getImportVersion());
       case KIND_NOT_SET -> throw NounCodec.newer("a command");
     };
   }
@@ -420,5 +413,20 @@ public final class CommandCodec {
       chunks.add(new ChunkId(volumeNumbers.get(i), locals.get(i)));
     }
     return chunks;
+  }
+
+  private static CatalogCommand.SetRegistry readSetRegistry(Command.SetRegistry set) {
+    return new CatalogCommand.SetRegistry(
+        set.getExpectedRevision(),
+        new StoredRegistry(set.getRevision(), NounCodec.read(set.getContent())));
+  }
+
+  private static CatalogCommand.ImportVersion readImportVersion(Command.ImportVersion version) {
+    return new CatalogCommand.ImportVersion(
+        new BucketName(version.getBucket()),
+        new ObjectKey(version.getKey()),
+        new VersionId(NounCodec.read(version.getId())),
+        version.getCreatedMillis(),
+        NounCodec.read(version.getStored()));
   }
 }

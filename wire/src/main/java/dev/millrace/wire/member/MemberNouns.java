@@ -43,7 +43,8 @@ final class MemberNouns {
         .setAddresses(write(member.addresses()))
         .setGeneration(member.generation())
         .setStanding(member.standing().name())
-        .setLiveness(member.liveness().name()).setTlsKey(NounCodec.write(member.tlsKey()))
+        .setLiveness(member.liveness().name())
+        .setTlsKey(NounCodec.write(member.tlsKey()))
         .build();
   }
 
@@ -87,7 +88,8 @@ final class MemberNouns {
         read(message.getAddresses()),
         message.getGeneration(),
         Standing.valueOf(message.getStanding()),
-        Liveness.valueOf(message.getLiveness()), NounCodec.read(message.getTlsKey()));
+        Liveness.valueOf(message.getLiveness()),
+        NounCodec.read(message.getTlsKey()));
   }
 
   static Addresses read(MemberProto.Addresses message) {
