@@ -87,9 +87,10 @@ final class MasterRole implements AutoCloseable {
             basis.config().cluster().electionTimeout(),
             membership.ownKey(),
             new PeerTrust(
-                membership.mastersAuthority(),
-                basis.clock(),
-                other -> other.isIn(membership.map())));
+                    membership.mastersAuthority(),
+                    basis.clock(),
+                    other -> other.isIn(membership.map()))
+                .pinnedBy(membership::map));
     this.raft =
         ReplicatedCatalog.open(
             basis.catalog(), replication, membership, network.peers(), network.procedures());
