@@ -2,8 +2,7 @@ package dev.millrace.base;
 
 import java.time.Duration;
 
-/// Waits that an interrupt does not end. They are for work that still uses something that the
-/// caller must not take away. The interrupt stays pending for the caller.
+/// Ways to wait, and what an interrupt does to each. The interrupt stays pending for the caller.
 public final class Waits {
   private Waits() {}
 
@@ -13,7 +12,8 @@ public final class Waits {
     void await() throws InterruptedException;
   }
 
-  /// Calls `wait` until it returns without being interrupted.
+  /// Calls `wait` until it returns without being interrupted. This is for work that still uses
+  /// something that the caller must not take away.
   public static void uninterrupted(Wait wait) {
     boolean interrupted = false;
     try {
@@ -35,7 +35,7 @@ public final class Waits {
   /// Pauses before something is tried again.
   ///
   /// @param what begins the message of a failure
-  /// @throws MillraceException INTERRUPTED: this is the one wait here that an interrupt ends
+  /// @throws MillraceException INTERRUPTED
   public static void pause(String what, Duration time) {
     try {
       Thread.sleep(time); // house: nothing tells when another node is ready

@@ -1,6 +1,5 @@
 package dev.millrace.cluster;
 
-import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -72,7 +71,7 @@ public final class OpenVolumes implements VolumeLeases {
     long now = Clock.system().nanoTime();
     int wanted = Math.clamp(disks(now) / policy.members(), 1, MAX_SPREAD);
     Volume volume = shelf(policy).next(wanted, avoid);
-    return new VolumeLease(volume, Bytes.EMPTY, now + LEASE_NANOS);
+    return new VolumeLease(volume, now + LEASE_NANOS);
   }
 
   private Shelf shelf(StoragePolicy policy) {

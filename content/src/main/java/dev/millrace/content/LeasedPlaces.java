@@ -2,7 +2,6 @@ package dev.millrace.content;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ByteUnits;
-import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
@@ -17,6 +16,7 @@ import dev.millrace.model.Manifest;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.StorageNodes;
@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,9 +58,13 @@ final class LeasedPlaces implements ChunkPlaces {
 
   private final Tools tools;
   private final WriteOrder order;
+  private final Clock clock;
+  private final long beganNanos;
+  private final long beganMillis;
   private final Map<ChunkId, Shortfall> degraded = new ConcurrentHashMap<>();
 
   private volatile @Nullable Bucket knownBucket;
+  private volatile boolean atOtherNodes;
 
   @GuardedBy("this")
   private @Nullable VolumeLease lease;
@@ -71,9 +76,12 @@ final class LeasedPlaces implements ChunkPlaces {
   @GuardedBy("this")
   private @Nullable MillraceException refusal;
 
-  LeasedPlaces(Tools tools, WriteOrder order) {
+  LeasedPlaces(Tools tools, WriteOrder order, Clock clock) {
     this.tools = tools;
     this.order = order;
+    this.clock = clock;
+    this.beganNanos = clock.nanoTime();
+    this.beganMillis = clock.currentMillis();
   }
 
   @Override
@@ -149,13 +157,16 @@ final class LeasedPlaces implements ChunkPlaces {
                   : "leave out --require-full"));
     }
     tools.map().remember(fresh.volume());
+    if (!tools.nodes().allHere(fresh.volume())) {
+      atOtherNodes = true;
+    }
     return fresh;
   }
 
   @Override
   public void failed(Place place, Map<NodeId, ErrorCode> reasons) {
     tools.members().free(place.volume(), List.of(place.id()));
-    VolumeLease ended = new VolumeLease(place.volume(), Bytes.EMPTY, Clock.system().nanoTime());
+    VolumeLease ended = new VolumeLease(place.volume(), Clock.system().nanoTime());
     reasons.forEach((member, reason) -> tools.leases().report(ended, member, reason));
     synchronized (this) {
       if (lease != null && lease.volume().equals(place.volume())) {
@@ -166,6 +177,7 @@ final class LeasedPlaces implements ChunkPlaces {
 
   @Override
   public Manifest manifest(List<Extent> extents) {
+    refuseOldWriter();
     if (degraded.isEmpty()) {
       return new Manifest(extents);
     }
@@ -181,6 +193,23 @@ final class LeasedPlaces implements ChunkPlaces {
             shortfall.target(),
             shortfall.reason()));
     return new Manifest(extents, worst);
+  }
+
+  /// Other nodes do not know of this writer. Its first chunks may have been swept so long ago that
+  /// the catalog would no longer refuse them. A monotonic clock stands still while its machine
+  /// sleeps.
+  private void refuseOldWriter() {
+    long days =
+        Math.max(
+            TimeUnit.NANOSECONDS.toDays(clock.nanoTime() - beganNanos),
+            TimeUnit.MILLISECONDS.toDays(clock.currentMillis() - beganMillis));
+    if (atOtherNodes && days >= CatalogCommand.CondemnChunks.CONDEMNED_DAYS) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "stored bytes: writing them took "
+              + days
+              + " days, and they may be gone: write them again");
+    }
   }
 
   @Override

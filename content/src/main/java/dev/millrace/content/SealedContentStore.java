@@ -62,7 +62,7 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
     this.clock = clock;
     this.writers = new WritersAtWork(clock);
     this.keys = keys;
-    this.map = new VolumeMap(catalog, nodes, clock);
+    this.map = new VolumeMap(catalog, nodes, clock, Thread::startVirtualThread);
     this.members = new Members(nodes);
     this.pool = new BufferPool(bufferBudgetBytes);
     this.reads = new ChunkReads(map, nodes, pool);
@@ -119,7 +119,7 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
   }
 
   ChunkPlaces places(WriteOrder order) {
-    return new LeasedPlaces(placing, order);
+    return new LeasedPlaces(placing, order, clock);
   }
 
   VolumeRows rows() {

@@ -9,6 +9,7 @@ import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.StorageNodes;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,12 +30,14 @@ final class VolumeMap implements VolumeRows {
   private final Catalog catalog;
   private final StorageNodes nodes;
   private final Clock clock;
+  private final Executor background;
   private final Recent<VolumeId, Row> rows = new Recent<>(KEPT);
 
-  VolumeMap(Catalog catalog, StorageNodes nodes, Clock clock) {
+  VolumeMap(Catalog catalog, StorageNodes nodes, Clock clock, Executor background) {
     this.catalog = catalog;
     this.nodes = nodes;
     this.clock = clock;
+    this.background = background;
   }
 
   @Override
@@ -45,7 +48,7 @@ final class VolumeMap implements VolumeRows {
     }
     if (!nodes.allHere(known.volume()) && clock.nanoTime() - known.readNanos() > FRESH_NANOS) {
       remember(known.volume()); // One reader asks.
-      Thread.ofVirtual().name("millrace-volume-row").start(() -> tryRefresh(id));
+      background.execute(() -> tryRefresh(id));
     }
     return known.volume();
   }

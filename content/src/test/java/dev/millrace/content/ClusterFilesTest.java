@@ -13,15 +13,18 @@ import dev.millrace.model.ByteRange;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.ChunkPosition;
 import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ReadStats;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Volume;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.net.VolumeLease;
 import dev.millrace.net.storage.RemoteLeases;
 import dev.millrace.testkit.SettableClock;
+import dev.millrace.testkit.TestKeys;
 import dev.millrace.wire.SealedChunk;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -30,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -201,5 +205,39 @@ final class ClusterFilesTest {
     assertThat(assertFails(ErrorCode.UNAVAILABLE, () -> leases.open(TWO, Set.of())))
         .hasMessage("too few nodes");
     assertThat(cluster.volumes.asked.get()).isGreaterThanOrEqualTo(3);
+  }
+
+  @Test
+  void aWriterThatOutlivesTheMarksOfSweptChunksFails() {
+    SettableClock clock = new SettableClock(0);
+    try (SealedContentStore store =
+        new SealedContentStore(
+            cluster.catalog,
+            cluster.nodes,
+            cluster.leases,
+            TestKeys.ring(),
+            cluster.ids,
+            clock,
+            Site.BUDGET_BYTES)) {
+      ChunkPlaces places = store.places(cluster.files.order(PUT));
+      List<Extent> extents =
+          List.of(
+              new Extent(places.place(new ChunkPosition(0, 0, 1, true, true), Set.of()).id(), 1));
+      clock.advanceMillis(TimeUnit.DAYS.toMillis(29));
+      assertThat(places.manifest(extents).extents()).isEqualTo(extents);
+      clock.advanceMillis(TimeUnit.DAYS.toMillis(1));
+      assertFails(ErrorCode.PRECONDITION_FAILED, () -> places.manifest(extents));
+    }
+  }
+
+  @Test
+  void anOldVolumeRowIsUsedWhileItIsReadAgain() {
+    SettableClock clock = new SettableClock(0);
+    VolumeMap rows = new VolumeMap(cluster.catalog, cluster.nodes, clock, Runnable::run);
+    Volume old = rows.volume(cluster.leases.open(TWO, Set.of()).volume().id());
+    cluster.catalog.repoint(old.id(), cluster.stores.stream().map(ChunkCluster.Store::id).toList());
+    clock.advanceMillis(11_000);
+    assertThat(rows.volume(old.id())).isEqualTo(old);
+    assertThat(rows.volume(old.id()).members()).hasSize(3);
   }
 }

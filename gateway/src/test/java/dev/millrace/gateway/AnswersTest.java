@@ -178,6 +178,12 @@ class AnswersTest {
         "POST /api/v1/cluster/nodes/1/drain",
         "DELETE /api/v1/cluster/nodes/1",
         "GET /api/v1/doctor",
+        "POST /api/v1/plans/%s/place {}".formatted(job),
+        "POST /api/v1/plans/%s/failed {}".formatted(job),
+        "POST /api/v1/plans/%s/commit {}".formatted(job),
+        "POST /api/v1/plans/%s/abort {}".formatted(job),
+        "GET /api/v1/sessions",
+        "GET /api/v1/cluster/monitors",
         "GET /health/live",
         "GET /health/ready",
         "GET /metrics");

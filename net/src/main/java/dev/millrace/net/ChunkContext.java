@@ -1,23 +1,21 @@
 package dev.millrace.net;
 
-import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import java.util.concurrent.TimeUnit;
 
-/// What every call to a [ChunkService] carries: by when, with what right, and for which epoch.
+/// What every call to a [ChunkService] carries: by when, and for which epoch.
 ///
 /// @param deadlineNanos when the caller gives up, by [Clock#nanoTime] of this machine
-/// @param token proves that the caller may do it; empty inside one process, where no one asks
 /// @param epoch of the chunk's volume, as the caller knows it
-public record ChunkContext(long deadlineNanos, Bytes token, long epoch) {
+public record ChunkContext(long deadlineNanos, long epoch) {
   /// The most that any call may take: a disk that syncs slowly under load still answers.
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   /// For a call inside this process that begins now.
   public static ChunkContext of(long epoch) {
-    return new ChunkContext(Clock.system().nanoTime() + PATIENCE_NANOS, Bytes.EMPTY, epoch);
+    return new ChunkContext(Clock.system().nanoTime() + PATIENCE_NANOS, epoch);
   }
 
   /// Refuses a call that no one waits for any more.

@@ -1,6 +1,5 @@
 package dev.millrace.net;
 
-import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Volume;
@@ -44,6 +43,6 @@ public interface StorageNodes {
   default ChunkContext context(NodeId node, long epoch, long patienceNanos) {
     return reach(node) == Reach.SELF
         ? ChunkContext.of(epoch)
-        : new ChunkContext(Clock.system().nanoTime() + patienceNanos, Bytes.EMPTY, epoch);
+        : new ChunkContext(Clock.system().nanoTime() + patienceNanos, epoch);
   }
 }

@@ -1,24 +1,21 @@
 package dev.millrace.net;
 
-import dev.millrace.base.Bytes;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.Volume;
 import java.util.Optional;
 
 /// Permission to write any number of chunks to a volume.
 ///
-/// @param token for the volume's members; empty inside one process
 /// @param untilNanos when it ends, by [dev.millrace.base.Clock#nanoTime] of this machine
 /// @param shortfall present when the volume has fewer members than its policy asks for
-public record VolumeLease(
-    Volume volume, Bytes token, long untilNanos, Optional<Shortfall> shortfall) {
+public record VolumeLease(Volume volume, long untilNanos, Optional<Shortfall> shortfall) {
   /// A lease of a volume that has all its members.
-  public VolumeLease(Volume volume, Bytes token, long untilNanos) {
-    this(volume, token, untilNanos, Optional.empty());
+  public VolumeLease(Volume volume, long untilNanos) {
+    this(volume, untilNanos, Optional.empty());
   }
 
   /// The context of a write under this lease. The write must begin before the lease ends.
   public ChunkContext context() {
-    return new ChunkContext(untilNanos, token, volume.epoch());
+    return new ChunkContext(untilNanos, volume.epoch());
   }
 }

@@ -134,7 +134,7 @@ public abstract class AbstractChunkServiceTest {
   @Test
   void aCallAfterItsDeadlineDoesNothing() {
     SealedChunk chunk = SampleChunks.of(ID, 100);
-    ChunkContext late = new ChunkContext(Clock.system().nanoTime() - 1, Bytes.EMPTY, 1);
+    ChunkContext late = new ChunkContext(Clock.system().nanoTime() - 1, 1);
     assertFails(ErrorCode.TIMEOUT, () -> service().put(late, chunk));
     assertThat(service().stat(context, ID)).isEmpty();
     service().put(context, chunk);

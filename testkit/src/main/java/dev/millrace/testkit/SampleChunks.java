@@ -31,6 +31,6 @@ public final class SampleChunks {
 
   /// A context whose deadline no test reaches.
   public static ChunkContext context(long epoch) {
-    return new ChunkContext(Clock.system().nanoTime() + LONG_NANOS, Bytes.EMPTY, epoch);
+    return new ChunkContext(Clock.system().nanoTime() + LONG_NANOS, epoch);
   }
 }

@@ -1,6 +1,5 @@
 package dev.millrace.testkit;
 
-import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Shortfall;
@@ -30,7 +29,7 @@ public final class WatchedLeases implements VolumeLeases {
     asked.incrementAndGet();
     beforeOpen.run();
     VolumeLease lease = real.open(policy, avoid);
-    return new VolumeLease(lease.volume(), Bytes.EMPTY, lease.untilNanos(), shortfall);
+    return new VolumeLease(lease.volume(), lease.untilNanos(), shortfall);
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.millrace.cluster.volume;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -82,7 +81,7 @@ final class Leasing implements VolumeLeases {
       widen(need);
     }
     Volume row = offered.get(Math.floorMod(turn.getAndIncrement(), offered.size()));
-    return new VolumeLease(row, Bytes.EMPTY, clock.nanoTime() + LEASE.toNanos(), need.shortfall());
+    return new VolumeLease(row, clock.nanoTime() + LEASE.toNanos(), need.shortfall());
   }
 
   private List<Volume> offered(Need need) {

@@ -95,9 +95,7 @@ public final class LeaseDuty implements Registration {
 
   private Done report(TransferCalls.WriteFailure failure) {
     leases.report(
-        new VolumeLease(failure.volume(), Bytes.EMPTY, clock.nanoTime()),
-        failure.member(),
-        failure.reason());
+        new VolumeLease(failure.volume(), clock.nanoTime()), failure.member(), failure.reason());
     return Done.DONE;
   }
 

@@ -1,6 +1,5 @@
 package dev.millrace.net.storage;
 
-import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -79,10 +78,7 @@ public final class RemoteLeases implements VolumeLeases {
       LeaseAnswer answer = peers.callLeader(TransferCalls.LEASE, request, LeaseDuty.PATIENCE);
       if (answer.volume().isPresent()) {
         return new VolumeLease(
-            answer.volume().get(),
-            Bytes.EMPTY,
-            clock.nanoTime() + answer.life().toNanos(),
-            answer.shortfall());
+            answer.volume().get(), clock.nanoTime() + answer.life().toNanos(), answer.shortfall());
       }
       if (clock.nanoTime() - endNanos >= 0) {
         throw new MillraceException(ErrorCode.UNAVAILABLE, answer.reason());

@@ -49,10 +49,14 @@ record ArchitectureRules(String root) {
   }
 
   /// No class of `module` names `type`, a class under the root.
-  ArchRule doesNotKnow(String module, String type) {
+  ///
+  /// @param except simple names of classes that may, with their nested classes
+  ArchRule doesNotKnow(String module, String type, String... except) {
     return noClasses()
         .that()
         .resideInAPackage(root + "." + module + "..")
+        .and()
+        .haveNameNotMatching(".*\\.(?:" + String.join("|", except) + ")(?:\\$.*)?")
         .should()
         .dependOnClassesThat()
         .haveFullyQualifiedName(root + "." + type)

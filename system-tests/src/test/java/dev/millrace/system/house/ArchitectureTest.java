@@ -77,13 +77,16 @@ final class ArchitectureTest {
     RULES.onlyOneMakes("storage.upkeep.SoleWriter", "node.EmbeddedNode").check(classes);
   }
 
-  /// What a door doesn't know it can't tell.
+  /// What a door doesn't know it can't tell. Only plans name chunks: that is their purpose.
   @Test
   void doorsKnowNoKeysAndNoPlacesOfBytes() {
     for (String door : List.of("client", "gateway", "cli")) {
-      for (String type : List.of("WrappedKey", "ChunkId", "Content", "Stored", "Job")) {
+      for (String type : List.of("WrappedKey", "Content", "Stored", "Job")) {
         RULES.doesNotKnow(door, "model." + type).check(classes);
       }
+      RULES
+          .doesNotKnow(door, "model.ChunkId", "Plans", "PlanJson", "RemotePlans", "PlanRoutes")
+          .check(classes);
     }
   }
 
