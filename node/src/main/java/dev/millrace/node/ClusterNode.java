@@ -4,6 +4,8 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin.KeyRotation;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.Plans;
+import dev.millrace.content.GatewayPlans;
 import dev.millrace.content.LocalFiles;
 import dev.millrace.gateway.PeerApi;
 import dev.millrace.model.cluster.Addresses;
@@ -119,8 +121,10 @@ final class ClusterNode implements AutoCloseable {
 
   private ApiListener openGateway(KeyHolder keys) {
     var files = new LocalFiles(keys.catalog(), keys.content(), keys.leases(), basis.ids());
+    Plans plans = new GatewayPlans(files, keys.content(), storage.nodes(), basis.ids());
     Millrace cluster =
-        gateway.add(new GatewayMillrace(files, admin, membership(), network.links()::context));
+        gateway.add(
+            new GatewayMillrace(files, plans, admin, membership(), network.links()::context));
     Listeners listeners = basis.listeners();
     Addresses own = listeners.addresses();
     String host = listeners.apiBind().equals(listeners.bind()) ? own.host() : listeners.apiBind();

@@ -3,7 +3,6 @@ package dev.millrace.node;
 import dev.millrace.model.cluster.NodeUsage;
 import dev.millrace.net.ChunkService;
 import dev.millrace.net.ClusterView;
-import dev.millrace.net.StorageNodes;
 import dev.millrace.net.storage.ChunkRoutes;
 import dev.millrace.net.storage.ClusterStorageNodes;
 import dev.millrace.node.home.Home;
@@ -19,14 +18,18 @@ import java.util.Optional;
 ///
 /// @param nodes the chunks of all storage nodes, this one included
 record StorageRole(
-    DiskSet diskSet, Disks disks, StorageNodes nodes, ChunkRoutes routes, Scrubber scrubber) {
+    DiskSet diskSet,
+    Disks disks,
+    ClusterStorageNodes nodes,
+    ChunkRoutes routes,
+    Scrubber scrubber) {
   static StorageRole open(NodeBasis basis, Network network, Closing closing) {
     Home home = basis.home();
     ClusterView view = network.membership();
     DiskSet diskSet = new DiskSet(home, basis.config(), basis.ids(), basis.clock());
     Disks disks = closing.add(diskSet.open(true));
     ChunkService own = new StorageNode(home.node(), disks);
-    StorageNodes nodes =
+    ClusterStorageNodes nodes =
         closing.add(
             new ClusterStorageNodes(
                 view, network.peers(), network.links(), Optional.of(own), basis.dataTls()));

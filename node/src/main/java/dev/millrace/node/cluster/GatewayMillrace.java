@@ -7,6 +7,7 @@ import dev.millrace.client.Admin;
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.Plans;
 import dev.millrace.client.remote.MemberApis;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Member;
@@ -27,6 +28,7 @@ public final class GatewayMillrace implements Millrace {
   private static final Duration SILENT_ATTEMPT = Duration.ofSeconds(7);
 
   private final Files files;
+  private final Plans plans;
   private final ClusterView view;
   private final LeaderSearch search;
   private final MemberApis members;
@@ -36,8 +38,13 @@ public final class GatewayMillrace implements Millrace {
   /// @param own administers this node alone
   /// @param contexts for connections to the data ports of members
   public GatewayMillrace(
-      Files files, Admin own, ClusterView view, Function<NodeId, SSLContext> contexts) {
+      Files files,
+      Plans plans,
+      Admin own,
+      ClusterView view,
+      Function<NodeId, SSLContext> contexts) {
     this.files = files;
+    this.plans = plans;
     this.view = view;
     this.search = new LeaderSearch(view);
     this.members = new MemberApis(contexts);
@@ -75,6 +82,11 @@ public final class GatewayMillrace implements Millrace {
   @Override
   public Files files() {
     return files;
+  }
+
+  @Override
+  public Plans plans() {
+    return plans;
   }
 
   @Override
