@@ -20,4 +20,15 @@ public interface Voters {
   void remove(NodeId node);
 
   List<Problem> problems();
+
+  /// The feature format in force. It decides what may be written, so that nodes of an older version
+  /// can read it.
+  int format();
+
+  /// Raises the feature format for good; does nothing when it is that high. The caller has made
+  /// sure that all nodes know it.
+  ///
+  /// @throws dev.millrace.base.MillraceException PRECONDITION_FAILED when the leader does not know
+  ///   it
+  void raiseFormat(int next);
 }

@@ -64,9 +64,16 @@ final class CommandBatcher {
   @GuardedBy("lock")
   private long lastCallId;
 
+  private volatile int format = EntryCodec.FORMAT;
+
   CommandBatcher(Clock clock, Log log) {
     this.clock = clock;
     this.log = log;
+  }
+
+  /// Gives the next entries this format.
+  void writeIn(int next) {
+    format = next;
   }
 
   /// Executes a command: returns when it is durable in the log and was executed.
@@ -164,7 +171,7 @@ final class CommandBatcher {
       entriesInFlight++;
       // The clock's time, even if it is wrong: a restore to a moment compares the times of all
       // entries.
-      PendingEntry entry = new PendingEntry(++lastCallId, clock.currentMillis(), commands);
+      PendingEntry entry = new PendingEntry(++lastCallId, clock.currentMillis(), format, commands);
       syncing = entry;
       return entry;
     }

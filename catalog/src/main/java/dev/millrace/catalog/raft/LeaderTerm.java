@@ -135,7 +135,7 @@ final class LeaderTerm implements Term, CatalogMaster {
   /// Returns when some of the voters are a majority that is still in this term.
   ///
   /// @throws MillraceException NOT_LEADER, UNAVAILABLE
-  void confirmBy(Electorate voters, Predicate<NodeId> counted) {
+  void confirmBy(Electorate voters, Predicate<MasterId> counted) {
     requireLasting();
     Set<MasterId> agreeing = poll(voters, counted, _ -> true);
     requireLasting();
@@ -155,18 +155,18 @@ final class LeaderTerm implements Term, CatalogMaster {
   boolean othersHaveRoom() {
     Electorate voters = replica.electorate();
     return voters.isMajority(
-        poll(voters, node -> !node.equals(replica.self().id().node()), State::hasRoom));
+        poll(voters, voter -> !voter.equals(replica.self().id()), State::hasRoom));
   }
 
   /// The voters that are in this term. Returns as soon as they are a majority.
   private Set<MasterId> poll(
-      Electorate voters, Predicate<NodeId> counted, Predicate<State> condition) {
+      Electorate voters, Predicate<MasterId> counted, Predicate<State> condition) {
     Set<MasterId> agreeing = new HashSet<>();
     Set<MasterId> all = voters.ids();
     BlockingQueue<Optional<MasterId>> answers = new ArrayBlockingQueue<>(all.size());
     int open = 0;
     for (MasterId voter : all) {
-      if (!counted.test(voter.node())) {
+      if (!counted.test(voter)) {
         continue;
       }
       if (voter.equals(replica.self().id())) {

@@ -83,6 +83,18 @@ final class OwnSeat implements AutoCloseable {
     unfit = reason;
   }
 
+  /// Verifies the tables, and retires the copy if they are damaged.
+  void verify(Replica open) {
+    try {
+      open.catalog().verify();
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.CORRUPT_CATALOG) {
+        retire(String.valueOf(e.getMessage()));
+      }
+      throw e;
+    }
+  }
+
   /// Keeps something for a person to read, until the process ends.
   void report(String what) {
     notice = what;

@@ -22,10 +22,12 @@ final class PendingEntry {
 
   private final long callId;
   private final long timeMillis;
+  private final int format;
   private final List<PendingCommand> commands;
 
   /// @param callId unique in this process
-  PendingEntry(long callId, long timeMillis, List<PendingCommand> commands) {
+  PendingEntry(long callId, long timeMillis, int format, List<PendingCommand> commands) {
+    this.format = format;
     this.callId = callId;
     this.timeMillis = timeMillis;
     this.commands = List.copyOf(commands);
@@ -121,7 +123,7 @@ final class PendingEntry {
       own.add(command.command);
       ids.add(command.id);
     }
-    return new EntryCodec.Entry(timeMillis, own, ids);
+    return new EntryCodec.Entry(timeMillis, own, ids, format);
   }
 
   long sizeBytes() {
@@ -137,7 +139,7 @@ final class PendingEntry {
     for (PendingCommand command : commands) {
       encoded.add(command.encoded);
     }
-    return EntryCodec.entry(timeMillis, encoded);
+    return EntryCodec.entry(timeMillis, encoded, format);
   }
 
   /// Gives each caller its outcome.

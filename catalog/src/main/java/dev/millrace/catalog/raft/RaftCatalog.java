@@ -201,6 +201,11 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
     return running().division();
   }
 
+  /// Gives the next entries this format.
+  void writeIn(int format) {
+    batcher.writeIn(format);
+  }
+
   /// Whether the disk has room for ordinary commands.
   boolean hasRoom() {
     return space.hasRoom();

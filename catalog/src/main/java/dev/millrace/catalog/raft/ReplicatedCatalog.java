@@ -6,6 +6,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogBackup;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.Lineage;
+import dev.millrace.catalog.state.CatalogCore;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -125,10 +126,10 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   }
 
   private void beginTerm(Replica replica, long number) {
+    replica.catalog().writeIn(replica.catalog().read(CatalogCore::format));
     LeaderTerm term = new LeaderTerm(replica, number, colleagues, config);
     Seats seats = new Seats(term, colleagues);
-    Ticker steward =
-        new Ticker("master-steward", new Steward(term, seats, colleagues, seat::report)::step);
+    Ticker steward = new Ticker("master-steward", new Steward(term, seats, colleagues, seat)::step);
     LOG.info("event=master-leads term={} lineage={}", number, term.lineage());
     leading = new Leading(term, seats, steward);
     steward.start();
@@ -244,6 +245,16 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
       }
 
       @Override
+      public int format() {
+        return leading().seats().format();
+      }
+
+      @Override
+      public void raiseFormat(int next) {
+        leading().seats().raiseFormat(next);
+      }
+
+      @Override
       public List<Problem> problems() {
         return leading().seats().problems();
       }
@@ -260,14 +271,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
   ///
   /// @throws MillraceException CORRUPT_CATALOG with the file's name, UNAVAILABLE
   public void verify() {
-    try {
-      replica().catalog().verify();
-    } catch (MillraceException e) {
-      if (e.code() == ErrorCode.CORRUPT_CATALOG) {
-        seat.retire(String.valueOf(e.getMessage()));
-      }
-      throw e;
-    }
+    seat.verify(replica());
   }
 
   @Override

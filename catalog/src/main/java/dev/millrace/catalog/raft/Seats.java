@@ -3,6 +3,8 @@ package dev.millrace.catalog.raft;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.catalog.state.CatalogCore;
+import dev.millrace.catalog.state.EntryCodec;
 import dev.millrace.model.Endpoint;
 import dev.millrace.model.Master;
 import dev.millrace.model.MasterId;
@@ -22,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,6 +44,12 @@ final class Seats implements Voters {
   private final Colleagues colleagues;
   private final NodeId self;
   private final Clock clock = Clock.system();
+
+  /// Voters whose nodes got a new incarnation. They may still answer, but are about to end.
+  private final Set<MasterId> leaving = ConcurrentHashMap.newKeySet();
+
+  private final Set<NodeId> renewed = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean renewedTwice = new AtomicBoolean();
   private final AtomicBoolean changing = new AtomicBoolean();
   private final Map<NodeId, Long> removedNanos = new ConcurrentHashMap<>();
 
@@ -52,15 +61,26 @@ final class Seats implements Voters {
   }
 
   /// A name that this node never had: it is made of the index of a new entry.
-  Seat newIncarnation(NodeId node, Endpoint raft) {
+  synchronized Seat newIncarnation(NodeId node, Endpoint raft) {
     applicant(node, raft);
-    term.confirmBy(replica.electorate(), voter -> !voter.equals(node));
+    term.confirmBy(
+        replica.electorate(), voter -> !voter.node().equals(node) && !leaving.contains(voter));
     if (node.equals(self)) {
       handOver();
       throw Colleagues.notLeader();
     }
     term.touch("incarnation");
+    replica.electorate().of(node).ifPresent(voter -> leaving.add(voter.id()));
+    if (!renewed.add(node)) {
+      renewedTwice.set(true);
+    }
     return term.seatOf(new MasterId(node, term.appliedIndex() + 1));
+  }
+
+  /// Whether a master has needed yet another incarnation since the last call. What this leader sent
+  /// it may have been damaged.
+  boolean takeRenewedTwice() {
+    return renewedTwice.getAndSet(false);
   }
 
   /// Makes a master a voter, in place of its earlier incarnation.
@@ -119,12 +139,13 @@ final class Seats implements Voters {
     if (voters.of(node).isEmpty()) {
       return;
     }
+    requireNoChange(changing.get());
     List<Master> rest = voters.without(node);
     if (rest.isEmpty()) {
       throw refused(node, "it is the last one", "add another first, with 'millrace masters add'");
     }
     try {
-      term.confirmBy(new Electorate(rest, List.of()), _ -> true);
+      term.confirmBy(new Electorate(rest, List.of()), voter -> !leaving.contains(voter));
     } catch (MillraceException e) {
       throw e.code() == ErrorCode.UNAVAILABLE
           ? refused(
@@ -134,11 +155,9 @@ final class Seats implements Voters {
           : e;
     }
     if (node.equals(self)) {
-      requireNoChange(changing.get());
       handOver();
       throw Colleagues.notLeader();
     }
-    requireNoChange(changing.get());
     removedNanos.put(node, clock.nanoTime());
     change(voters, rest);
   }
@@ -216,6 +235,24 @@ final class Seats implements Voters {
                   voter, false, known.answers(), Math.max(0, committed - known.matchIndex())));
     }
     return all;
+  }
+
+  @Override
+  public int format() {
+    term.confirm();
+    return replica.catalog().read(CatalogCore::format);
+  }
+
+  @Override
+  public synchronized void raiseFormat(int next) {
+    if (next > EntryCodec.FORMAT) {
+      throw refused(self, "it does not know format " + next, "upgrade it first");
+    }
+    if (next > format()) {
+      replica.catalog().writeIn(next);
+      term.touch("format");
+      LOG.info("event=format-raised format={}", next);
+    }
   }
 
   @Override

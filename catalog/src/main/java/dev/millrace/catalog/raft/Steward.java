@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,21 +28,20 @@ final class Steward {
   private final Replica replica;
   private final Seats seats;
   private final Colleagues colleagues;
-  private final Consumer<String> report;
+  private final OwnSeat seat;
 
   /// For how many steps each follower that lacks entries has been as it is.
   private final Map<Replica.Follower, Integer> stalled = new HashMap<>();
 
   private int stepsWithoutRole;
-  private long damagedIndex = -1;
+  private boolean logWasDamaged;
 
-  /// @param report hears what a person should know
-  Steward(LeaderTerm term, Seats seats, Colleagues colleagues, Consumer<String> report) {
+  Steward(LeaderTerm term, Seats seats, Colleagues colleagues, OwnSeat seat) {
     this.term = term;
     this.replica = term.replica();
     this.seats = seats;
     this.colleagues = colleagues;
-    this.report = report;
+    this.seat = seat;
   }
 
   void step() {
@@ -51,8 +49,12 @@ final class Steward {
       return;
     }
     seats.forgetRemovals();
+    if (seats.takeRenewedTwice()) {
+      seat.verify(replica);
+      replica.catalog().checkpoint();
+    }
     helpLaggards();
-    if (damagedIndex >= 0 || (!replica.catalog().hasRoom() && term.othersHaveRoom())) {
+    if (logWasDamaged || (!replica.catalog().hasRoom() && term.othersHaveRoom())) {
       seats.handOver();
     }
     unseatFormerMasters();
@@ -78,8 +80,8 @@ final class Steward {
   /// The tables hold what the entry did. A checkpoint replaces it, here and for the follower.
   private void dropDamagedLog(long index) {
     LOG.warn("event=master-log-damaged entry={}", index);
-    report.accept("its log was damaged at entry " + index + ", and a checkpoint has replaced it");
-    damagedIndex = index;
+    seat.report("its log was damaged at entry " + index + ", and a checkpoint has replaced it");
+    logWasDamaged = true;
     replica.catalog().checkpoint();
   }
 

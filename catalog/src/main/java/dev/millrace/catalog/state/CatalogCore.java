@@ -39,6 +39,12 @@ public final class CatalogCore {
     return new Rows(view).last(Rows.Counter.TIME);
   }
 
+  /// The feature format in force: the highest that an entry had, or the newest when none is noted.
+  public static int format(CatalogView view) {
+    long noted = new Rows(view).last(Rows.Counter.FORMAT);
+    return noted == 0 ? EntryCodec.FORMAT : Math.toIntExact(noted);
+  }
+
   /// No version, no job and no entry of the catalog is later than this identifier.
   public static Id128 lastId(CatalogView view) {
     return new Rows(view).lastId();
@@ -54,6 +60,10 @@ public final class CatalogCore {
     }
     Overlay overlay = new Overlay(tables);
     long timeMillis = time(entry, overlay);
+    if (entry.format() >= EntryCodec.FORMAT_IDS
+        && entry.format() > new Rows(overlay).last(Rows.Counter.FORMAT)) {
+      overlay.put(Table.META, Rows.Counter.FORMAT.key(), Keys.number(entry.format()));
+    }
     Replay replay = new Replay(overlay, entry.format());
     Sessions sessions = new Sessions(overlay);
     List<Outcome> outcomes = new ArrayList<>(entry.commands().size());

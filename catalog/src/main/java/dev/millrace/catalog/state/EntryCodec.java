@@ -35,8 +35,12 @@ public final class EntryCodec {
   /// From this format on commands have ids, and volumes have epochs.
   static final int FORMAT_IDS = 5;
 
-  /// What is written; older ones are read and executed as they were.
-  public static final int FORMAT = FORMAT_IDS;
+  /// From this format on there are the commands of a cluster.
+  static final int FORMAT_CLUSTER = 6;
+
+  /// The newest format; older ones are read and executed as they were. A cluster writes the one
+  /// that is in force there, see [CatalogCore#format].
+  public static final int FORMAT = FORMAT_CLUSTER;
 
   private EntryCodec() {}
 
@@ -47,11 +51,16 @@ public final class EntryCodec {
 
   /// An entry of commands that are encoded already; the bytes of a `LogEntry`.
   public static byte[] entry(long timeMillis, List<byte[]> commands) {
+    return entry(timeMillis, commands, FORMAT);
+  }
+
+  /// The same in a format that may be older.
+  public static byte[] entry(long timeMillis, List<byte[]> commands, int format) {
     int size = CodedOutputStream.computeUInt64Size(LogEntry.TIME_MILLIS_FIELD_NUMBER, timeMillis);
     for (byte[] command : commands) {
       size += CodedOutputStream.computeByteArraySize(LogEntry.COMMANDS_FIELD_NUMBER, command);
     }
-    size += CodedOutputStream.computeUInt32Size(LogEntry.FORMAT_FIELD_NUMBER, FORMAT);
+    size += CodedOutputStream.computeUInt32Size(LogEntry.FORMAT_FIELD_NUMBER, format);
     byte[] entry = new byte[size];
     CodedOutputStream out = CodedOutputStream.newInstance(entry);
     try {
@@ -59,7 +68,7 @@ public final class EntryCodec {
       for (byte[] command : commands) {
         out.writeByteArray(LogEntry.COMMANDS_FIELD_NUMBER, command);
       }
-      out.writeUInt32(LogEntry.FORMAT_FIELD_NUMBER, FORMAT);
+      out.writeUInt32(LogEntry.FORMAT_FIELD_NUMBER, format);
       out.checkNoSpaceLeft();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -45,7 +45,8 @@ final class Rows {
     VOLUME,
     SEQUENCE,
     TIME,
-    SESSION;
+    SESSION,
+    FORMAT;
 
     byte[] key() {
       return switch (this) {
@@ -53,6 +54,7 @@ final class Rows {
         case VOLUME -> "counter.volume".getBytes(UTF_8);
         case SEQUENCE -> "counter.sequence".getBytes(UTF_8);
         case TIME -> "counter.time".getBytes(UTF_8);
+        case FORMAT -> "counter.format".getBytes(UTF_8);
         case SESSION -> "counter.session".getBytes(UTF_8);
       };
     }

@@ -30,7 +30,7 @@ final class CatalogStateMachineTest {
             _ -> {},
             _ -> {},
             _ -> {});
-    PendingEntry entry = new PendingEntry(7, 1, List.of());
+    PendingEntry entry = new PendingEntry(7, 1, CatalogFolder.FORMAT, List.of());
     machine.expect(entry);
     assertThat(machine.startTransaction(request(self, 7)).getStateMachineContext()).isSameAs(entry);
     assertThat(machine.startTransaction(request(ClientId.randomId(), 7)).getStateMachineContext())

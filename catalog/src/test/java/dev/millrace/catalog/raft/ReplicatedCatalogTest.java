@@ -7,15 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
+import dev.millrace.catalog.CatalogBackup;
 import dev.millrace.catalog.raft.TestMasters.Node;
+import dev.millrace.catalog.state.EntryCodec;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.MasterId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
-import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Term;
+import dev.millrace.net.Voters;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ReplicatedCatalogTest {
-  private static final Duration LONG = Duration.ofMinutes(1);
+  private static final Duration LONG = Duration.ofSeconds(20);
 
   @AutoClose private final TestMasters masters;
 
@@ -84,7 +86,7 @@ final class ReplicatedCatalogTest {
 
   @Test
   void aLeaderThatStopsHandsOverAndCommandsOfItsTermStayOutOfTheLog() {
-    masters.electionTimeout = Duration.ofMinutes(10); // no one would be elected in this test's time
+    masters.electionTimeout = LONG;
     Node first = masters.found(3);
     long term = first.terms.getLast().number();
     CommandId id = new CommandId(new Id128(0, 7), 1, 1);
@@ -94,6 +96,7 @@ final class ReplicatedCatalogTest {
         () -> masters.followers().getFirst().catalog().execute(id, bucket("late"), LONG));
 
     first.stop();
+    assertThat(masters.running()).anyMatch(node -> node.replica().term() > term);
 
     Node second = masters.leader();
     assertFails(
@@ -111,10 +114,10 @@ final class ReplicatedCatalogTest {
     silent.kill();
     Node needed = masters.running().getLast();
     await(() -> assertFails(ErrorCode.PRECONDITION_FAILED, "no majority", () -> remove(needed)));
-    awaitProblem(silent.id.brief() + " does not answer");
+    masters.awaitProblem(silent.id.brief() + " does not answer");
 
     silent.enter(Role.STORAGE);
-    awaitProblem("two masters are worse than one");
+    masters.awaitProblem("two masters are worse than one");
 
     Node leader = masters.leader();
     await(() -> remove(leader));
@@ -139,7 +142,7 @@ final class ReplicatedCatalogTest {
     masters.awaitAgreement();
     masters.client.execute(bucket("fits"));
     await(() -> assertThat(masters.leader()).isNotEqualTo(full));
-    awaitProblem(full.id.brief() + " is full");
+    masters.awaitProblem(full.id.brief() + " is full");
 
     masters.running().stream().filter(node -> !node.equals(full)).forEach(this::fill);
     masters.awaitAgreement();
@@ -150,6 +153,37 @@ final class ReplicatedCatalogTest {
     assertThat(TestMasters.eventually(full::buckets)).doesNotContain("fits", "refused");
   }
 
+  @Test
+  void aNewerVersionWritesTheOlderFormatUntilItIsRaised() {
+    int older = CatalogFolder.FORMAT - 1;
+    Node first = masters.add();
+    try (RaftCatalog embedded = RaftCatalog.open(first.config)) {
+      embedded.writeIn(older);
+      embedded.execute(bucket("files"));
+    }
+    CatalogFolder.found(first.config);
+    first.start();
+    masters.client.execute(bucket("before"));
+    Voters voters = first.catalog().voters();
+    assertThat(voters.format()).isEqualTo(older);
+    assertThat(formatOfLastEntry(first)).isEqualTo(older);
+
+    assertFails(ErrorCode.PRECONDITION_FAILED, "upgrade it", () -> voters.raiseFormat(older + 2));
+    voters.raiseFormat(older + 1);
+    voters.raiseFormat(older);
+    first.stop();
+    first.start();
+    masters.client.execute(bucket("after"));
+    assertThat(formatOfLastEntry(first)).isEqualTo(older + 1);
+  }
+
+  private static int formatOfLastEntry(Node node) {
+    var since =
+        (CatalogBackup.Since.Entries)
+            node.catalog().entriesSince(node.replica().appliedIndex() - 1, 1);
+    return EntryCodec.read(since.entries().getLast().body().toArray()).format();
+  }
+
   private void fill(Node node) {
     node.stop();
     node.config = node.config.withFreeReserve(Long.MAX_VALUE / 2);
@@ -158,12 +192,5 @@ final class ReplicatedCatalogTest {
 
   private void remove(Node node) {
     masters.leader().catalog().voters().remove(node.id);
-  }
-
-  private void awaitProblem(String text) {
-    await(() ->
-        assertThat(masters.leader().catalog().voters().problems())
-            .map(Problem::what)
-            .anyMatch(what -> what.contains(text)));
   }
 }

@@ -217,7 +217,7 @@ final class TestMasters implements AutoCloseable {
     for (int i = 1; i < voters; i++) {
       add().start();
     }
-    awaitAgreement();
+    awaitSeats();
     return leader();
   }
 
@@ -246,21 +246,49 @@ final class TestMasters implements AutoCloseable {
     return running().stream().filter(node -> !node.equals(leader)).toList();
   }
 
-  /// Waits until all that run are voters and have the same tables.
-  void awaitAgreement() {
+  /// Waits until all that run are voters.
+  void awaitSeats() {
     await(() -> {
       Replica leader = leader().replica();
+      assertThat(leader.electorate().previous()).isEmpty();
       assertThat(leader.commitIndex())
           .isGreaterThanOrEqualTo(
               leader.catalog().division().raft().getRaftConf().getLogEntryIndex());
-      assertThat(leader.electorate().previous()).isEmpty();
       for (Node node : running()) {
         assertThat(leader.electorate().current()).contains(node.replica().self());
-        assertThat(node.replica().appliedIndex()).isEqualTo(leader.commitIndex());
-        assertThat(CatalogFolders.dump(node.replica().catalog()).hashCode())
-            .isEqualTo(CatalogFolders.dump(leader.catalog()).hashCode());
+        assertThat(node.replica().electorate()).isEqualTo(leader.electorate());
       }
     });
+  }
+
+  /// Waits until all that run are voters and have the same tables.
+  void awaitAgreement() {
+    awaitSeats();
+    await(() -> {
+      assertThat(running().stream().map(node -> node.replica().appliedIndex()))
+          .containsOnly(leader().replica().commitIndex());
+      assertThat(
+              running().stream()
+                  .map(node -> CatalogFolders.dump(node.replica().catalog()))
+                  .distinct()
+                  .count())
+          .isOne();
+    });
+  }
+
+  /// Adds a bucket that all that run must get.
+  void assertWorking(String name) {
+    client.execute(bucket(name));
+    awaitAgreement();
+    for (Node node : running()) {
+      assertThat(eventually(node::buckets)).contains("files", name);
+    }
+  }
+
+  void awaitProblem(String text) {
+    await(() ->
+        assertThat(leader().catalog().voters().problems())
+            .anyMatch(problem -> problem.what().contains(text)));
   }
 
   /// Repeats checks until they pass.
