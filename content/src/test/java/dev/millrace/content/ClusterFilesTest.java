@@ -21,6 +21,7 @@ import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Volume;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.net.BufferPool;
 import dev.millrace.net.VolumeLease;
 import dev.millrace.net.storage.RemoteLeases;
 import dev.millrace.testkit.SettableClock;
@@ -35,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -126,11 +128,13 @@ final class ClusterFilesTest {
     ObjectInfo version = put(PUT, bytes);
     // One run makes two requests at most. Those of the first run pass, then four must meet.
     AtomicInteger requests = new AtomicInteger();
+    AtomicLong mostLent = new AtomicLong();
     CountDownLatch met = new CountDownLatch(4);
     for (ChunkCluster.Store store : holders(version)) {
       store
           .chunks()
           .beforeRead(_ -> {
+            mostLent.accumulateAndGet(cluster.content.buffersLentBytes(), Math::max);
             if (requests.incrementAndGet() > 2) {
               met.countDown();
               Waits.uninterrupted(met::await);
@@ -139,6 +143,7 @@ final class ClusterFilesTest {
     }
     ReadStats stats = assertReads(version, bytes);
     assertThat(stats.bytesByNode()).hasSize(2);
+    assertThat(mostLent).hasValueGreaterThan(4L * BufferPool.Size.MEDIUM.bytes());
     assertThat(stats.bytesByNode().values().stream().mapToLong(Long::longValue).sum())
         .isEqualTo(SealedChunk.sealedLength(bytes.length));
   }
