@@ -140,15 +140,23 @@ class Node:
         self.log.close()
 
     def cpu(self):
-        """CPU seconds of the node and of its ended children."""
-        text = pathlib.Path(f"/proc/{self.pid}/stat").read_text()
-        fields = text.rpartition(")")[2].split()
-        return sum(map(int, fields[11:15])) / TICKS
+        return cpu_of(self.pid)
 
     def resident_bytes(self):
-        """Resident bytes now."""
-        text = pathlib.Path(f"/proc/{self.pid}/status").read_text()
-        return int(re.search(r"VmRSS:\s+(\d+) kB", text)[1]) * 1024
+        return resident_bytes_of(self.pid)
+
+
+def cpu_of(pid):
+    """CPU seconds of a process and of its ended children."""
+    text = pathlib.Path(f"/proc/{pid}/stat").read_text()
+    fields = text.rpartition(")")[2].split()
+    return sum(map(int, fields[11:15])) / TICKS
+
+
+def resident_bytes_of(pid):
+    """Resident bytes of a process now."""
+    text = pathlib.Path(f"/proc/{pid}/status").read_text()
+    return int(re.search(r"VmRSS:\s+(\d+) kB", text)[1]) * 1024
 
 
 def largest_heap_bytes(gc_log):
