@@ -16,6 +16,7 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.util.FileSize;
 import dev.millrace.base.ByteUnits;
 import java.nio.file.Path;
+import java.util.logging.LogManager;
 import org.slf4j.LoggerFactory;
 
 /// Configures Logback in code, so that no XML is parsed at the start. Nothing is written until a
@@ -60,7 +61,12 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     attach(context, "file", file);
   }
 
-  /// Also writes lines to standard error.
+  /// Silences `java.util.logging`, by which gRPC writes to standard error. Ratis reports its failures.
+public static void silenceJdkLogging() {
+LogManager.getLogManager().reset();
+}
+
+/// Also writes lines to standard error.
   public static void toStandardError() {
     ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
     console.setTarget("System.err");
