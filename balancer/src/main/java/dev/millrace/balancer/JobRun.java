@@ -297,6 +297,19 @@ final class JobRun {
             .noneMatch(how -> how.kind() == FailureKind.FINAL || how.kind() == FailureKind.LOST);
   }
 
+  /// The result of a task for a reader of the answer, once the catalog has it. Until then another
+  /// balancer could compute other bytes in its place, and the reader would join two answers.
+  Optional<TaskResult> readable(int task) {
+    return stage.result(task).filter(result -> ended() || !unrecorded.mayLack(result));
+  }
+
+  /// Has a finished task recorded at once, because a reader waits for it.
+  ///
+  /// @return whether that is news for the driver
+  boolean hurry(int task) {
+    return stage.result(task).isPresent() && unrecorded.hurry();
+  }
+
   /// What would be recorded if the node stopped now.
   List<TaskResult> batch() {
     return unrecorded.batch();

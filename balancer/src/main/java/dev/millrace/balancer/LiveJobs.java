@@ -253,19 +253,19 @@ final class LiveJobs implements AutoCloseable {
     });
   }
 
-  /// The result of a task of the present stage when it is finished; absent when there is no such
+  /// The result of a task of the present stage when it is recorded; absent when there is no such
   /// task, or the job stops before.
   Optional<TaskResult> awaitResult(LiveJob live, int task) {
     return locked(jobs -> {
       JobRun run = live.run;
-      while (run.stage().result(task).isEmpty()
-          && task < run.stage().tasks()
-          && !run.stopping()
-          && !run.ended()) {
+      while (run.readable(task).isEmpty() && task < run.stage().tasks() && !run.ended()) {
         requireOpen(jobs);
+        if (run.hurry(task)) {
+          live.changed.signalAll();
+        }
         awaitChange(live, Long.MAX_VALUE);
       }
-      return run.stage().result(task);
+      return run.readable(task);
     });
   }
 

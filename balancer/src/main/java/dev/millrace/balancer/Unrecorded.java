@@ -21,6 +21,8 @@ final class Unrecorded {
 
   private final List<TaskResult> results = new ArrayList<>();
   private long sinceNanos;
+  private boolean awaited;
+  private boolean dropped;
 
   void add(TaskResult result, long now) {
     if (results.isEmpty()) {
@@ -35,7 +37,22 @@ final class Unrecorded {
 
   /// Whether a batch should be recorded now.
   boolean due(long now) {
-    return results.size() >= TASKS || (!results.isEmpty() && now - sinceNanos >= NANOS);
+    return results.size() >= TASKS
+        || (!results.isEmpty() && (awaited || now - sinceNanos >= NANOS));
+  }
+
+  /// Whether the catalog may lack this result.
+  boolean mayLack(TaskResult result) {
+    return dropped || results.contains(result);
+  }
+
+  /// Makes the next batch due at once.
+  ///
+  /// @return false when that was asked for before
+  boolean hurry() {
+    boolean first = !awaited;
+    awaited = true;
+    return first;
   }
 
   /// The first of them, as many as are recorded at once.
@@ -56,11 +73,13 @@ final class Unrecorded {
   /// The first `count` are in the catalog.
   void recorded(int count, long now) {
     results.subList(0, count).clear();
+    awaited = false;
     sinceNanos = now;
   }
 
   /// They will not be recorded: what their tasks wrote is swept later.
   void drop() {
     results.clear();
+    dropped = true;
   }
 }

@@ -446,6 +446,21 @@ final class JobRunTest {
   }
 
   @Test
+  void aReaderGetsAPieceOnlyWhenItIsRecordedAndDoesNotWaitForABatch() {
+    List<Piece> pieces = List.of(new Piece(0, 0, 1), new Piece(1, 1, 1));
+    JobRun run =
+        new JobRun(job(JobState.ACCEPTED), new Combine.ConcatenateInOrder(), pieces, List.of(), 0);
+    run.started(0, 0);
+    assertThat(run.hurry(0)).isFalse();
+    run.finished(result(pieces.getFirst()), 0);
+    assertThat(run.readable(0)).isEmpty();
+    assertThat(run.hurry(0)).isTrue();
+    assertThat(run.duty(0)).isEqualTo(new Duty.Save(run.batch()));
+    run.recorded(1, 0);
+    assertThat(run.readable(0)).isPresent();
+  }
+
+  @Test
   void aPieceThatFailsForAWhileIsTriedLaterAndNotForEver() {
     List<Piece> pieces = List.of(new Piece(0, 0, 1));
     JobRun run =

@@ -45,7 +45,7 @@ final class ClusterService {
     Enlisting enlisting = new Enlisting(home, request, clock);
     enlisting.run(line -> UpService.say(terminal, line));
     LogSetup.toStandardError();
-LogSetup.silenceJdkLogging();
+    LogSetup.silenceJdkLogging();
     try (var _ = terminal.interrupts().on(this::stop);
         ClusterNode node = ClusterNode.open(enlisting.basis(), enlisting.settings(), this::refuse);
         var _ = node.membership().onChange(news::release)) {

@@ -61,12 +61,13 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     attach(context, "file", file);
   }
 
-  /// Silences `java.util.logging`, by which gRPC writes to standard error. Ratis reports its failures.
-public static void silenceJdkLogging() {
-LogManager.getLogManager().reset();
-}
+  /// Silences `java.util.logging`, by which gRPC writes to standard error. Ratis reports its
+  /// failures.
+  public static void silenceJdkLogging() {
+    LogManager.getLogManager().reset();
+  }
 
-/// Also writes lines to standard error.
+  /// Also writes lines to standard error.
   public static void toStandardError() {
     ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
     console.setTarget("System.err");

@@ -1,19 +1,31 @@
 package dev.millrace.system.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.millrace.base.Waits;
 import dev.millrace.node.home.GatewayList;
 import dev.millrace.system.process.Cli;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Files;
 
 /// A home with files becomes the first node of a cluster, and is killed at each step of that.
 final class BirthTest {
-  private static final List<String> FOUND = List.of("up", "--cluster", "--port", "0", "--set", "cluster.control-port=0", "--set", "cluster.data-port=0", "--set", "cluster.raft-port=0");
+  private static final List<String> FOUND =
+      List.of(
+          "up",
+          "--cluster",
+          "--port",
+          "0",
+          "--set",
+          "cluster.control-port=0",
+          "--set",
+          "cluster.data-port=0",
+          "--set",
+          "cluster.raft-port=0");
 
   @TempDir Path work;
 
@@ -24,11 +36,14 @@ final class BirthTest {
     Cluster.ends(cli, 0, "mb", "lab");
     Cluster.ends(cli, 0, "put", files + "/", "lab/");
     assertThat(Cluster.ends(cli, 1, "up", "--join", "mrj1:x")).contains("store of its own");
-    assertThat(Cluster.ends(cli, 1, "up", "--cluster", "--roles", "storage")).contains("needs the roles");
+    assertThat(Cluster.ends(cli, 1, "up", "--cluster", "--roles", "storage"))
+        .contains("needs the roles");
 
     for (String step : List.of("cluster/node-keys", "cluster/map", "cluster/founding", "token")) {
       try (Server node = new Server("birth", cli, FOUND)) {
-        while (node.runs() && !Files.exists(cli.home().resolve(step)) && !node.output().contains("listens on")) {
+        while (node.runs()
+            && !Files.exists(cli.home().resolve(step))
+            && !node.output().contains("listens on")) {
           Waits.pause("birth", Duration.ofMillis(1));
         }
         assertThat(node.runs()).as(node.output()).isTrue();

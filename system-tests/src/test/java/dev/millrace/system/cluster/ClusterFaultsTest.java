@@ -20,6 +20,7 @@ import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.testkit.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +34,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -98,6 +100,32 @@ final class ClusterFaultsTest {
     Collections.sort(gaps);
     System.out.println(
         "gaps between writes, in ms, with T = " + Cluster.ELECTION_MILLIS + " ms: " + gaps);
+  }
+
+  /// The bytes of `gzip` depend on where the input is cut, and the next leader may cut elsewhere.
+  @Test
+  void theReaderOfAJobGetsOneAnswerAlthoughItsLeaderIsKilled() throws Exception {
+    Machine leader = machines.leader();
+    Process run =
+        machines
+            .others(leader)
+            .getFirst()
+            .cli()
+            .start(
+                "run",
+                "--unsandboxed",
+                "--split",
+                "bytes",
+                "--exec",
+                "sleep 2; gzip",
+                "mr://lab/files/large");
+    try (InputStream answer = new GZIPInputStream(run.getInputStream())) {
+      leader.kill();
+      assertThat(answer).hasBinaryContent(Files.readAllBytes(files.resolve("large")));
+      assertThat(run.waitFor()).isZero();
+    } finally {
+      run.destroyForcibly();
+    }
   }
 
   @Test
