@@ -25,7 +25,11 @@ final class CatalogRepairCommand implements Command {
             "restore: the state at this time, such as 2026-11-21T08:30:00 or"
                 + " 2026-11-21T07:30:00Z",
             "--to")
-        .flag("rebuild: even if the catalog is complete, or there is a copy of it", "--force")
+        .flag("restore: at a master of a cluster, from all nodes, which must run", "--cluster")
+        .flag(
+            "rebuild: even if the catalog is complete, or there is a copy of it"
+                + "; restore --cluster: even if nodes do not answer",
+            "--force")
         .words(
             "restore|rebuild|undo [NAME]",
             1,
@@ -46,9 +50,13 @@ final class CatalogRepairCommand implements Command {
       throw new UsageException(
           "--to works only with restore, because only copies have a history: leave it out");
     }
-    if (!what.equals("rebuild") && arguments.flag("--force")) {
+    boolean cluster = arguments.flag("--cluster");
+    if (cluster && !what.equals("restore")) {
+      throw new UsageException("--cluster works only with restore: leave it out");
+    }
+    if (!what.equals("rebuild") && !cluster && arguments.flag("--force")) {
       throw new UsageException(
-          "--force works only with rebuild, because the others lose nothing: leave it out");
+          "--force works only with rebuild and with restore --cluster: leave it out");
     }
     Optional<String> name =
         arguments.words().size() > 1 ? Optional.of(arguments.word(1)) : Optional.empty();
@@ -59,7 +67,12 @@ final class CatalogRepairCommand implements Command {
         session,
         switch (what) {
           case "restore" ->
-              session.access().restoreCatalog(session.home(), upTo, session.waiting());
+              cluster
+                  ? session
+                      .access()
+                      .restoreCluster(
+                          session.home(), upTo, arguments.flag("--force"), session.waiting())
+                  : session.access().restoreCatalog(session.home(), upTo, session.waiting());
           case "rebuild" ->
               session
                   .access()

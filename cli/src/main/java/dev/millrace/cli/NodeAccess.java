@@ -87,6 +87,12 @@ public interface NodeAccess {
   /// @param upTo restores the state at this moment; absent for the newest state
   CatalogReport restoreCatalog(Path home, Optional<Instant> upTo, Waiting waiting);
 
+  /// The same for a cluster, at the home of a master. The other nodes must run. PRECONDITION_FAILED
+  /// when a master still has a catalog.
+  ///
+  /// @param forced whether to go on without nodes that do not answer. Otherwise this is UNAVAILABLE
+  CatalogReport restoreCluster(Path home, Optional<Instant> upTo, boolean forced, Waiting waiting);
+
   /// Rebuilds the catalog from the chunks alone; no node may run. HOME_IN_USE, KEY_MISSING.
   ///
   /// @param forced whether to rebuild even if the catalog is complete or there is a copy of it.

@@ -173,6 +173,12 @@ final class Shell implements NodeAccess {
   }
 
   @Override
+  public CatalogReport restoreCluster(
+      Path home, Optional<Instant> upTo, boolean forced, Waiting waiting) {
+    return restoreCatalog(home, upTo, waiting);
+  }
+
+  @Override
   public CatalogReport rebuildCatalog(Path home, boolean forced, Waiting waiting) {
     serverCalls.add(forced);
     return new CatalogReport(

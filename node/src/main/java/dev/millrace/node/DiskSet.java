@@ -95,6 +95,13 @@ final class DiskSet {
     }
   }
 
+  /// Makes a disk for temporary copies of other nodes' chunks. Their volumes may be of any size.
+  Disks scratch(Path folder) {
+    StoreOptions options =
+        new StoreOptions(ByteUnits.TIB, SEGMENT_BYTES, options().headRoomBytes());
+    return new Disks(List.of(DiskStore.openOrCreate(folder, home.node(), options, ids, clock)));
+  }
+
   /// Adds a disk and remembers it.
   DiskInfo add(Disks disks, String path) {
     Path folder = HomeDisks.made(path);

@@ -99,6 +99,14 @@ final class HomeAccess implements NodeAccess {
   }
 
   @Override
+  public CatalogReport restoreCluster(
+      Path home, Optional<Instant> upTo, boolean forced, Waiting waiting) {
+    try (Home own = HomeEntry.own(home, waiting)) {
+      return new ClusterRestore(own, clock).run(upTo, forced);
+    }
+  }
+
+  @Override
   public CatalogReport rebuildCatalog(Path home, boolean forced, Waiting waiting) {
     try (RecoverySession session = RecoverySession.over(HomeEntry.own(home, waiting), clock)) {
       return session.rebuild(forced);

@@ -53,24 +53,27 @@ final class RecoverySession implements AutoCloseable {
         closing.add(
             new DiskSet(home, ConfigReader.read(home.folder().resolve("millrace.toml")), ids, clock)
                 .open(false));
+    this.parts = parts(home, disks, keys, clock, closing);
+  }
+
+  /// The parts for a restore from these disks.
+  static RecoveryParts parts(
+      Home home, Disks disks, MasterKeys keys, Clock clock, Closing closing) {
+    SecureRandom random = new SecureRandom();
+    IdSource ids = new IdSource(clock, random);
     StorageNodes nodes = new LocalStorageNodes(new StorageNode(home.node(), disks));
     VolumeService volumes = new StorageVolumes(home.node(), disks, nodes);
-    this.parts =
-        new RecoveryParts(
-            home.node(),
-            disks,
-            new RecoveryCodec(keys),
-            catalog ->
-                closing.add(
-                    new SealedContentStore(
-                        catalog,
-                        nodes,
-                        new OpenVolumes(catalog, List.of(volumes), random),
-                        keys,
-                        ids)),
-            home.catalog(),
-            clock,
-            ids);
+    return new RecoveryParts(
+        home.node(),
+        disks,
+        new RecoveryCodec(keys),
+        catalog ->
+            closing.add(
+                new SealedContentStore(
+                    catalog, nodes, new OpenVolumes(catalog, List.of(volumes), random), keys, ids)),
+        home.catalog(),
+        clock,
+        ids);
   }
 
   /// Uses an open home, and closes it at the end.
@@ -91,6 +94,27 @@ final class RecoverySession implements AutoCloseable {
 
   CatalogReport restore(Optional<Instant> upTo) {
     CatalogRecovery.Restored restored = new CatalogRecovery(parts).restore(upTo);
+    List<String> notes = notes(restored);
+    notes.add(kept);
+    time.noteDaily();
+    return new CatalogReport(
+        figures(restored),
+        notes,
+        restored.lacking().stream()
+            .map(why ->
+                "catalog: not everything that was copied could be restored: "
+                    + why
+                    + ": keep the volumes, and run 'millrace catalog undo' if the other catalog"
+                    + " was better")
+            .toList());
+  }
+
+  static List<Figure> figures(CatalogRecovery.Restored restored) {
+    return List.of(new Figure("changes after the checkpoint", restored.entries()));
+  }
+
+  /// A list to which the caller may add.
+  static List<String> notes(CatalogRecovery.Restored restored) {
     List<String> notes = new ArrayList<>();
     notes.add(
         "the catalog has the state of "
@@ -106,18 +130,7 @@ final class RecoverySession implements AutoCloseable {
               + " shows the result, and another --to may give a better one");
     }
     restored.passedOver().forEach(why -> notes.add("not needed: " + why));
-    notes.add(kept);
-    time.noteDaily();
-    return new CatalogReport(
-        List.of(new Figure("changes after the checkpoint", restored.entries())),
-        notes,
-        restored.lacking().stream()
-            .map(why ->
-                "catalog: not everything that was copied could be restored: "
-                    + why
-                    + ": keep the volumes, and run 'millrace catalog undo' if the other catalog"
-                    + " was better")
-            .toList());
+    return notes;
   }
 
   CatalogReport rebuild(boolean forced) {

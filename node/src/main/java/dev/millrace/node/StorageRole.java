@@ -6,6 +6,7 @@ import dev.millrace.net.ClusterView;
 import dev.millrace.net.storage.ChunkRoutes;
 import dev.millrace.net.storage.ClusterStorageNodes;
 import dev.millrace.node.home.Home;
+import dev.millrace.node.recovery.RestoreSource;
 import dev.millrace.storage.StorageDuty;
 import dev.millrace.storage.StorageNode;
 import dev.millrace.storage.upkeep.Scrubber;
@@ -35,6 +36,7 @@ record StorageRole(
                 view, network.peers(), network.links(), Optional.of(own), basis.dataTls()));
     ChunkRoutes routes = closing.add(new ChunkRoutes(own, view, network.peers(), basis.dataTls()));
     network.port().serveChunks(routes);
+    closing.add(new RestoreSource(view, disks, home.catalog()).serve(network.procedures()));
     var settings =
         new StorageDuty.Settings(
             new Scrubber.Schedule(

@@ -10,17 +10,25 @@ import dev.millrace.net.ClusterView;
 import dev.millrace.net.Registration;
 import dev.millrace.net.peer.DataLinks;
 import dev.millrace.net.peer.LeaderSearch;
+import dev.millrace.net.peer.NetworkPeers;
 import dev.millrace.net.peer.Peers;
+import dev.millrace.net.peer.Procedures;
 import dev.millrace.net.trust.Credential;
 import dev.millrace.net.trust.Der;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.net.trust.OwnKey;
+import dev.millrace.net.trust.PeerTrust;
 import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.seal.MasterKeys;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// Makes calls in the name of a member from another process, with the certificate and the map in
-/// its folder. It changes nothing there, and the member may run or not. Thread-safe.
+/// its folder. The member may run or not. Thread-safe.
 public final class StandIn implements ClusterView, Peers, AutoCloseable {
   private final Path folder;
   private final Clock clock;
@@ -35,6 +43,11 @@ public final class StandIn implements ClusterView, Peers, AutoCloseable {
   ///
   /// @throws MillraceException PRECONDITION_FAILED when the folder is not a member's; CORRUPT_DATA
   public StandIn(Path folder, Clock clock) {
+    this(folder, clock, (root, admitted) -> new PeerTrust(root, clock, admitted));
+  }
+
+  private StandIn(
+      Path folder, Clock clock, BiFunction<X509Certificate, Predicate<Identity>, PeerTrust> trust) {
     if (!Enrollment.isMember(folder)) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
@@ -45,9 +58,35 @@ public final class StandIn implements ClusterView, Peers, AutoCloseable {
     this.map = new KnownMap(folder).map();
     this.key = new OwnKey(credential(folder));
     this.self = Identity.of(key.newest().certificate()).node();
-    this.links =
-        new DataLinks(
-            this, key, Der.certificate(MemberFile.CERTIFICATES.read(folder).root()), clock);
+    X509Certificate root = Der.certificate(MemberFile.CERTIFICATES.read(folder).root());
+    this.links = new DataLinks(this, key, admitted -> trust.apply(root, admitted));
+  }
+
+  /// Stands in for a master whose home the caller has locked, in a cluster that may have had no
+  /// leader for long. It renews that master's certificate, and accepts expired ones of the others.
+  ///
+  /// @throws MillraceException PRECONDITION_FAILED when it is not a master; KEY_WRONG
+  public static StandIn ofStoppedMaster(Path folder, Supplier<MasterKeys> keys, Clock clock) {
+    StandIn master = new StandIn(folder, clock, PeerTrust::ofAnyAge);
+    if (!MemberFile.CERTIFICATES.read(folder).hasSecrets()) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "node " + master.self.brief() + ": it is not a master: use the home of one");
+    }
+    new Papers(folder, clock).certifyAsMaster(keys.get());
+    master.refresh();
+    return master;
+  }
+
+  /// The same calls, except that this process answers those to the member itself.
+  public Peers answering(Procedures own) {
+    return new NetworkPeers(
+        this,
+        own,
+        links,
+        () -> {
+          throw new IllegalStateException("bug: a stand-in has no control port");
+        });
   }
 
   private static Credential credential(Path folder) {

@@ -8,12 +8,15 @@ import dev.millrace.model.Endpoint;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.net.ClusterView;
+import dev.millrace.net.trust.Identity;
 import dev.millrace.net.trust.OwnKey;
 import dev.millrace.net.trust.PeerTrust;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
 
 /// The connections under mutual TLS to the data ports of other members. A connection is made only
@@ -28,34 +31,33 @@ public final class DataLinks implements AutoCloseable {
 
   private final ClusterView view;
   private final OwnKey key;
-  private final X509Certificate root;
-  private final Clock clock;
+  private final Function<Predicate<Identity>, PeerTrust> trust;
   private final Map<NodeId, SSLContext> contexts = new ConcurrentHashMap<>();
   private final Map<NodeId, Pool> pools = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
   /// @param root the cluster's root authority
   public DataLinks(ClusterView view, OwnKey key, X509Certificate root, Clock clock) {
+    this(view, key, admitted -> new PeerTrust(root, clock, admitted));
+  }
+
+  /// @param trust makes the judge of certificates, given who is admitted
+  public DataLinks(ClusterView view, OwnKey key, Function<Predicate<Identity>, PeerTrust> trust) {
     this.view = view;
     this.key = key;
-    this.root = root;
-    this.clock = clock;
+    this.trust = trust;
   }
 
   /// The context for connections to one node. It is kept, so that sessions are resumed.
   public SSLContext context(NodeId node) {
     return contexts.computeIfAbsent(
         node,
-        _ ->
-            key.context(
-                new PeerTrust(root, clock, other -> other.node().equals(node))
-                    .pinnedBy(view::map)));
+        _ -> key.context(trust.apply(other -> other.node().equals(node)).pinnedBy(view::map)));
   }
 
   /// The context of this node's own data port, which takes the members of the map.
   public SSLContext serverContext() {
-    return key.context(
-        new PeerTrust(root, clock, other -> other.isIn(view.map())).pinnedBy(view::map));
+    return key.context(trust.apply(other -> other.isIn(view.map())).pinnedBy(view::map));
   }
 
   Links to(Member member) {

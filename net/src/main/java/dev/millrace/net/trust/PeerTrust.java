@@ -21,6 +21,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -31,25 +32,35 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /// move. There are no revocation lists: a removed node is not admitted any more. Thread-safe.
 public final class PeerTrust extends X509ExtendedTrustManager {
   private final X509Certificate authority;
-  private final Clock clock;
+  private final Function<X509Certificate, Date> moment;
   private final Predicate<Identity> admitted;
   private final BiPredicate<NodeId, Bytes> hasKey;
 
   /// @param authority whose certificates are good, directly or by an authority below it
   /// @param admitted asked at each handshake, after the certificate was found good
   public PeerTrust(X509Certificate authority, Clock clock, Predicate<Identity> admitted) {
-    this(authority, clock, admitted, (_, _) -> true);
+    this(
+        authority,
+        _ -> Date.from(Instant.ofEpochMilli(clock.currentMillis())),
+        admitted,
+        (_, _) -> true);
   }
 
   private PeerTrust(
       X509Certificate authority,
-      Clock clock,
+      Function<X509Certificate, Date> moment,
       Predicate<Identity> admitted,
       BiPredicate<NodeId, Bytes> hasKey) {
     this.authority = authority;
-    this.clock = clock;
+    this.moment = moment;
     this.admitted = admitted;
     this.hasKey = hasKey;
+  }
+
+  /// Also accepts certificates that have expired. This is for fetching sealed chunks from a cluster
+  /// that has no leader to renew them.
+  public static PeerTrust ofAnyAge(X509Certificate authority, Predicate<Identity> admitted) {
+    return new PeerTrust(authority, X509Certificate::getNotAfter, admitted, (_, _) -> true);
   }
 
   /// Whether a node whose certificate was found good is still admitted.
@@ -62,7 +73,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
   public PeerTrust pinnedBy(Supplier<ClusterMap> map) {
     return new PeerTrust(
         authority,
-        clock,
+        moment,
         admitted,
         (node, key) ->
             map.get()
@@ -80,7 +91,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
       CertPath path = CertificateFactory.getInstance("X.509").generateCertPath(below);
       PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(authority, null)));
       parameters.setRevocationEnabled(false);
-      parameters.setDate(Date.from(Instant.ofEpochMilli(clock.currentMillis())));
+      parameters.setDate(moment.apply(chain[0]));
       CertPathValidator.getInstance("PKIX").validate(path, parameters);
       Identity identity = Identity.of(chain[0]);
       if (!admitted.test(identity)

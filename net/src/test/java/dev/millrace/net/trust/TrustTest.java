@@ -97,6 +97,18 @@ final class TrustTest {
   }
 
   @Test
+  void aRestoreAcceptsAnExpiredCertificateButNotOneOfAnotherAuthority() throws Exception {
+    aheadMillis = -Duration.ofDays(30).toMillis();
+    Authority old = Authority.create(node(1).cluster(), clock, random);
+    Credential expired = old.newCredential(node(1));
+    aheadMillis = 0;
+    PeerTrust trust = PeerTrust.ofAnyAge(old.credential().certificate(), _ -> true);
+    assertRefused(expired, trusting(old, _ -> true));
+    assertThat(meet(expired, trust)).isEqualTo(node(1));
+    assertRefused(root.newCredential(node(1)), trust);
+  }
+
+  @Test
   void anAuthorityGoesOnAfterARestart() throws Exception {
     Authority again = Authority.of(masters.credential(), clock, random);
     assertThat(meet(again.newCredential(node(2)), trusting(masters, _ -> true))).isEqualTo(node(2));

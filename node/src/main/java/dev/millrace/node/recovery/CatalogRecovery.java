@@ -32,10 +32,17 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class CatalogRecovery {
   private final RecoveryParts parts;
   private final CatalogPlace place;
+  private final long clusterLineage;
   private final ContentStore content;
   private final Map<CatalogCopy, String> damaged = new LinkedHashMap<>();
 
   public CatalogRecovery(RecoveryParts parts) {
+    this(parts, 0);
+  }
+
+  /// @param clusterLineage the highest that a node of the cluster knows; 0 outside a cluster
+  public CatalogRecovery(RecoveryParts parts, long clusterLineage) {
+    this.clusterLineage = clusterLineage;
     this.parts = parts;
     this.place = parts.place();
     this.content = parts.unnamedContent();
@@ -195,7 +202,10 @@ public final class CatalogRecovery {
     Path target = place.fresh(".new");
     try {
       unpack(plan.base(), unpacked);
-      long life = place.nextLife(history.copies().stream().map(copy -> copy.name().lineage()));
+      long life =
+          Math.max(
+              clusterLineage + 1,
+              place.nextLife(history.copies().stream().map(copy -> copy.name().lineage())));
       CatalogRestore.Restored restored =
           execute(plan, new CatalogRestore.Order(unpacked, plan.throughIndex(), life), target);
       place.take(target, life);
@@ -317,7 +327,9 @@ public final class CatalogRecovery {
             + (damaged.isEmpty()
                 ? "is in the volumes"
                 : "can be read (" + String.join("; ", damaged.values()) + ")")
-            + ": run 'millrace catalog rebuild', which uses only the chunks, and can't restore"
-            + " files of up to 4 KiB or deletions");
+            + (clusterLineage > 0
+                ? ": start all storage nodes with all their disks, and try again"
+                : ": run 'millrace catalog rebuild', which uses only the chunks, and can't restore"
+                    + " files of up to 4 KiB or deletions"));
   }
 }

@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ConfigReaderTest {
   @TempDir Path temp;
@@ -128,5 +130,14 @@ final class ConfigReaderTest {
       return key.least() + " to " + key.most();
     }
     return ByteUnits.format(key.least()) + " to " + ByteUnits.format(key.most());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3", "3..1", "1..17", "-1..2", "a..b"})
+  void gatewaysMustBeARange(String text, @TempDir Path home) {
+    assertThatThrownBy(() ->
+            ConfigReader.readMonitor(
+                home.resolve("millrace.toml"), Map.of("monitor.gateways", text)))
+        .hasMessageContaining("monitor.gateways is not a range");
   }
 }

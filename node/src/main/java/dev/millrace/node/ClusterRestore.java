@@ -1,0 +1,91 @@
+package dev.millrace.node;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.IdSource;
+import dev.millrace.catalog.CatalogConfig;
+import dev.millrace.catalog.raft.CatalogFolder;
+import dev.millrace.catalog.raft.RaftCatalog;
+import dev.millrace.cli.NodeAccess.CatalogReport;
+import dev.millrace.net.member.StandIn;
+import dev.millrace.net.peer.Procedures;
+import dev.millrace.node.config.ConfigReader;
+import dev.millrace.node.home.Home;
+import dev.millrace.node.recovery.CatalogRecovery;
+import dev.millrace.node.recovery.ClusterCopies;
+import dev.millrace.node.recovery.FolderArchive;
+import dev.millrace.node.recovery.RecoveryParts;
+import dev.millrace.node.recovery.RestoreSource;
+import dev.millrace.volumes.Disks;
+import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.seal.RecoveryCodec;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Runs `millrace catalog restore --cluster` on the home of a master whose node is stopped. The
+/// other nodes run without a leader, so nothing is written or swept meanwhile.
+final class ClusterRestore {
+  private final Home home;
+  private final Clock clock;
+  private final SecureRandom random = new SecureRandom();
+  private final IdSource ids;
+
+  ClusterRestore(Home home, Clock clock) {
+    this.home = home;
+    this.clock = clock;
+    this.ids = new IdSource(clock, random);
+  }
+
+  /// Restores the catalog, and makes this master its only voter in a new lineage.
+  CatalogReport run(Optional<Instant> upTo, boolean forced) {
+    Path scratch = home.folder().resolve("catalog.collected");
+    FolderArchive.remove(scratch);
+    try (Closing closing = new Closing()) {
+      StandIn master =
+          closing.add(
+              StandIn.ofStoppedMaster(
+                  home.cluster(), () -> HomeKeys.existing(home, random), clock));
+      MasterKeys keys = HomeKeys.existing(home, random);
+      DiskSet disks =
+          new DiskSet(home, ConfigReader.read(home.folder().resolve("millrace.toml")), ids, clock);
+      Procedures own = new Procedures(master);
+      closing.add(
+          new RestoreSource(master, closing.add(disks.open(true)), home.catalog()).serve(own));
+      ClusterCopies copies =
+          new ClusterCopies(master.map(), master.answering(own), new RecoveryCodec(keys), forced);
+
+      closing.add(() -> FolderArchive.remove(scratch));
+      Disks collected = closing.add(disks.scratch(scratch));
+      copies.collect(collected);
+      RecoveryParts parts = RecoverySession.parts(home, collected, keys, clock, closing);
+      CatalogRecovery.Restored restored =
+          new CatalogRecovery(parts, copies.lineage()).restore(upTo);
+
+      CatalogConfig config = CatalogConfig.embedded(home.catalog(), home.node(), clock, ids);
+      try (RaftCatalog catalog = RaftCatalog.open(config)) {
+        copies.addLaterVolumes(catalog);
+      }
+      CatalogFolder.found(config);
+      return report(restored, copies);
+    }
+  }
+
+  private static CatalogReport report(CatalogRecovery.Restored restored, ClusterCopies copies) {
+    List<String> notes = RecoverySession.notes(restored);
+    copies.leftOut().ifPresent(notes::add);
+    notes.add("chunks that the catalog does not know are kept for a day");
+    notes.add("start this master with 'millrace up'; the others then get the catalog from it");
+    return new CatalogReport(
+        RecoverySession.figures(restored),
+        notes,
+        Stream.concat(copies.damaged().stream(), restored.lacking().stream())
+            .map(why ->
+                "catalog: not everything that was copied could be restored: "
+                    + why
+                    + ": check the newest files")
+            .toList());
+  }
+}

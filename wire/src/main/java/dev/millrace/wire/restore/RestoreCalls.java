@@ -1,0 +1,122 @@
+package dev.millrace.wire.restore;
+
+import com.google.protobuf.ByteString;
+import dev.millrace.base.Bytes;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.wire.ChunkInfo;
+import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.peer.Service;
+import dev.millrace.wire.proto.RestoreChunk;
+import dev.millrace.wire.proto.RestoreChunkId;
+import dev.millrace.wire.proto.RestoreKnowledge;
+import dev.millrace.wire.proto.RestorePage;
+import java.util.List;
+
+/// What a master without a catalog asks the other nodes. These calls only read, and need no leader.
+public final class RestoreCalls {
+  /// Before all chunks in volumes.
+  public static final ChunkId BEGINNING = new ChunkId(0, 0);
+
+  private static final Codec<ChunkId> CHUNK_ID =
+      Codec.of(RestoreChunkId.parser(), RestoreCalls::message, RestoreCalls::id);
+
+  /// What the node knows of its cluster.
+  public static final Procedure<Done, Knowledge> KNOWLEDGE =
+      new Procedure<>(
+          Service.BULK_ORDERS,
+          "restore-knowledge",
+          Codec.NOTHING,
+          Codec.of(
+              RestoreKnowledge.parser(),
+              known ->
+                  RestoreKnowledge.newBuilder()
+                      .setHasCatalog(known.hasCatalog())
+                      .setLineage(known.lineage())
+                      .addAllStorageNodes(
+                          known.storageNodes().stream().map(NodeId::toString).toList())
+                      .build(),
+              message ->
+                  new Knowledge(
+                      message.getHasCatalog(),
+                      message.getLineage(),
+                      message.getStorageNodesList().stream().map(NodeId::parse).toList())));
+
+  /// The readable headers of the node's chunks after this one.
+  public static final Procedure<ChunkId, Page<ChunkInfo>> HEADERS =
+      new Procedure<>(
+          Service.BULK_ORDERS,
+          "restore-headers",
+          CHUNK_ID,
+          Codec.of(
+              RestorePage.parser(),
+              page ->
+                  RestorePage.newBuilder()
+                      .setLast(page.last())
+                      .addAllChunks(
+                          page.entries().stream().map(info -> header(info).build()).toList())
+                      .build(),
+              message ->
+                  new Page<>(
+                      message.getChunksList().stream().map(RestoreCalls::info).toList(),
+                      message.getLast())));
+
+  /// One chunk. NO_SUCH_KEY, CORRUPT_DATA.
+  public static final Procedure<ChunkId, SealedChunk> CHUNK =
+      new Procedure<>(
+          Service.BULK_ORDERS,
+          "restore-chunk",
+          CHUNK_ID,
+          Codec.of(RestoreChunk.parser(), RestoreCalls::whole, RestoreCalls::sealed));
+
+  /// What a node knows of its cluster.
+  ///
+  /// @param hasCatalog whether it is a master with a catalog, which may be damaged
+  /// @param lineage of its map
+  /// @param storageNodes of its map
+  public record Knowledge(boolean hasCatalog, long lineage, List<NodeId> storageNodes) {
+    public Knowledge {
+      storageNodes = List.copyOf(storageNodes);
+    }
+  }
+
+  private RestoreCalls() {}
+
+  private static RestoreChunkId message(ChunkId id) {
+    return RestoreChunkId.newBuilder().setVolume(id.volumeNumber()).setLocal(id.local()).build();
+  }
+
+  private static ChunkId id(RestoreChunkId message) {
+    return new ChunkId(message.getVolume(), message.getLocal());
+  }
+
+  private static RestoreChunk.Builder header(ChunkInfo info) {
+    return RestoreChunk.newBuilder()
+        .setId(message(info.id()))
+        .setPlainBytes(info.plainBytes())
+        .setRecovery(ByteString.copyFrom(info.recovery().toArray()));
+  }
+
+  private static ChunkInfo info(RestoreChunk message) {
+    return new ChunkInfo(
+        id(message.getId()),
+        message.getPlainBytes(),
+        Bytes.copyOf(message.getRecovery().toByteArray()));
+  }
+
+  private static RestoreChunk whole(SealedChunk chunk) {
+    return header(new ChunkInfo(chunk.id(), chunk.plainBytes(), chunk.recovery()))
+        .setFrames(ByteString.copyFrom(chunk.buffer(), 0, chunk.sealedBytes()))
+        .build();
+  }
+
+  private static SealedChunk sealed(RestoreChunk message) {
+    ChunkInfo info = info(message);
+    byte[] frames = message.getFrames().toByteArray();
+    return new SealedChunk(info.id(), info.plainBytes(), info.recovery(), frames, frames.length);
+  }
+}
