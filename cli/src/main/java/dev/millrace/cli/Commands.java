@@ -47,6 +47,7 @@ final class Commands {
           new Summary("local", "N", "Run a cluster of N nodes on this machine"),
           new Summary("monitor", "[HOME…]", "Keep this machine's nodes running"),
           new Summary("monitors", "", "List monitors and their processes"),
+          new Summary("upgrade", "finish", "Use new formats after all nodes were upgraded"),
           new Summary("disks", "[add PATH]", "List disks, or add one"),
           new Summary("scrub", "", "Read and verify all stored data"),
           new Summary("doctor", "", "Check whether programs can run in a sandbox on this machine"),
@@ -103,6 +104,7 @@ final class Commands {
       case "local" -> new LocalCommand();
       case "monitor" -> new MonitorCommand();
       case "monitors" -> new MonitorsCommand();
+      case "upgrade" -> new UpgradeCommand();
       case "disks" -> new DisksCommand();
       case "scrub" -> new ScrubCommand();
       case "doctor" -> new DoctorCommand();

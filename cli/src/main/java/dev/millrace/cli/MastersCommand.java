@@ -9,6 +9,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Liveness;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Lists and changes the masters of a cluster.
@@ -16,7 +17,8 @@ final class MastersCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .words("[add NODE…|remove NODE]", 0, Syntax.ANY, "What to change")
+        .flag("For recover: the other masters are gone for good", "--only-me")
+        .words("[add NODE…|remove NODE|recover]", 0, Syntax.ANY, "What to change")
         .example("millrace masters add 8c11 f3a0");
   }
 
@@ -27,9 +29,10 @@ final class MastersCommand implements Command {
       show(session.clusterStatus(), session);
       return;
     }
-    switch (SubWords.oneOf(words.getFirst(), "add", "remove")) {
+    switch (SubWords.oneOf(words.getFirst(), "add", "remove", "recover")) {
       case "add" -> add(words, session);
-      default -> remove(words, session);
+      case "remove" -> remove(words, session);
+      default -> recover(arguments, session);
     }
   }
 
@@ -72,6 +75,18 @@ final class MastersCommand implements Command {
             session,
             status -> status.seat(node).map(_ -> "node " + node.brief() + " to lose its vote")),
         session);
+  }
+
+  private static void recover(Arguments arguments, Session session) {
+    SubWords.count(arguments.words(), 1, 1, "masters recover --only-me");
+    if (!arguments.flag("--only-me")) {
+      throw new UsageException(
+          "recover makes this stopped node the only master, and changes that only the others had are lost: if they are gone for good, add --only-me");
+    }
+    long lineage = session.access().recoverMasters(session.home(), session.waiting());
+    session.answer(
+        Map.of("lineage", lineage),
+        "this node is now the only master: start it with 'millrace up', and follow 'millrace health'");
   }
 
   private static void show(ClusterStatus status, Session session) {

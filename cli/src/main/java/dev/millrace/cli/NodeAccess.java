@@ -105,6 +105,12 @@ public interface NodeAccess {
   /// @param replaced the name of its folder; absent for the one that was replaced last
   CatalogReport undoCatalog(Path home, Optional<String> replaced, Waiting waiting);
 
+  /// Makes this home's master the only voter of its cluster; no node may run. HOME_IN_USE;
+  /// PRECONDITION_FAILED when the home is not a master's, or the cluster has a leader.
+  ///
+  /// @return the new lineage
+  long recoverMasters(Path home, Waiting waiting);
+
   /// The result of a restore, rebuild or undo.
   ///
   /// @param figures by name, in order, for example `versions` → 17

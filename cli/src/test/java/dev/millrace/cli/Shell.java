@@ -5,10 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.base.Limits;
-import dev.millrace.cli.NodeAccess.CatalogReport;
-import dev.millrace.cli.NodeAccess.Figure;
-import dev.millrace.cli.NodeAccess.UpRequest;
-import dev.millrace.cli.NodeAccess.Waiting;
 import dev.millrace.client.Millrace;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.InstructionInfo;
@@ -189,5 +185,11 @@ final class Shell implements NodeAccess {
   public CatalogReport undoCatalog(Path home, Optional<String> replaced, Waiting waiting) {
     serverCalls.add(replaced);
     return new CatalogReport(List.of(new Figure("without bytes", 3)), List.of(), failures);
+  }
+
+  @Override
+  public long recoverMasters(Path home, Waiting waiting) {
+    serverCalls.add(home);
+    return 2;
   }
 }

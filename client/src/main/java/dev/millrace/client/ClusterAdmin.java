@@ -54,4 +54,9 @@ public interface ClusterAdmin {
 
   /// The monitors that have reported, by machine.
   List<MonitorStatus> monitors();
+
+  /// Lets the cluster write the newest formats. PRECONDITION_FAILED until all members know them.
+  ///
+  /// @return the feature format
+  int finishUpgrade();
 }

@@ -73,4 +73,9 @@ public final class NoCluster implements ClusterAdmin {
   public List<MonitorStatus> monitors() {
     throw refusal();
   }
+
+  @Override
+  public int finishUpgrade() {
+    throw refusal();
+  }
 }

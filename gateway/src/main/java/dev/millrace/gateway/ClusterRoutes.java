@@ -31,6 +31,7 @@ final class ClusterRoutes {
         Route.of("GET", ROOT, this::status),
         Route.of("PUT", ROOT + "/policies/{bucket}", this::setPolicy),
         Route.of("GET", ROOT + "/monitors", this::monitors),
+        Route.of("POST", ROOT + "/upgrade", this::finishUpgrade),
         Route.of("GET", ROOT + "/tokens", this::tokens),
         Route.of("POST", ROOT + "/tokens", this::createToken),
         Route.of("DELETE", ROOT + "/tokens", this::revokeToken, "id"),
@@ -58,6 +59,11 @@ final class ClusterRoutes {
   private void monitors(Exchange exchange, Map<String, String> path) {
     Json.respond(
         exchange, new JsonObject().withObjects("monitors", cluster.monitors(), MonitorJson::of));
+  }
+
+  private void finishUpgrade(Exchange exchange, Map<String, String> path) {
+    var _ = body(exchange);
+    Json.respond(exchange, new JsonObject().with("format", cluster.finishUpgrade()));
   }
 
   private void tokens(Exchange exchange, Map<String, String> path) {

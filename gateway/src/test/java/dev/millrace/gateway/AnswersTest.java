@@ -169,6 +169,7 @@ class AnswersTest {
         "POST /api/v1/scrub",
         "POST /api/v1/scrub/all",
         "GET /api/v1/cluster",
+        "POST /api/v1/cluster/upgrade",
         "PUT /api/v1/cluster/policies/data",
         "GET /api/v1/cluster/tokens",
         "POST /api/v1/cluster/tokens",

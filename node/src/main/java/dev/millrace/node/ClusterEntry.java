@@ -70,6 +70,15 @@ final class ClusterEntry {
     };
   }
 
+  /// Whether a leading master answers through any gateway.
+  boolean hasLeader() {
+    try (Millrace cluster = RemoteMillrace.ofCluster(this::gateways)) {
+      return cluster.admin().cluster().status().isPresent();
+    } catch (MillraceException _) {
+      return false;
+    }
+  }
+
   private boolean listed() {
     return Files.exists(folder.resolve(GatewayList.NAME));
   }

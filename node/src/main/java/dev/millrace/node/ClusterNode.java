@@ -124,7 +124,7 @@ final class ClusterNode implements AutoCloseable {
     Plans plans = new GatewayPlans(files, keys.content(), storage.nodes(), basis.ids());
     Millrace cluster =
         gateway.add(
-            new GatewayMillrace(files, plans, admin, membership(), network.links()::context));
+            new GatewayMillrace(files, () -> plans, admin, membership(), network.links()::context));
     Listeners listeners = basis.listeners();
     Addresses own = listeners.addresses();
     String host = listeners.apiBind().equals(listeners.bind()) ? own.host() : listeners.apiBind();

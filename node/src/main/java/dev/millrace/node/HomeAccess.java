@@ -1,13 +1,16 @@
 package dev.millrace.node;
 
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.catalog.CatalogConfig;
+import dev.millrace.catalog.raft.CatalogFolder;
 import dev.millrace.cli.NodeAccess;
-import dev.millrace.cli.NodeAccess.CatalogReport;
-import dev.millrace.cli.NodeAccess.UpRequest;
-import dev.millrace.cli.NodeAccess.Waiting;
 import dev.millrace.cli.Supervision;
 import dev.millrace.cli.Terminal;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.NoCluster;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.model.InstructionInfo;
@@ -16,10 +19,12 @@ import dev.millrace.node.HomeEntry.Found;
 import dev.millrace.node.home.GatewayList;
 import dev.millrace.node.home.Home;
 import dev.millrace.node.home.RunningNode;
+import dev.millrace.node.log.LogSetup;
 import dev.millrace.node.monitor.ProcessSupervision;
 import dev.millrace.program.Instructions;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -117,6 +122,24 @@ final class HomeAccess implements NodeAccess {
   public CatalogReport undoCatalog(Path home, Optional<String> replaced, Waiting waiting) {
     try (RecoverySession session = RecoverySession.over(HomeEntry.own(home, waiting), clock)) {
       return session.undo(replaced);
+    }
+  }
+
+  @Override
+  public long recoverMasters(Path folder, Waiting waiting) {
+    try (Home home = HomeEntry.own(folder, waiting)) {
+      if (!home.inCluster()) {
+        throw NoCluster.refusal();
+      }
+      if (new ClusterEntry(folder).hasLeader()) {
+        throw new MillraceException(
+            ErrorCode.PRECONDITION_FAILED,
+            "cluster: a majority of its masters works, and a recovery would split it: start this node with 'millrace up'");
+      }
+      LogSetup.toFile(folder);
+      IdSource ids = new IdSource(clock, new SecureRandom());
+      return CatalogFolder.recoverAlone(
+          CatalogConfig.embedded(home.catalog(), home.node(), clock, ids));
     }
   }
 }

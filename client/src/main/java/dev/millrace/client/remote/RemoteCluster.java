@@ -93,6 +93,11 @@ final class RemoteCluster implements ClusterAdmin {
     return api.json(Call.of("GET", path("monitors"))).objects("monitors", MonitorJson::monitor);
   }
 
+  @Override
+  public int finishUpgrade() {
+    return api.idempotent(Call.of("POST", path("upgrade")), new JsonObject()).integer("format");
+  }
+
   private static Target path(String segment) {
     return Target.of(ApiNames.CLUSTER).segment(segment);
   }

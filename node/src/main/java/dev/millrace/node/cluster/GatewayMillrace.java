@@ -16,6 +16,7 @@ import dev.millrace.net.peer.LeaderSearch;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
 /// A cluster as one of its gateways serves it. Files are read and written here. Jobs and the
@@ -28,7 +29,7 @@ public final class GatewayMillrace implements Millrace {
   private static final Duration SILENT_ATTEMPT = Duration.ofSeconds(7);
 
   private final Files files;
-  private final Plans plans;
+  private final Supplier<Plans> plans;
   private final ClusterView view;
   private final LeaderSearch search;
   private final MemberApis members;
@@ -39,7 +40,7 @@ public final class GatewayMillrace implements Millrace {
   /// @param contexts for connections to the data ports of members
   public GatewayMillrace(
       Files files,
-      Plans plans,
+      Supplier<Plans> plans,
       Admin own,
       ClusterView view,
       Function<NodeId, SSLContext> contexts) {
@@ -86,7 +87,7 @@ public final class GatewayMillrace implements Millrace {
 
   @Override
   public Plans plans() {
-    return plans;
+    return plans.get();
   }
 
   @Override

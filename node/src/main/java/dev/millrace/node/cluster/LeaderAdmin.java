@@ -181,6 +181,27 @@ public final class LeaderAdmin implements ClusterAdmin {
     return monitors.monitors();
   }
 
+  @Override
+  public int finishUpgrade() {
+    change(() -> {
+      List<NodeStatus> nodes = roster.nodes();
+      int newest = nodes.stream().mapToInt(NodeStatus::format).max().orElseThrow();
+      if (newest <= voters.format()) {
+        return;
+      }
+      for (NodeStatus node : nodes) {
+        if (node.format() < newest) {
+          throw refusal(
+              node.member().id(),
+              "it has not reported that it knows format " + newest,
+              "start it with the new version, or remove it");
+        }
+      }
+      voters.raiseFormat(newest);
+    });
+    return voters.format();
+  }
+
   /// Runs one change at a time. Two removals that are each safe may not be safe together.
   private void change(Runnable change) {
     term.confirm();

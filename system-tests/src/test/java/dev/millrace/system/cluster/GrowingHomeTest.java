@@ -52,12 +52,16 @@ final class GrowingHomeTest {
       assertThat(cluster.refused("remove", id)).contains("masters remove " + id);
       assertThat(cluster.ok("masters", "remove", id)).contains("two are worse than one");
       first.kill();
+      assertThat(Cluster.ends(first.cli(), 1, "masters", "recover", "--only-me"))
+          .contains("would split");
       cluster.awaitState(first.id(), Liveness.LOST);
       assertThat(cluster.ok("remove", id, "--lost")).contains("key rotate");
       Cli second = machines.all().get(1).cli();
       Cluster.ends(second, 0, "key", "rotate");
       Cluster.assertStored(second, "lab/", files);
       assertThat(cluster.refused("ls")).contains("token");
+
+      theLastMachineGoesOnAlone(machines.all().get(1), machines.all().get(2));
     }
   }
 
@@ -81,6 +85,16 @@ final class GrowingHomeTest {
     cluster.ok("policy", "lab", "replicated(3)");
     assertThat(cluster.refused("drain", all.get(2).id().brief())).contains(all.get(2).id().brief());
     cluster.ok("policy", "lab", "auto");
+  }
+
+  private void theLastMachineGoesOnAlone(Machine last, Machine dead) throws Exception {
+    dead.kill();
+    last.kill();
+    assertThat(Cluster.ends(last.cli(), 2, "masters", "recover")).contains("--only-me");
+    Cluster.ends(last.cli(), 0, "masters", "recover", "--only-me");
+    last.start();
+    last.node().awaitOutput("listens on");
+    Cluster.assertStored(last.cli(), "lab/", work.resolve("files"));
   }
 
   private void jobsRunThroughAnyGateway(ThreeMachines machines) throws Exception {

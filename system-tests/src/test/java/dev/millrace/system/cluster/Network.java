@@ -2,6 +2,7 @@ package dev.millrace.system.cluster;
 
 import dev.millrace.system.process.LoopDisk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.NetworkInterface;
 import java.util.List;
 import java.util.Set;
@@ -16,6 +17,9 @@ final class Network implements AutoCloseable {
   private final String prefix;
   private final Set<Integer> machines = new TreeSet<>();
 
+  /// For a test run that is interrupted.
+  private final Thread cleanUp = new Thread(this::delete);
+
   Network() throws IOException {
     int subnet = (int) (ProcessHandle.current().pid() % SUBNETS);
     while (NetworkInterface.getByName("mrtest" + subnet) != null) {
@@ -27,6 +31,7 @@ final class Network implements AutoCloseable {
     // Otherwise the bridge changes its address with each new port.
     ip("link set " + bridge + " address 02:00:00:00:00:fe up");
     ip("address add " + prefix + "254/24 dev " + bridge);
+    Runtime.getRuntime().addShutdownHook(cleanUp);
   }
 
   /// Makes the namespace of a machine.
@@ -90,11 +95,20 @@ final class Network implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
-    for (int machine : machines) {
-      ip("link delete " + name(machine));
-      ip("netns delete " + name(machine));
+  public void close() {
+    Runtime.getRuntime().removeShutdownHook(cleanUp);
+    delete();
+  }
+
+  private void delete() {
+    try {
+      for (int machine : machines) {
+        ip("link delete " + name(machine));
+        ip("netns delete " + name(machine));
+      }
+      ip("link delete " + bridge);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    ip("link delete " + bridge);
   }
 }
