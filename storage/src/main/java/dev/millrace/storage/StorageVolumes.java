@@ -94,6 +94,7 @@ public final class StorageVolumes implements VolumeService {
               volume.chunks(),
               volume.liveBytes(),
               volume.damagedChunks(),
+              ChunkSet.of(store.damaged(volume.id()).locals().limit(Inventory.NAMED_DAMAGES)),
               volume.writable(),
               overdue.test(volume.id())));
     }

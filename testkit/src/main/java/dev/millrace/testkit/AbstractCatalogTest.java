@@ -274,6 +274,48 @@ public abstract class AbstractCatalogTest {
         .isEqualTo(new Page<>(List.of(two), true));
   }
 
+  @Test
+  void aVolumeChangesOneEpochAtATimeAndTakesNoCommitWhileItIsLost() {
+    Volume volume;
+    do {
+      volume = catalog.execute(new CatalogCommand.CreateVolume(StoragePolicy.AUTO, List.of(NODE)));
+    } while (volume.id().value() < 3);
+    Volume lost = volume.next(Volume.State.LOST, volume.members());
+    catalog.execute(new CatalogCommand.ChangeVolume(lost));
+    assertFails(
+        ErrorCode.PRECONDITION_FAILED,
+        () -> catalog.execute(new CatalogCommand.ChangeVolume(lost)));
+    assertThat(catalog.query(new CatalogQuery.GetVolume(lost.id()))).contains(lost);
+    assertFails(ErrorCode.PRECONDITION_FAILED, () -> committed(KEY, chunks(1)));
+    catalog.execute(
+        new CatalogCommand.ChangeVolume(lost.next(Volume.State.CLOSED, lost.members())));
+    committed(KEY, chunks(1));
+  }
+
+  @Test
+  void theChunksOfAVolumeAreListedInOrder() {
+    committed(KEY, chunks(5, 1, 2));
+    assertThat(catalog.query(new CatalogQuery.ListChunks(new VolumeId(2), Optional.empty())))
+        .isEmpty();
+    assertThat(
+            catalog.query(
+                new CatalogQuery.ListChunks(new VolumeId(3), Optional.of(new ChunkId(3, 1)))))
+        .containsExactly(new ChunkId(3, 2), new ChunkId(3, 5));
+  }
+
+  @Test
+  void aNewPolicyChangesNothingElse() {
+    Bucket first = catalog.query(new CatalogQuery.GetBucket(BUCKET));
+    Bucket second =
+        catalog.execute(new CatalogCommand.CreateBucket(new BucketName("second"), POLICY));
+    catalog.execute(new CatalogCommand.SetBucketPolicy(BUCKET, StoragePolicy.AUTO, true));
+    assertThat(catalog.query(new CatalogQuery.GetBucket(BUCKET)))
+        .isEqualTo(first.with(StoragePolicy.AUTO, true));
+    assertThat(
+            catalog.execute(new CatalogCommand.CreateBucket(new BucketName("third"), POLICY)).id())
+        .isGreaterThan(second.id());
+  }
+
   private Job accepted(List<ObjectRef> inputs) {
     return catalog.execute(
         new CatalogCommand.AcceptJob(

@@ -182,7 +182,13 @@ public abstract class AbstractVolumeServiceTest {
               assertThat(held)
                   .isEqualTo(
                       new Inventory.Holding(
-                          new VolumeEpoch(2, false), 1, held.bytes(), 0, true, false));
+                          new VolumeEpoch(2, false),
+                          1,
+                          held.bytes(),
+                          0,
+                          ChunkSet.EMPTY,
+                          true,
+                          false));
               assertThat(held.bytes()).isBetween(5_000L, 9_999L);
             });
   }

@@ -336,6 +336,7 @@ public final class MemoryChunks implements ChunkService, VolumeService {
     Map<VolumeId, Inventory.Holding> volumes = new HashMap<>();
     for (Map.Entry<VolumeId, VolumeEpoch> volume : epochs.entrySet()) {
       List<ChunkId> held = of(volume.getKey());
+      ChunkSet bad = ChunkSet.of(damaged.stream().filter(held::contains).toList());
       long bytes = 0;
       for (ChunkId chunk : held) {
         bytes += find(chunk).sealedBytes();
@@ -343,12 +344,7 @@ public final class MemoryChunks implements ChunkService, VolumeService {
       volumes.put(
           volume.getKey(),
           new Inventory.Holding(
-              volume.getValue(),
-              held.size(),
-              bytes,
-              damaged.stream().filter(held::contains).count(),
-              true,
-              false));
+              volume.getValue(), held.size(), bytes, bad.size(), bad, true, false));
     }
     return new Inventory(revision, disks(), volumes);
   }

@@ -3,6 +3,7 @@ package dev.millrace.cluster.volume;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.net.Catalog;
+import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.Inventory;
 import java.time.Duration;
 import java.util.List;
@@ -75,7 +76,12 @@ final class Census {
       Count count =
           survey.count(facts.row(), holders, facts.demand().fingerprint(), clock.nanoTime());
       book.counted(facts.id(), count);
-      garbage.sighted(facts.id(), survey.atAny(facts.row().members()).minus(survey.named()));
+      ChunkSet stored =
+          holders.stream()
+              .flatMap(site -> site.holding(facts.id()).stream())
+              .map(Inventory.Holding::someDamaged)
+              .reduce(survey.atAny(facts.row().members()), ChunkSet::plus);
+      garbage.sighted(facts.id(), stored.minus(survey.named()));
       count
           .copies()
           .forEach((node, copy) -> {

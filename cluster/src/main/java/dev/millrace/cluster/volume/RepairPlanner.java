@@ -130,8 +130,7 @@ final class RepairPlanner {
       boolean needed =
           next.size() < sites.target(policy)
               || mayHaveLastCopy(facts, member)
-              || (!sound && member.ready() && member.serving())
-              || (member.ready() && !next.stream().allMatch(site -> isReliable(facts, site)));
+              || (!sound && member.ready());
       if (needed && !next.contains(member)) {
         next.add(member);
       }

@@ -35,8 +35,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 
 /// Keeps the volumes of a cluster for one term of the leading master. Thread-safe.
 ///
@@ -55,7 +55,7 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
   record Loop(String name, Duration pause, Runnable step) {}
 
   private final Roster roster;
-  private final Voters voters;
+  private final Supplier<List<NodeId>> voters;
   private final VolumeBook book;
   private final Fleet fleet;
   private final Leasing leasing;
@@ -70,7 +70,7 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
   VolumeKeeper(
       Term term,
       Roster roster,
-      Voters voters,
+      Supplier<List<NodeId>> voters,
       Function<NodeId, VolumeService> nodes,
       RepairSettings settings,
       RandomGenerator random,
@@ -103,7 +103,7 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
         new VolumeKeeper(
             term,
             roster,
-            voters,
+            () -> voters.list().stream().map(voter -> voter.master().id().node()).toList(),
             node -> new RemoteVolumes(node, mandate, peers),
             settings,
             new SecureRandom(),
@@ -135,8 +135,7 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
   }
 
   private List<Member> masters() {
-    Set<NodeId> seated =
-        voters.list().stream().map(voter -> voter.master().id().node()).collect(Collectors.toSet());
+    List<NodeId> seated = voters.get();
     return roster.nodes().stream()
         .map(NodeStatus::member)
         .filter(member -> seated.contains(member.id()))

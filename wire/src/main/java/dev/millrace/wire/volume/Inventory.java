@@ -10,9 +10,13 @@ import java.util.Map;
 /// @param revision changes whenever the node may have lost chunks: at each start, and when files
 ///   have vanished. A census holds only for its revision
 public record Inventory(long revision, List<DiskInfo> disks, Map<VolumeId, Holding> volumes) {
+  public static final int NAMED_DAMAGES = 100;
+
   /// The node's copy of one volume.
   ///
   /// @param damaged chunks that are known to be damaged
+  /// @param someDamaged up to [#NAMED_DAMAGES] of them. No census lists them, and they may be
+  ///   orphans
   /// @param writable false after an error of the disk
   /// @param overdue whether its last scrub is too long ago to rely on
   public record Holding(
@@ -20,6 +24,7 @@ public record Inventory(long revision, List<DiskInfo> disks, Map<VolumeId, Holdi
       long chunks,
       long bytes,
       long damaged,
+      ChunkSet someDamaged,
       boolean writable,
       boolean overdue) {}
 

@@ -179,6 +179,7 @@ public final class VolumeCalls {
                 .setChunks(held.chunks())
                 .setBytes(held.bytes())
                 .setDamaged(held.damaged())
+                .addAllSomeDamaged(held.someDamaged().locals().boxed().toList())
                 .setWritable(held.writable())
                 .setOverdue(held.overdue()));
     return answer.build();
@@ -214,6 +215,7 @@ public final class VolumeCalls {
               held.getChunks(),
               held.getBytes(),
               held.getDamaged(),
+              chunks(held.getSomeDamagedList()),
               held.getWritable(),
               held.getOverdue()));
     }

@@ -1,0 +1,147 @@
+package dev.millrace.cluster.volume;
+
+import static dev.millrace.cluster.volume.Refusals.assertRefused;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.Volume;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.cluster.Redundancy;
+import dev.millrace.net.VolumeLease;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+final class LedgerTest {
+  private final World world = new World("abc", 1);
+
+  private List<Long> belowAtRiskLost() {
+    world.run(3);
+    Redundancy ledger = world.keeper.redundancy();
+    assertThat(ledger.counting()).isFalse();
+    return List.of(ledger.belowTarget(), ledger.atRisk(), ledger.lost());
+  }
+
+  @Test
+  void eachLostNodeShowsAndALostVolumeTakesNoCommit() {
+    ChunkId chunk = world.put();
+    ChunkId pending = world.write(world.lease());
+    assertThat(belowAtRiskLost()).containsExactly(0L, 0L, 0L);
+    world.set(1, Liveness.LOST);
+    assertThat(belowAtRiskLost()).containsExactly(1L, 0L, 0L);
+    world.set(2, Liveness.LOST);
+    assertThat(belowAtRiskLost()).containsExactly(1L, 1L, 0L);
+    world.set(3, Liveness.LOST);
+    assertThat(belowAtRiskLost()).containsExactly(0L, 0L, 1L);
+    assertThat(world.keeper.problems()).anyMatch(problem -> problem.what().endsWith("files/key"));
+    assertThat(world.row(chunk).state()).isEqualTo(Volume.State.LOST);
+    assertRefused(ErrorCode.PRECONDITION_FAILED, "", () -> world.commit(pending));
+    world.set(2, Liveness.OPEN);
+    world.run(2);
+    world.commit(pending);
+    assertThat(belowAtRiskLost()).containsExactly(2L, 2L, 0L);
+  }
+
+  @Test
+  void copiesAreCountedAndNotTakenFromTheMap() {
+    ChunkId damaged = world.put();
+    world.put();
+    world.networkFault = true;
+    world.nodes.node(1).rot(damaged);
+    world.nodes.node(1).scrub();
+    assertThat(belowAtRiskLost()).containsExactly(1L, 0L, 0L);
+    world.nodes.node(2).wipe();
+    assertThat(belowAtRiskLost()).containsExactly(2L, 1L, 0L);
+    world.networkFault = false;
+    assertThat(belowAtRiskLost()).containsExactly(0L, 0L, 0L);
+    assertThat(world.holders(damaged)).hasSize(3);
+  }
+
+  @Test
+  void unknownIsNotHealthy() {
+    world.put();
+    world.elect();
+    assertThat(world.keeper.redundancy().counting()).isTrue();
+    world.nodes.lose(3);
+    world.run(10);
+    assertThat(world.keeper.redundancy().counting()).isTrue();
+    assertThat(world.keeper.problems())
+        .anyMatch(problem -> problem.what().contains("does not report"));
+    world.run(60);
+    assertThat(belowAtRiskLost()).containsExactly(1L, 0L, 0L);
+  }
+
+  @Test
+  void aChunkThatIsFreedDuringTheCensusIsNotMissing() {
+    world.put();
+    ChunkId chunk = world.write(world.lease());
+    StoredVersion version = world.commit(chunk);
+    world.wire =
+        World.before(what -> {
+          if (what.equals("census") && world.nodes.node(1).hasGood(chunk)) {
+            world.destroy(version);
+            world.nodes.node(1).lose(chunk);
+          }
+        });
+    assertThat(belowAtRiskLost()).containsExactly(0L, 0L, 0L);
+    assertThat(world.holders(chunk)).containsExactly(2, 3);
+    assertThat(world.row(chunk).epoch()).isEqualTo(1);
+  }
+
+  @Test
+  void smallFilesCountByTheMachinesOfTheMasters() {
+    world.commit(World.BUCKET, new Content.Inline(new ChunkId(0, 1), Bytes.EMPTY));
+    assertThat(belowAtRiskLost()).containsExactly(1L, 1L, 0L);
+    assertThat(world.keeper.problems())
+        .extracting(Problem::remedy)
+        .containsExactly("millrace masters add " + World.id(2).brief() + " " + World.id(3).brief());
+    world.masters.addAll(Set.of(2, 3));
+    assertThat(belowAtRiskLost()).containsExactly(0L, 0L, 0L);
+    world.set(3, Liveness.LOST);
+    assertThat(belowAtRiskLost()).containsExactly(1L, 0L, 0L);
+  }
+
+  @Test
+  void garbageIsFreedAfterItsGraceAndAtALostNodeAsAnOrphan() {
+    ChunkId chunk = world.write(world.lease());
+    world.destroy(world.commit(chunk));
+    world.set(3, Liveness.LOST);
+    world.run(59);
+    assertThat(world.holders(chunk)).hasSize(3);
+    world.run(3);
+    assertThat(world.holders(chunk)).containsExactly(3);
+    assertThat(world.catalog.knownChunks()).isEmpty();
+    world.set(3, Liveness.OPEN);
+    world.skip(Garbage.ORPHAN_AGE);
+    assertThat(world.holders(chunk)).isEmpty();
+  }
+
+  @Test
+  void anOrphanIsCondemnedAfterADayAndItsCommitIsRefused() {
+    ChunkId slow = world.write(world.lease());
+    ChunkId orphan = world.write(world.lease());
+    world.skip(Duration.ofHours(23));
+    world.commit(slow);
+    ChunkId young = world.write(world.lease());
+    world.skip(Duration.ofHours(2));
+    assertThat(world.nodes.node(1).all()).containsExactlyInAnyOrder(slow, young);
+    assertRefused(ErrorCode.PRECONDITION_FAILED, "", () -> world.commit(orphan));
+  }
+
+  @Test
+  void aDamagedOrphanIsSweptToo() {
+    VolumeLease lease = world.lease();
+    ChunkId orphan = world.newChunk(lease);
+    world.send(lease, orphan, World.id(1));
+    world.nodes.node(1).rot(orphan);
+    world.nodes.node(1).scrub();
+    world.skip(Garbage.ORPHAN_AGE);
+    assertThat(world.nodes.node(1).all()).isEmpty();
+  }
+}

@@ -1,0 +1,23 @@
+package dev.millrace.cluster.volume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.testkit.Seeds;
+import org.junit.jupiter.api.Test;
+
+final class VolumeSimulationTest {
+  @Test
+  void noCommittedChunkIsLostAndAllGetTheirCopies() {
+    long first = Seeds.seed("VolumeSimulationTest");
+    int rounds = Seeds.rounds(20);
+    int chunks = 0;
+    for (long seed = first; seed != first + rounds; seed++) {
+      try {
+        chunks += new Simulation(seed).run();
+      } catch (AssertionError | RuntimeException e) {
+        throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+      }
+    }
+    assertThat(chunks).as("chunks that were checked").isGreaterThan(rounds);
+  }
+}
