@@ -1,4 +1,5 @@
 package dev.millrace.content;
+//imports
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
@@ -181,6 +182,7 @@ final class SealedContentWriter implements ContentWriter {
       if (held != null) {
         dispatch(held, true, lastPiece);
       }
+tools.writers().checkAge(ticket);
       Manifest manifest = underWay.join();
       Check.that(
           manifest.sizeBytes() == sentBytes, "%d bytes of %d", manifest.sizeBytes(), sentBytes);

@@ -1,4 +1,5 @@
 package dev.millrace.content;
+//imports
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
@@ -12,6 +13,9 @@ import java.util.Set;
 /// When each writer began that has not ended. The sweep of chunks that no version names asks for
 /// it: such a chunk may belong to a writer that is still at work. Thread-safe.
 final class WritersAtWork {
+/// A day less than the catalog remembers a condemned chunk, which leaves time for the commit.
+private static final int LONGEST_DAYS = CatalogCommand.CondemnChunks.CONDEMNED_DAYS - 1;
+
   /// One writer; compared by identity.
   static final class Ticket {
     private final long beganNanos;
@@ -35,6 +39,13 @@ final class WritersAtWork {
     tickets.add(ticket);
     return ticket;
   }
+
+/// Refuses a writer whose first chunks may have been swept and forgotten.
+///
+/// @throws MillraceException PRECONDITION_FAILED
+void checkAge(Ticket ticket) {
+if (TimeUnit.NANOSECONDS.toDays(clock.nanoTime() - ticket.beganNanos) >= LONGEST_DAYS) {
+throw new MillraceException(ErrorCode.PRECONDITION_FAILED, "write: it took more than " + LONGEST_DAYS + " days: store it in smaller files"); } }
 
   /// Ends a writer; once more does nothing.
   synchronized void end(Ticket ticket) {

@@ -1,4 +1,5 @@
 package dev.millrace.cluster.volume;
+//imports
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -55,7 +56,7 @@ final class Simulation implements World.Wire {
   private final List<Upload> uploads = new ArrayList<>();
   private final List<ChunkId> acknowledged = new ArrayList<>();
   private final Map<ChunkId, StoredVersion> committed = new LinkedHashMap<>();
-  private final List<Supplier<?>> delayed = new ArrayList<>();
+  private final List<Runnable> delayed = new ArrayList<>();
   private final Set<Running> running = new HashSet<>();
 
   /// Volumes that were rebuilt from the old copy of a former member, while all members were lost.
@@ -78,7 +79,7 @@ final class Simulation implements World.Wire {
       event();
     }
     world.wire = World.before(_ -> {});
-    delayed.forEach(call -> attempt(call::get));
+    delayed.forEach(Simulation::attempt);
     world.nodes().forEach(node -> world.set(World.number(node.member().id()), Liveness.OPEN));
     world.nodes().forEach(node -> world.nodes.node(World.number(node.member().id())).scrub());
     for (int day = 0; day < 5; day++) {
@@ -96,7 +97,7 @@ final class Simulation implements World.Wire {
     }
     int fate = random.nextInt(150);
     if (fate == 0) {
-      delayed.add(call);
+      delayed.add(() -> assertThat(call.get()).isNotNull());
     }
     if (fate <= 1) {
       throw World.failure(ErrorCode.TIMEOUT);
@@ -202,7 +203,7 @@ final class Simulation implements World.Wire {
               any(List.of(World.REPAIR_AFTER, Garbage.GRACE, Garbage.ORPHAN_AGE)).toMillis());
       case 7, 8 -> {
         if (!delayed.isEmpty()) {
-          attempt(take(delayed)::get);
+          attempt(take(delayed));
           check();
         }
       }
