@@ -1,5 +1,4 @@
 package dev.millrace.content;
-//imports
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
@@ -182,7 +181,7 @@ final class SealedContentWriter implements ContentWriter {
       if (held != null) {
         dispatch(held, true, lastPiece);
       }
-tools.writers().checkAge(ticket);
+      tools.writers().checkAge(ticket);
       Manifest manifest = underWay.join();
       Check.that(
           manifest.sizeBytes() == sentBytes, "%d bytes of %d", manifest.sizeBytes(), sentBytes);

@@ -174,12 +174,19 @@ final class Repair {
     long chunkBytes =
         1 + sites.bytes(volume) / Math.max(1, sites.highest(volume, Inventory.Holding::chunks));
     ChunkSet missing = ChunkSet.EMPTY;
+    ChunkSet available = chunks;
     for (ChunkSet batch :
         chunks.parts(Math.clamp(throttle.batchBytes() / chunkBytes, 1, Limits.PAGE_ENTRIES))) {
-      long bytes = batch.size() * chunkBytes;
-      Waits.pause("repair", throttle.reserve(clock.nanoTime(), source, member, bytes));
-      missing = missing.plus(fleet.at(member).pull(volume, row.epoch(), batch, source));
-      copiedBytes.addAndGet(bytes);
+      ChunkSet asked = batch.within(available);
+      Waits.pause(
+          "repair", throttle.reserve(clock.nanoTime(), source, member, asked.size() * chunkBytes));
+      ChunkSet failed = fleet.at(member).pull(volume, row.epoch(), asked, source);
+      copiedBytes.addAndGet((asked.size() - failed.size()) * chunkBytes);
+      missing = missing.plus(batch.minus(asked)).plus(failed);
+      if (!failed.isEmpty()) {
+        // The source may have lost its disk, and then the other batches would wait for nothing.
+        available = fleet.at(source).census(volume, chunks);
+      }
     }
     return missing;
   }

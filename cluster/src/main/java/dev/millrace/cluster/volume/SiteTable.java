@@ -66,7 +66,9 @@ final class SiteTable {
 
   private Presence presence(long now, Member member, Row row) {
     if (member.liveness() == Liveness.LOST
-        || (row.inventory.isEmpty() && now - row.readyNanos >= MUTE.toNanos())) {
+        || (member.liveness() == Liveness.OPEN
+            && row.inventory.isEmpty()
+            && now - row.readyNanos >= MUTE.toNanos())) {
       boolean expected =
           member.standing() == Standing.SERVING && now - row.presentNanos < repairAfter.toNanos();
       return expected ? Presence.LOST : Presence.GONE;

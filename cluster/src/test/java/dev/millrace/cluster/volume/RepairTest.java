@@ -275,4 +275,20 @@ final class RepairTest {
     world.destroy(version);
     world.keeper.checkRemoval(node, true);
   }
+
+  @Test
+  void aSourceThatLosesItsDiskDuringARepairIsReplacedByAnother() {
+    ChunkId chunk = world.put();
+    NodeId source = world.row(chunk).members().getFirst();
+    world.nodes.node(World.number(world.row(chunk).members().getLast())).wipe();
+    world.wire =
+        World.before(what -> {
+          if (what.equals("pull")) {
+            world.nodes.node(World.number(source)).wipe();
+            world.wire = World.before(_ -> {});
+          }
+        });
+    world.run(5);
+    assertThat(world.holders(chunk)).hasSize(3);
+  }
 }

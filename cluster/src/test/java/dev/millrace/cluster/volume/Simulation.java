@@ -1,5 +1,4 @@
 package dev.millrace.cluster.volume;
-//imports
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -58,7 +58,7 @@ import java.util.function.Supplier;
 
 /// A cluster in memory and on one thread, around the real [VolumeKeeper]. Nodes are numbered from
 /// 1. Every call of a leader passes the [Wire], where a test can delay it, lose it, or let other
-/// things happen.
+///    things happen.
 final class World implements Roster {
   static final BucketName BUCKET = new BucketName("files");
   static final Duration REPAIR_AFTER = Duration.ofSeconds(20);
