@@ -1,5 +1,6 @@
 package dev.millrace.catalog.raft;
 
+//imports
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
 import dev.millrace.model.Endpoint;
@@ -31,6 +32,9 @@ final class GrpcQuorum implements Quorum {
 
   /// A new master that is silent for so long does not get its seat, and asks again.
   private static final Duration JOINER_SILENCE = Duration.ofSeconds(10);
+
+  /// A new master votes when it lacks fewer entries than this. Commands may have to wait for them.
+  private static final int JOINER_GAP_ENTRIES = 100;
 
   private static final long MESSAGE_BYTES = 32 * ByteUnits.MIB;
   private static final long CHECKPOINT_PIECE_BYTES = ByteUnits.MIB;
@@ -135,6 +139,7 @@ final class GrpcQuorum implements Quorum {
     RaftServerConfigKeys.Rpc.setTimeoutMax(
         properties, time(replication.electionTimeout().multipliedBy(2)));
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
+    RaftServerConfigKeys.setStagingCatchupGap(properties, JOINER_GAP_ENTRIES);
     RaftServerConfigKeys.setStagingTimeout(properties, time(JOINER_SILENCE));
   }
 

@@ -1,5 +1,7 @@
 package dev.millrace.catalog.raft;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.state.Queries;
@@ -34,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// A master's running copy of the catalog: what its Raft server knows and can be told, in
 /// Millrace's terms. Thread-safe.
 final class Replica implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+
   /// A master that the leader sends its log to; it may not be a voter yet.
   ///
   /// @param matchIndex the last entry that it is known to have
@@ -261,6 +265,11 @@ final class Replica implements AutoCloseable {
 
   @Override
   public void close() {
-    catalog.close();
+    try (catalog) {
+      keepFiles();
+    } catch (MillraceException e) {
+      // The next start settles the difference.
+      LOG.info("event=master-vote-not-copied reason=\"{}\"", e.getMessage());
+    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.catalog.raft;
 
+//imports
 import dev.millrace.model.NodeId;
 import java.util.HashMap;
 import java.util.List;
@@ -24,15 +25,25 @@ final class Steward {
   /// A voter without the role keeps its seat for so many steps: the map may be of an earlier term.
   private static final int STEPS_WITHOUT_ROLE = 12;
 
+  /// How long a follower that lacks entries has stayed at one index.
+  private static final class Stall {
+    final long matchIndex;
+    int steps;
+    int stepsAnswering;
+    boolean probed;
+
+    Stall(long matchIndex) {
+      this.matchIndex = matchIndex;
+    }
+  }
+
   private final LeaderTerm term;
   private final Replica replica;
   private final Seats seats;
   private final Colleagues colleagues;
   private final OwnSeat seat;
 
-  /// For how many steps each follower that lacks entries has been as it is.
-  private final Map<Replica.Follower, Integer> stalled = new HashMap<>();
-
+  private final Map<MasterId, Stall> stalls = new HashMap<>();
   private int stepsWithoutRole;
   private boolean logWasDamaged;
 
@@ -62,18 +73,24 @@ final class Steward {
 
   private void helpLaggards() {
     long committed = replica.commitIndex();
-    List<Replica.Follower> lagging =
-        replica.followers().stream()
-            .filter(follower -> follower.answers() && follower.matchIndex() < committed)
-            .toList();
-    stalled.keySet().retainAll(lagging);
+    List<Replica.Follower> lagging = replica.followers().stream().filter(follower -> follower.matchIndex() < committed).toList();
+    stalls.keySet().retainAll(lagging.stream().map(Replica.Follower::id).toList());
     for (Replica.Follower follower : lagging) {
-      int steps = stalled.merge(follower, 1, Integer::sum);
-      if (steps == STEPS_BEFORE_PROBE) {
-        replica.unreadableAfter(follower.matchIndex()).ifPresent(this::dropDamagedLog);
-      } else if (steps >= STEPS_BEFORE_TOUCH && Integer.bitCount(steps) == 1) {
-        term.touch("lagging follower");
-      }
+      // Ratis forgets the index when it restarts a sender that failed: that is no progress.
+      help(follower, stalls.merge(follower.id(), new Stall(follower.matchIndex()), (known, now) -> now.matchIndex > known.matchIndex ? now : known));
+    }
+  }
+
+  private void help(Replica.Follower follower, Stall stall) {
+    stall.steps++;
+    stall.stepsAnswering = follower.answers() ? stall.stepsAnswering + 1 : 0;
+    // A sender that fails on the log sends no heartbeats either, so its follower seems silent.
+    if (!stall.probed && stall.steps % STEPS_BEFORE_PROBE == 0 && colleagues.state(follower.id().node()).join().isPresent()) {
+      replica.unreadableAfter(stall.matchIndex).ifPresent(this::dropDamagedLog);
+      stall.probed = true;
+    }
+    if (stall.stepsAnswering >= STEPS_BEFORE_TOUCH && Integer.bitCount(stall.stepsAnswering) == 1) {
+      term.touch("lagging follower");
     }
   }
 

@@ -46,7 +46,7 @@ final class FolderIdentityTest {
 
   @Test
   void aLaterFormatIsRefusedAndDamageIsSaid() throws IOException {
-    write("millrace-catalog 3\nwhatever\n");
+    write("millrace-catalog 4\nwhatever\n");
     assertThatThrownBy(() -> FolderIdentity.read(temp))
         .hasMessageContaining("of another version of Millrace");
     assertThatThrownBy(() -> CatalogFolder.lineage(temp)).isInstanceOf(MillraceException.class);
