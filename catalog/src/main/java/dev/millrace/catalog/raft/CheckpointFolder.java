@@ -128,7 +128,12 @@ final class CheckpointFolder implements StateMachineStorage {
     old.close();
     Disk.discard(database);
     Files.move(fresh, database, StandardCopyOption.ATOMIC_MOVE);
-    dropIncoming(0);
+    for (Path attempt : Disk.list(incoming)) {
+      // A newer one is the next transfer, which has begun already.
+      if (attempt.toFile().lastModified() < folder.toFile().lastModified()) {
+        Disk.deleteTree(attempt);
+      }
+    }
     return new RocksTables(database);
   }
 

@@ -1,6 +1,5 @@
 package dev.millrace.catalog.raft;
 
-//imports
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
 import dev.millrace.model.Endpoint;

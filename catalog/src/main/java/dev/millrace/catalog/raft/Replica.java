@@ -1,7 +1,5 @@
 package dev.millrace.catalog.raft;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.state.Queries;
@@ -32,6 +30,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A master's running copy of the catalog: what its Raft server knows and can be told, in
 /// Millrace's terms. Thread-safe.

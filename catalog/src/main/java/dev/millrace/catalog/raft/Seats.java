@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +51,7 @@ final class Seats implements Voters {
 
   private final Set<NodeId> renewed = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean renewedTwice = new AtomicBoolean();
+  private volatile @Nullable String damage;
   private final AtomicBoolean changing = new AtomicBoolean();
   private final Map<NodeId, Long> removedNanos = new ConcurrentHashMap<>();
 
@@ -104,10 +106,30 @@ final class Seats implements Voters {
         || voters.of(node).filter(held -> held.id().incarnation() > id.incarnation()).isPresent()) {
       return false;
     }
+    requireNoChange(changing.get());
+    // Ratis would seat a master whose sender has failed on the log, and never fill it.
+    checkLogAfter(replica.catalog().division().machine().checkpointIndex());
     List<Master> next = new ArrayList<>(voters.without(node));
     next.add(new Master(id, claim.raft(), member.addresses().data()));
     change(voters, next);
     return true;
+  }
+
+  /// Reads the log as for a follower. The tables hold what a damaged entry did, so a checkpoint
+  /// replaces it, here and for the follower.
+  synchronized void checkLogAfter(long index) {
+    replica
+        .unreadableAfter(index)
+        .ifPresent(damaged -> {
+          LOG.warn("event=master-log-damaged entry={}", damaged);
+          replica.catalog().checkpoint();
+          damage = "its log was damaged at entry " + damaged + ", and a checkpoint has replaced it";
+        });
+  }
+
+  /// What [#checkLogAfter] has found.
+  Optional<String> damage() {
+    return Optional.ofNullable(damage);
   }
 
   /// Only the process that the map names may have a node's seat. Another one runs in a copied home.

@@ -1,19 +1,15 @@
 package dev.millrace.catalog.raft;
 
-//imports
+import dev.millrace.model.MasterId;
 import dev.millrace.model.NodeId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// What the leader does for its group without being asked, a step at each tick of a [Ticker]. Not
 /// thread-safe.
 final class Steward {
-  private static final Logger LOG = LoggerFactory.getLogger(Steward.class);
-
   /// A follower that lacks entries and gets none for so many steps is sent a new one: Ratis does
   /// not fill a follower of an idle group (RATIS-2523). The wait doubles after each time.
   private static final int STEPS_BEFORE_TOUCH = 4;
@@ -43,9 +39,10 @@ final class Steward {
   private final Colleagues colleagues;
   private final OwnSeat seat;
 
+  /// Kept for the whole term: Ratis leaves a follower out while it restarts its sender.
   private final Map<MasterId, Stall> stalls = new HashMap<>();
+
   private int stepsWithoutRole;
-  private boolean logWasDamaged;
 
   Steward(LeaderTerm term, Seats seats, Colleagues colleagues, OwnSeat seat) {
     this.term = term;
@@ -65,7 +62,8 @@ final class Steward {
       replica.catalog().checkpoint();
     }
     helpLaggards();
-    if (logWasDamaged || (!replica.catalog().hasRoom() && term.othersHaveRoom())) {
+    seats.damage().ifPresent(seat::report);
+    if (seats.damage().isPresent() || (!replica.catalog().hasRoom() && term.othersHaveRoom())) {
       seats.handOver();
     }
     unseatFormerMasters();
@@ -73,11 +71,16 @@ final class Steward {
 
   private void helpLaggards() {
     long committed = replica.commitIndex();
-    List<Replica.Follower> lagging = replica.followers().stream().filter(follower -> follower.matchIndex() < committed).toList();
-    stalls.keySet().retainAll(lagging.stream().map(Replica.Follower::id).toList());
+    List<Replica.Follower> lagging =
+        replica.followers().stream().filter(follower -> follower.matchIndex() < committed).toList();
     for (Replica.Follower follower : lagging) {
       // Ratis forgets the index when it restarts a sender that failed: that is no progress.
-      help(follower, stalls.merge(follower.id(), new Stall(follower.matchIndex()), (known, now) -> now.matchIndex > known.matchIndex ? now : known));
+      help(
+          follower,
+          stalls.merge(
+              follower.id(),
+              new Stall(follower.matchIndex()),
+              (known, now) -> now.matchIndex > known.matchIndex ? now : known));
     }
   }
 
@@ -85,21 +88,15 @@ final class Steward {
     stall.steps++;
     stall.stepsAnswering = follower.answers() ? stall.stepsAnswering + 1 : 0;
     // A sender that fails on the log sends no heartbeats either, so its follower seems silent.
-    if (!stall.probed && stall.steps % STEPS_BEFORE_PROBE == 0 && colleagues.state(follower.id().node()).join().isPresent()) {
-      replica.unreadableAfter(stall.matchIndex).ifPresent(this::dropDamagedLog);
+    if (!stall.probed
+        && stall.steps % STEPS_BEFORE_PROBE == 0
+        && colleagues.state(follower.id().node()).join().isPresent()) {
+      seats.checkLogAfter(stall.matchIndex);
       stall.probed = true;
     }
     if (stall.stepsAnswering >= STEPS_BEFORE_TOUCH && Integer.bitCount(stall.stepsAnswering) == 1) {
       term.touch("lagging follower");
     }
-  }
-
-  /// The tables hold what the entry did. A checkpoint replaces it, here and for the follower.
-  private void dropDamagedLog(long index) {
-    LOG.warn("event=master-log-damaged entry={}", index);
-    seat.report("its log was damaged at entry " + index + ", and a checkpoint has replaced it");
-    logWasDamaged = true;
-    replica.catalog().checkpoint();
   }
 
   private void unseatFormerMasters() {

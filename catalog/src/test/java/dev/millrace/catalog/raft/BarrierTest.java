@@ -1,5 +1,7 @@
 package dev.millrace.catalog.raft;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.millrace.base.Id128;
 import dev.millrace.model.Endpoint;
 import dev.millrace.model.Master;
@@ -10,7 +12,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /// The parts of the barrier before queries.
 final class BarrierTest {
@@ -19,11 +20,12 @@ final class BarrierTest {
     CompletableFuture<Void> asked = new CompletableFuture<>();
     CompletableFuture<Void> answered = new CompletableFuture<>();
     AtomicInteger questions = new AtomicInteger();
-    Rounds<Integer> rounds = new Rounds<>(() -> {
-      asked.complete(null);
-      answered.join();
-      return questions.incrementAndGet();
-    });
+    Rounds<Integer> rounds =
+        new Rounds<>(() -> {
+          asked.complete(null);
+          answered.join();
+          return questions.incrementAndGet();
+        });
     CompletableFuture<Integer> first = rounds.next();
     asked.join();
     List<CompletableFuture<Integer>> all = List.of(first, rounds.next(), rounds.next());

@@ -1,9 +1,17 @@
 package dev.millrace.catalog.raft;
 
+import static dev.millrace.catalog.raft.TestMasters.assertFails;
+import static dev.millrace.catalog.raft.TestMasters.await;
+import static dev.millrace.catalog.raft.TestMasters.bucket;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.catalog.raft.TestMasters.Node;
 import dev.millrace.model.MasterId;
 import dev.millrace.model.catalog.CatalogCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -15,15 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static dev.millrace.catalog.raft.TestMasters.assertFails;
-import static dev.millrace.catalog.raft.TestMasters.await;
-import static dev.millrace.catalog.raft.TestMasters.bucket;
-import dev.millrace.catalog.raft.TestMasters.Node;
-import java.nio.file.Files;
-import org.junit.jupiter.api.AutoClose;
 
 /// A follower gets a checkpoint where the leader's log does not reach back far enough.
 final class CheckpointTransferTest {
@@ -42,7 +44,9 @@ final class CheckpointTransferTest {
 
     masters.assertWorking("second");
     assertThat(names(empty.path("checkpoints"))).isEqualTo(names(leader.path("checkpoints")));
-    assertThat(names(list(empty.path("checkpoints")).getFirst())).contains("CURRENT").noneMatch(name -> name.endsWith(".md5"));
+    assertThat(names(list(empty.path("checkpoints")).getFirst()))
+        .contains("CURRENT")
+        .noneMatch(name -> name.endsWith(".md5"));
   }
 
   @Test
@@ -84,6 +88,10 @@ final class CheckpointTransferTest {
     CompletableFuture<Void> resume = new CompletableFuture<>();
     try {
       startAndHoldInTransfer(masters.add(), resume);
+      assertFails(
+          ErrorCode.PRECONDITION_FAILED,
+          "another change",
+          () -> leader.catalog().voters().remove(leader.id));
       for (String name : List.of("first", "second")) {
         masters.client.execute(bucket(name));
         leader.replica().catalog().checkpoint();
@@ -119,7 +127,12 @@ final class CheckpointTransferTest {
     masters.found(1);
     Node follower = masters.add();
     Set<Path> tries = ConcurrentHashMap.newKeySet();
-    follower.onMessage = () -> list(follower.path("incoming")).stream().flatMap(attempt -> list(attempt).stream()).filter(tries::add).forEach(CheckpointTransferTest::fillDisk);
+    follower.onMessage =
+        () ->
+            list(follower.path("incoming")).stream()
+                .flatMap(attempt -> list(attempt).stream())
+                .filter(tries::add)
+                .forEach(CheckpointTransferTest::fillDisk);
     follower.start();
     await(() -> assertThat(tries).hasSizeGreaterThan(1));
     await(() -> assertThat(list(follower.path("incoming"))).hasSize(1));
@@ -128,7 +141,7 @@ final class CheckpointTransferTest {
 
     follower.onMessage = () -> {};
     masters.assertWorking("after");
-    assertThat(list(follower.path("incoming"))).isEmpty();
+    await(() -> assertThat(tries).noneMatch(Files::exists));
   }
 
   /// One of the files that Ratis is about to write there will find no space.
@@ -145,8 +158,11 @@ final class CheckpointTransferTest {
     masters.electionTimeout = Duration.ofSeconds(2);
     Node damaged = masters.found(2);
     fillSegments(4);
-    Path oldest = list(damaged.current()).stream().filter(file -> file.getFileName().toString().matches("log_[0-9]+-[0-9]+"))
-        .min(Comparator.comparingLong(file -> file.toFile().lastModified())).orElseThrow();
+    Path oldest =
+        list(damaged.current()).stream()
+            .filter(file -> file.getFileName().toString().matches("log_[0-9]+-[0-9]+"))
+            .min(Comparator.comparingLong(file -> file.toFile().lastModified()))
+            .orElseThrow();
     CatalogFolders.flipBit(oldest, Files.size(oldest) / 2, 0);
 
     masters.add().start();
@@ -158,12 +174,13 @@ final class CheckpointTransferTest {
 
   private static void startAndHoldInTransfer(Node follower, CompletableFuture<Void> resume) {
     AtomicBoolean held = new AtomicBoolean();
-    follower.onMessage = () -> {
-      if (!list(follower.path("incoming")).isEmpty()) {
-        held.set(true);
-        resume.join();
-      }
-    };
+    follower.onMessage =
+        () -> {
+          if (!list(follower.path("incoming")).isEmpty()) {
+            held.set(true);
+            resume.join();
+          }
+        };
     follower.start();
     await(() -> assertThat(held).isTrue());
   }
@@ -171,7 +188,8 @@ final class CheckpointTransferTest {
   /// Adds entries of which no two fit into one segment.
   private void fillSegments(int count) {
     for (int i = 0; i < count; i++) {
-      masters.client.execute(new CatalogCommand.Touch(Optional.of("x".repeat((int) RaftSettings.SEGMENT_BYTES / 2))));
+      masters.client.execute(
+          new CatalogCommand.Touch(Optional.of("x".repeat((int) RaftSettings.SEGMENT_BYTES / 2))));
     }
   }
 
@@ -181,7 +199,10 @@ final class CheckpointTransferTest {
   }
 
   private void awaitLogStartAfter(long index) {
- await(() -> assertThat(masters.leader().replica().catalog().division().raft().getRaftLog().getStartIndex()).isGreaterThan(index));
+    await(() ->
+        assertThat(
+                masters.leader().replica().catalog().division().raft().getRaftLog().getStartIndex())
+            .isGreaterThan(index));
   }
 
   private static List<String> names(Path folder) {
@@ -189,6 +210,10 @@ final class CheckpointTransferTest {
   }
 
   private static List<Path> list(Path folder) {
-    return Stream.ofNullable(folder.toFile().list()).flatMap(Arrays::stream).sorted().map(folder::resolve).toList();
+    return Stream.ofNullable(folder.toFile().list())
+        .flatMap(Arrays::stream)
+        .sorted()
+        .map(folder::resolve)
+        .toList();
   }
 }

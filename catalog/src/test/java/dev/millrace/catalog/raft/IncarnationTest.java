@@ -1,25 +1,26 @@
 package dev.millrace.catalog.raft;
 
+import static dev.millrace.catalog.raft.TestMasters.assertFails;
+import static dev.millrace.catalog.raft.TestMasters.await;
+import static dev.millrace.catalog.raft.TestMasters.bucket;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.millrace.base.ErrorCode;
+import dev.millrace.catalog.raft.TestMasters.Node;
 import dev.millrace.model.MasterId;
 import dev.millrace.model.cluster.Addresses;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.wire.peer.MasterCalls;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static dev.millrace.catalog.raft.TestMasters.assertFails;
-import static dev.millrace.catalog.raft.TestMasters.await;
-import static dev.millrace.catalog.raft.TestMasters.bucket;
-import dev.millrace.catalog.raft.TestMasters.Node;
-import java.nio.file.Files;
-import org.junit.jupiter.api.AutoClose;
 
 /// A master that may have forgotten something never votes under its old name.
 final class IncarnationTest {
@@ -36,7 +37,9 @@ final class IncarnationTest {
   @Test
   void anUnfitFollowerComesBackAsANewIncarnationWhoseVoteCounts() throws IOException {
     masters.found(3);
-    assertRenewedAfter("flipped", node -> CatalogFolders.flipBit(CatalogFolders.openSegment(node.path("raft")), 12, 0));
+    assertRenewedAfter(
+        "flipped",
+        node -> CatalogFolders.flipBit(CatalogFolders.openSegment(node.path("raft")), 12, 0));
     assertRenewedAfter("copied", IncarnationTest::replaceByCopy);
     assertRenewedAfter("moved", node -> node.addresses = TestMasters.freeAddresses());
     assertRenewedAfter("term", node -> setVote(node, "term=900\nvotedFor=\n"));
@@ -126,9 +129,17 @@ final class IncarnationTest {
     masters.found(2);
     Node node = masters.followers().getFirst();
     Peers peers = node.enter(Role.MASTER);
-    Consumer<Addresses> ask = at -> peers.call(masters.leader().id, MasterCalls.NEW_INCARNATION, at.raft(), Duration.ofMinutes(1));
-    await(() -> assertFails(ErrorCode.UNAVAILABLE, "no majority", () -> ask.accept(node.addresses)));
-    await(() -> assertFails(ErrorCode.PRECONDITION_FAILED, "expects no master", () -> ask.accept(TestMasters.freeAddresses())));
+    Consumer<Addresses> ask =
+        at ->
+            peers.call(
+                masters.leader().id, MasterCalls.NEW_INCARNATION, at.raft(), Duration.ofMinutes(1));
+    await(
+        () -> assertFails(ErrorCode.UNAVAILABLE, "no majority", () -> ask.accept(node.addresses)));
+    await(() ->
+        assertFails(
+            ErrorCode.PRECONDITION_FAILED,
+            "expects no master",
+            () -> ask.accept(TestMasters.freeAddresses())));
   }
 
   @Test

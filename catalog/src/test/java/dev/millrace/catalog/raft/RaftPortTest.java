@@ -1,6 +1,12 @@
 package dev.millrace.catalog.raft;
 
+import static dev.millrace.catalog.raft.TestMasters.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.catalog.raft.TestMasters.Node;
 import dev.millrace.model.MasterId;
 import dev.millrace.net.trust.Authority;
 import dev.millrace.net.trust.OwnKey;
@@ -11,26 +17,18 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.ratis.protocol.RaftPeerId;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static dev.millrace.catalog.raft.TestMasters.assertFails;
-import static dev.millrace.catalog.raft.TestMasters.await;
-import static dev.millrace.catalog.raft.TestMasters.bucket;
-import dev.millrace.catalog.raft.TestMasters.Node;
-import java.nio.file.Files;
-import org.junit.jupiter.api.AutoClose;
-import dev.millrace.base.Clock;
 import org.apache.ratis.proto.RaftProtos;
 import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// What the Raft port lets in.
 final class RaftPortTest {
@@ -59,9 +57,12 @@ final class RaftPortTest {
 
     assertDenied(() -> askForVote(master, callerName, new MasterId(server.id, 2)));
     assertDenied(() -> askForVote(master, new MasterId(masters.add().id, 1), server.name()));
-    assertDenied(() -> AdminProtocolServiceGrpc.newBlockingStub(master).groupList(RaftProtos.GroupListRequestProto.getDefaultInstance()));
+    assertDenied(() ->
+        AdminProtocolServiceGrpc.newBlockingStub(master)
+            .groupList(RaftProtos.GroupListRequestProto.getDefaultInstance()));
     for (ManagedChannel other : List.of(connect(masters.root), open(channel().usePlaintext()))) {
-      assertThatThrownBy(() -> askForVote(other, callerName, server.name())).hasMessageStartingWith("UNAVAILABLE");
+      assertThatThrownBy(() -> askForVote(other, callerName, server.name()))
+          .hasMessageStartingWith("UNAVAILABLE");
     }
 
     caller.cut(); // no longer admitted, on a connection that is open
@@ -72,13 +73,15 @@ final class RaftPortTest {
   void aRenewedCertificateIsShownWithoutARestart() throws IOException {
     askForVote(connect(masters.authority), callerName, server.name());
     server.key.renew(masters.root.newCredential(server.identity)); // one that the caller refuses
-    assertThatThrownBy(() -> askForVote(connect(masters.authority), callerName, server.name())).hasMessageStartingWith("UNAVAILABLE");
+    assertThatThrownBy(() -> askForVote(connect(masters.authority), callerName, server.name()))
+        .hasMessageStartingWith("UNAVAILABLE");
   }
 
   @Test
   void aPortThatIsTakenIsNamedAndHarmsNothing() throws IOException {
     server.stop();
-    try (ServerSocket _ = new ServerSocket(server.addresses.raftPort(), 1, InetAddress.getLoopbackAddress())) {
+    try (ServerSocket _ =
+        new ServerSocket(server.addresses.raftPort(), 1, InetAddress.getLoopbackAddress())) {
       assertFails(ErrorCode.CONFIGURATION, "cluster.raft-port", server::start);
     }
     server.start();
@@ -94,8 +97,17 @@ final class RaftPortTest {
   }
 
   private ManagedChannel connect(Authority issuer) throws IOException {
-    return open(channel().sslContext(GrpcSslContexts.forClient().keyManager(new OwnKey(issuer.newCredential(caller.identity)))
-        .trustManager(new PeerTrust(masters.authority.credential().certificate(), Clock.system(), _ -> true)).build()));
+    return open(
+        channel()
+            .sslContext(
+                GrpcSslContexts.forClient()
+                    .keyManager(new OwnKey(issuer.newCredential(caller.identity)))
+                    .trustManager(
+                        new PeerTrust(
+                            masters.authority.credential().certificate(),
+                            Clock.system(),
+                            _ -> true))
+                    .build()));
   }
 
   private ManagedChannel open(NettyChannelBuilder builder) {
@@ -105,10 +117,27 @@ final class RaftPortTest {
 
   /// The term in the answer.
   private long askForVote(ManagedChannel channel, MasterId from, MasterId to) {
-    var header = RaftProtos.RaftRpcRequestProto.newBuilder()
-        .setRequestorId(RaftPeerId.valueOf(from.toString()).toByteString())
-        .setReplyId(RaftPeerId.valueOf(to.toString()).toByteString())
-        .setRaftGroupId(RaftProtos.RaftGroupIdProto.newBuilder().setId(server.replica().catalog().division().raft().getMemberId().getGroupId().toByteString()));
-    return RaftServerProtocolServiceGrpc.newBlockingStub(channel).requestVote(RaftProtos.RequestVoteRequestProto.newBuilder().setServerRequest(header).setPreVote(true).build()).getTerm();
+    var header =
+        RaftProtos.RaftRpcRequestProto.newBuilder()
+            .setRequestorId(RaftPeerId.valueOf(from.toString()).toByteString())
+            .setReplyId(RaftPeerId.valueOf(to.toString()).toByteString())
+            .setRaftGroupId(
+                RaftProtos.RaftGroupIdProto.newBuilder()
+                    .setId(
+                        server
+                            .replica()
+                            .catalog()
+                            .division()
+                            .raft()
+                            .getMemberId()
+                            .getGroupId()
+                            .toByteString()));
+    return RaftServerProtocolServiceGrpc.newBlockingStub(channel)
+        .requestVote(
+            RaftProtos.RequestVoteRequestProto.newBuilder()
+                .setServerRequest(header)
+                .setPreVote(true)
+                .build())
+        .getTerm();
   }
 }

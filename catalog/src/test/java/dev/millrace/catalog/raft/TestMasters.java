@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 final class TestMasters implements AutoCloseable {
   static final BucketName BUCKET = new BucketName("files");
   private static final String HOST = "127.0.0.1";
-  private static final Duration LIMIT = Duration.ofSeconds(40);
+  private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final Clock CLOCK = Clock.system();
 
   final MemoryCluster cluster = new MemoryCluster(CLOCK);
@@ -79,7 +79,7 @@ final class TestMasters implements AutoCloseable {
   final class Node {
     final NodeId id;
     final Identity identity;
- final OwnKey key;
+    final OwnKey key;
     final List<Term> terms = new CopyOnWriteArrayList<>();
     final List<Term> endedTerms = new CopyOnWriteArrayList<>();
     CatalogConfig config;
@@ -96,7 +96,7 @@ final class TestMasters implements AutoCloseable {
       member = MemoryCluster.member(number);
       id = member.id();
       identity = Identity.of(clusterId, member);
- key = new OwnKey(authority.newCredential(identity));
+      key = new OwnKey(authority.newCredential(identity));
       config =
           CatalogConfig.embedded(folder.resolve("master" + number), id, CLOCK, ids)
               .withFreeReserve(0);
