@@ -102,7 +102,7 @@ final class Repair {
     try {
       fleet.at(site.id()).seal(volume, row.epoch());
     } catch (MillraceException e) {
-      // Such a disk takes no chunks either, and may be the very one to copy from.
+      // Such a disk takes no chunks for now, and may be the very one to copy from.
       if (e.code() != ErrorCode.READ_ONLY && e.code() != ErrorCode.DISK_FULL) {
         throw e;
       }
@@ -165,6 +165,10 @@ final class Repair {
       left = left.minus(offered).plus(pull(member, row, offered, source));
     }
     fleet.at(member).seal(volume, row.epoch());
+    // An error of the disk does not mark a chunk as damaged, so a census still lists it.
+    if (!left.isEmpty() && !move.dropped().isEmpty()) {
+      require(left.within(fleet.at(member).census(volume, chunks)).isEmpty(), "node " + member.brief() + " can't read all its chunks");
+    }
   }
 
   /// Returns the chunks that the source could not give.
@@ -192,7 +196,13 @@ final class Repair {
   }
 
   private void drop(Volume row, Survey survey) {
-    ChunkSet last = survey.atAny(Sites.ids(move.dropped())).minus(survey.atAny(row.members()));
+    ChunkSet last = ChunkSet.EMPTY;
+    for (Site site : move.dropped()) {
+      // A disk that was too full for the first fence may have taken writes since the survey.
+      fleet.at(site.id()).seal(volume, row.epoch());
+      last = last.plus(fleet.at(site.id()).census(volume, survey.at(site.id())));
+    }
+    last = last.minus(survey.atAny(row.members()));
     for (ChunkSet part : last.parts(Limits.PAGE_ENTRIES)) {
       int condemned = catalog.execute(new CatalogCommand.CondemnChunks(part.ids(volume))).size();
       require(
