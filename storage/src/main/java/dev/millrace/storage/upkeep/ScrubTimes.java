@@ -76,18 +76,23 @@ final class ScrubTimes {
   }
 
   /// Writes the file, if anything has changed. A failure is logged: only a schedule would be lost.
-  synchronized void save() {
-    if (millis.equals(saved)) {
+  ///
+  /// @param damaged volumes that are saved as never scrubbed. Only this process knows their damage,
+  ///   so the next one must find it again before it relies on them
+  synchronized void save(Collection<VolumeId> damaged) {
+    Map<VolumeId, Long> next = new TreeMap<>(millis);
+    damaged.forEach(volume -> next.put(volume, 0L));
+    if (next.equals(saved)) {
       return;
     }
     StringBuilder text = new StringBuilder();
-    new TreeMap<>(millis)
+    next
         .forEach((volume, time) -> text.append(volume).append(' ').append(time).append('\n'));
     try {
       Path fresh = file.resolveSibling(file.getFileName() + ".new");
       Files.writeString(fresh, text, US_ASCII);
       Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-      saved = Map.copyOf(millis);
+      saved = next;
     } catch (IOException e) {
       LOG.warn("event=scrub-times-not-saved file={} reason=\"{}\"", file, e.toString());
     }

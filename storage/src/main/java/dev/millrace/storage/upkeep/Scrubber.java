@@ -63,8 +63,12 @@ public final class Scrubber {
       scrubbed++;
       due = due();
     }
-    times.save();
+    saveTimes();
     return scrubbed;
+  }
+
+  private void saveTimes() {
+    times.save(store.volumes().stream().filter(volume -> volume.damagedChunks() > 0).map(VolumeUsage::id).toList());
   }
 
   private Optional<VolumeId> due() {
@@ -91,7 +95,7 @@ public final class Scrubber {
       repaired += report.repaired();
       report.damaged().stream().map(Damage::place).forEach(damaged::add);
     }
-    times.save();
+    saveTimes();
     return new ScrubSummary(chunks, bytes, damaged, repaired);
   }
 

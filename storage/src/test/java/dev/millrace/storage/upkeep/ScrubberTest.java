@@ -138,12 +138,26 @@ final class ScrubberTest {
     ScrubTimes times = new ScrubTimes(file);
     times.scrubbed(one, 2000);
     times.scrubbed(two, 1000);
-    times.save();
+    times.save(List.of());
     ScrubTimes again = new ScrubTimes(file);
     assertThat(again.due(List.of(one, two), 5000, 3500)).contains(two);
     assertThat(again.due(List.of(one), 5000, 3500)).isEmpty();
     assertThat(again.due(List.of(one), 5500, 3500)).contains(one);
     Files.writeString(file, "no times at all\n");
     assertThat(new ScrubTimes(file).due(List.of(one, two), 9000, 3500)).isEmpty();
+  }
+
+  @Test
+  void aDamagedVolumeIsScrubbedAgainAfterARestart() throws IOException {
+    try (DiskSite site = new DiskSite(folder)) {
+      site.clock.advanceMillis(Duration.ofDays(30).toMillis());
+      ChunkId chunk = put(site);
+      damage(site, chunk);
+      scrubber(site, ChunkRepair.NONE).scrubAll();
+      Scrubber restarted = scrubber(site, ChunkRepair.NONE);
+      assertThat(restarted.isOverdue(chunk.volume())).isTrue();
+      assertThat(restarted.round()).isEqualTo(1);
+      assertThat(restarted.round()).isZero();
+    }
   }
 }
