@@ -42,9 +42,7 @@ record ShortResult(long number, long millis) {
           new Bucket(number, create.name(), create.policy(), millis);
       case CatalogCommand.SetBucketPolicy set ->
           new Bucket(number, set.name(), set.policy(), millis, set.fullWrites());
-      case CatalogCommand.CommitVersion commit ->
-          new StoredVersion(
-              commit.bucket(), commit.key(), commit.id(), number, millis, commit.stored());
+      case CatalogCommand.CommitVersion commit -> committed(commit, rows);
       case CatalogCommand.ImportVersion version ->
           new StoredVersion(
               version.bucket(), version.key(), version.id(), number, millis, version.stored());
@@ -79,6 +77,18 @@ record ShortResult(long number, long millis) {
           CatalogCommand.Touch _ ->
           Done.DONE;
     };
+  }
+
+  /// An earlier command may have stored other bytes under the same version id. Then those were the
+  /// result.
+  private StoredVersion committed(CatalogCommand.CommitVersion commit, Rows rows) {
+    return rows.stored(ObjectRefs.of(commit.bucket(), commit.key(), commit.id()))
+        .filter(there ->
+            there.sequence() == number
+                && !there.stored().content().equals(commit.stored().content()))
+        .orElseGet(() ->
+            new StoredVersion(
+                commit.bucket(), commit.key(), commit.id(), number, millis, commit.stored()));
   }
 
   private static ObjectVersion version(

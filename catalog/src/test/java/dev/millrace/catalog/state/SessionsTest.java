@@ -2,6 +2,7 @@ package dev.millrace.catalog.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.catalog.RandomHistory;
@@ -9,16 +10,26 @@ import dev.millrace.catalog.TableDump;
 import dev.millrace.catalog.state.CatalogCore.Outcome;
 import dev.millrace.catalog.state.CatalogTables.Applied;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
 import dev.millrace.model.Job;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stored;
+import dev.millrace.model.VersionId;
 import dev.millrace.model.Volume;
+import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
+import dev.millrace.model.catalog.Precondition;
 import dev.millrace.testkit.Seeds;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -191,5 +202,31 @@ final class SessionsTest {
     assertThat(core.apply(new Applied(1, index++), entry).getFirst())
         .isInstanceOf(Outcome.Refused.class);
     assertThat(TableDump.of(tables)).noneMatch(row -> row.startsWith("SESSIONS"));
+  }
+
+  @Test
+  void aCommitThatFoundOtherBytesUnderItsVersionIdIsToldSoAgain() {
+    run(new CommandId(SESSION, 1, 1), makeBucket(1));
+    Outcome first = run(new CommandId(SESSION, 2, 1), commit(1));
+    assertThat(first).isInstanceOf(Outcome.Executed.class);
+    assertThat(run(new CommandId(SESSION, 3, 1), commit(2))).isEqualTo(first);
+    assertThat(run(new CommandId(SESSION, 3, 1), commit(2))).isEqualTo(first);
+  }
+
+  private static CatalogCommand<?> commit(int chunk) {
+    Content content =
+        new Content.Chunked(new Manifest(List.of(new Extent(new ChunkId(1, chunk), 10))));
+    return new CatalogCommand.CommitVersion(
+        new BucketName("bucket1"),
+        new ObjectKey("key"),
+        new VersionId(new Id128(1, 1)),
+        new Stored(
+            10,
+            "etag" + chunk,
+            content,
+            new WrappedKey(1, Bytes.EMPTY),
+            Map.of(),
+            Optional.empty()),
+        new Precondition.None());
   }
 }

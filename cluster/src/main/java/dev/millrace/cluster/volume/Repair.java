@@ -167,7 +167,9 @@ final class Repair {
     fleet.at(member).seal(volume, row.epoch());
     // An error of the disk does not mark a chunk as damaged, so a census still lists it.
     if (!left.isEmpty() && !move.dropped().isEmpty()) {
-      require(left.within(fleet.at(member).census(volume, chunks)).isEmpty(), "node " + member.brief() + " can't read all its chunks");
+      require(
+          left.within(fleet.at(member).census(volume, chunks)).isEmpty(),
+          "node " + member.brief() + " can't read all its chunks");
     }
   }
 

@@ -24,10 +24,12 @@ record VolumeFacts(Volume row, Optional<Count> count, Demand demand) {
             copy -> site.inventory().filter(now -> now.revision() == copy.revision()).isPresent());
   }
 
-  /// The same, and absent too when the copy's scrub is overdue, or damage was found after the census.
+  /// The same, and absent too when the copy's scrub is overdue, or damage was found after the
+  /// census.
   Optional<Count.Copy> verified(Site site) {
-    return copy(site).filter(_ -> site.holding(id()).filter(Inventory.Holding::overdue).isEmpty())
-.filter(copy -> damaged(site.holding(id())) <= damaged(copy.holding()));
+    return copy(site)
+        .filter(_ -> site.holding(id()).filter(Inventory.Holding::overdue).isEmpty())
+        .filter(copy -> damaged(site.holding(id())) <= damaged(copy.holding()));
   }
 
   private static long damaged(Optional<Inventory.Holding> holding) {

@@ -1,5 +1,7 @@
 package dev.millrace.cluster.volume;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.millrace.base.ErrorCode;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
@@ -11,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /// Disks that answer some orders and fail others.
 final class FailingDiskTest {
@@ -27,31 +28,35 @@ final class FailingDiskTest {
     NodeId full = lease.volume().members().getFirst();
     AtomicBoolean pulled = new AtomicBoolean();
     List<ChunkId> late = new ArrayList<>();
-    world.wire = World.before(what -> {
-      if (what.equals("pull")) {
-        pulled.set(true);
-      } else if (what.equals("seal") && !pulled.get()) {
-        throw World.failure(ErrorCode.DISK_FULL);
-      } else if (what.equals("command") && pulled.get() && late.isEmpty()) {
-        late.add(world.write(lease));
-        world.commit(late.getFirst());
-      }
-    });
+    world.wire =
+        World.before(what -> {
+          if (what.equals("pull")) {
+            pulled.set(true);
+          } else if (what.equals("seal") && !pulled.get()) {
+            throw World.failure(ErrorCode.DISK_FULL);
+          } else if (what.equals("command") && pulled.get() && late.isEmpty()) {
+            late.add(world.write(lease));
+            world.commit(late.getFirst());
+          }
+        });
     world.keeper.drain(full);
     world.run(30);
-    assertThat(world.holders(late.getFirst())).isEqualTo(world.membersOf(first)).doesNotContain(World.number(full));
+    assertThat(world.holders(late.getFirst()))
+        .isEqualTo(world.membersOf(first))
+        .doesNotContain(World.number(full));
   }
 
   @Test
   void noCopyIsDeletedForOneThatIsListedAndCannotBeRead() {
     ChunkId chunk = world.put();
-    world.wire = new World.Wire() {
-      @Override
-      @SuppressWarnings("unchecked") // a pull answers with the chunks that it could not read
-      public <T> T carry(String what, Supplier<T> call) {
-        return what.equals("pull") ? (T) ChunkSet.of(List.of(chunk)) : call.get();
-      }
-    };
+    world.wire =
+        new World.Wire() {
+          @Override
+          @SuppressWarnings("unchecked") // a pull answers with the chunks that it could not read
+          public <T> T carry(String what, Supplier<T> call) {
+            return what.equals("pull") ? (T) ChunkSet.of(List.of(chunk)) : call.get();
+          }
+        };
     world.policy(World.BUCKET, "replicated(1)");
     world.run(20);
     assertThat(world.holders(chunk)).hasSize(3);
@@ -65,11 +70,12 @@ final class FailingDiskTest {
     ChunkId chunk = world.put();
     world.run(10);
     assertThat(world.keeper.redundancy()).matches(Redundancy::complete);
-    world.wire = World.before(what -> {
-      if (what.equals("census")) {
-        throw World.failure(ErrorCode.TIMEOUT);
-      }
-    });
+    world.wire =
+        World.before(what -> {
+          if (what.equals("census")) {
+            throw World.failure(ErrorCode.TIMEOUT);
+          }
+        });
     world.nodes.node(1).rot(chunk);
     world.nodes.node(1).scrub();
     world.run(10);

@@ -86,8 +86,7 @@ final class ScrubTimes {
       return;
     }
     StringBuilder text = new StringBuilder();
-    next
-        .forEach((volume, time) -> text.append(volume).append(' ').append(time).append('\n'));
+    next.forEach((volume, time) -> text.append(volume).append(' ').append(time).append('\n'));
     try {
       Path fresh = file.resolveSibling(file.getFileName() + ".new");
       Files.writeString(fresh, text, US_ASCII);

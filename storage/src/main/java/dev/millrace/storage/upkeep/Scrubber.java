@@ -68,7 +68,11 @@ public final class Scrubber {
   }
 
   private void saveTimes() {
-    times.save(store.volumes().stream().filter(volume -> volume.damagedChunks() > 0).map(VolumeUsage::id).toList());
+    times.save(
+        store.volumes().stream()
+            .filter(volume -> volume.damagedChunks() > 0)
+            .map(VolumeUsage::id)
+            .toList());
   }
 
   private Optional<VolumeId> due() {
