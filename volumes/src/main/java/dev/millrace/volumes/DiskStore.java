@@ -217,7 +217,9 @@ public final class DiskStore implements ChunkStore {
 
   ChunkSet damaged(VolumeId id) {
     DiskVolume volume = volumes.get(id);
-    return volume == null ? ChunkSet.EMPTY : volume.damagedChunks();
+    return volume == null
+        ? ChunkSet.EMPTY
+        : ChunkSet.of(volume.damagedLocals().stream().mapToLong(Long::longValue));
   }
 
   /// Whether the disk has this volume.
@@ -234,11 +236,18 @@ public final class DiskStore implements ChunkStore {
 
   @Override
   public void append(SealedChunk chunk, long epoch) {
-    receiver(chunk).append(chunk, epoch);
+    receiver(chunk).append(chunk, epoch, volumeBytes());
   }
 
   void restore(SealedChunk copy, long epoch) {
-    receiver(copy).restore(copy, epoch);
+    DiskVolume volume = receiver(copy);
+    volume.admission().check(epoch);
+    if (volume.damagedLocals().contains(copy.id().local())) {
+      volume.delete(copy.id());
+    }
+    // The members of a full volume differ in their orphans, so a copy of all may be larger.
+    volume.append(copy, epoch, Long.MAX_VALUE);
+    volume.reader().checkSame(copy);
   }
 
   private DiskVolume receiver(SealedChunk chunk) {

@@ -7,11 +7,11 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.SealedChunk;
-import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.RecordHeader;
 import dev.millrace.wire.volume.RecordShape;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -86,11 +86,8 @@ final class DiskVolume {
   // --- appending
 
   /// @param epoch under which the writer has the volume
-  void append(SealedChunk chunk, long epoch) {
-    append(chunk, epoch, context.options().volumeBytes());
-  }
-
-  private void append(SealedChunk chunk, long epoch, long fullBytes) {
+  /// @param fullBytes the size from which on the volume takes no chunk
+  void append(SealedChunk chunk, long epoch, long fullBytes) {
     RecordShape shape = new RecordShape(chunk.plainBytes(), chunk.recovery().length());
     long local = chunk.id().local();
     Reservation reservation;
@@ -118,17 +115,6 @@ final class DiskVolume {
       context.space().release(shape.extentBytes());
       noLongerPending(local);
     }
-  }
-
-  /// Stores another member's copy of a chunk that is missing or damaged here, and reads it back.
-  /// The volume's full size does not apply: the members of a full volume differ in their orphans.
-  void restore(SealedChunk copy, long epoch) {
-    admission.check(epoch);
-    if (damaged.contains(copy.id().local())) {
-      delete(copy.id());
-    }
-    append(copy, epoch, Long.MAX_VALUE);
-    reader.checkSame(copy);
   }
 
   /// Takes a place for a chunk that isn't there yet.
@@ -458,8 +444,8 @@ final class DiskVolume {
     return damage;
   }
 
-  ChunkSet damagedChunks() {
-    return ChunkSet.of(damaged.stream().mapToLong(Long::longValue));
+  Set<Long> damagedLocals() {
+    return Collections.unmodifiableSet(damaged);
   }
 
   /// Takes a chunk off the list of the damaged: it was just read whole.
