@@ -1,5 +1,6 @@
 package dev.millrace.net;
 
+//imports
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
@@ -78,7 +79,7 @@ public final class CommandSender {
           return master.execute(id, command, Duration.ofNanos(endNanos - clock.nanoTime()));
         } catch (MillraceException e) {
           boolean refused =
-              e.code().kind() == ErrorCode.Kind.USER && e.code() != ErrorCode.HOME_VERSION;
+              CatalogMaster.isOutcome(e);
           inDoubt |= Catalog.inDoubt(e);
           if (refused || !inDoubt || e.code() == ErrorCode.INTERRUPTED) {
             throw e;

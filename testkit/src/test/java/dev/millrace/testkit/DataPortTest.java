@@ -1,5 +1,6 @@
 package dev.millrace.testkit;
 
+//imports
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -141,9 +142,10 @@ final class DataPortTest {
     assertThat(failure).hasMessageContaining("missing: " + server.id().brief() + " at 127.0.0.1");
   }
 
-  @Test
-  void aCallStaysInDoubtWhenTheNextMasterFailsItForItsOwnReason() {
-    Iterator<ErrorCode> answers = List.of(ErrorCode.TIMEOUT, ErrorCode.NO_SUCH_SESSION).iterator();
+  @ParameterizedTest
+@EnumSource(names = {"NO_SUCH_SESSION", "DISK_FULL", "HOME_VERSION"})
+void aCallStaysInDoubtWhenTheNextMasterFailsItForItsOwnReason(ErrorCode reason) {
+    Iterator<ErrorCode> answers = List.of(ErrorCode.TIMEOUT, reason).iterator();
     MillraceException failure =
         failure(() ->
             new LeaderSearch(storage.view())

@@ -1,5 +1,6 @@
 package dev.millrace.net.peer;
 
+//imports
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -86,7 +87,7 @@ public final class LeaderSearch {
 
   /// Only a refusal of the request itself also holds for an earlier attempt whose answer was lost.
   private static MillraceException stillInDoubt(MillraceException failure) {
-    return failure.code().kind() == ErrorCode.Kind.USER || failure.code() == ErrorCode.INTERRUPTED
+    return CatalogMaster.isOutcome(failure) || failure.code() == ErrorCode.INTERRUPTED
         ? failure
         : new MillraceException(ErrorCode.TIMEOUT, String.valueOf(failure.getMessage()), failure);
   }

@@ -1,5 +1,6 @@
 package dev.millrace.net.peer;
 
+//imports
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
@@ -142,7 +143,7 @@ public final class RemoteCatalog implements Catalog {
             });
       } catch (MillraceException e) {
         // A query changes nothing, so nothing is in doubt.
-        throw e.code() == ErrorCode.TIMEOUT ? unavailable(e) : e;
+        throw e.code() == ErrorCode.TIMEOUT ? as(ErrorCode.UNAVAILABLE, e) : e;
       }
     }
 
@@ -154,13 +155,14 @@ public final class RemoteCatalog implements Catalog {
       try {
         return peers.call(master, CALL, call, within);
       } catch (MillraceException e) {
-        // A master with an old map may refuse the caller. That is not the command's outcome.
-        throw e.code().kind() == ErrorCode.Kind.USER ? unavailable(e) : e;
+        // A master with an old map may refuse the caller. That is not the command's outcome, and
+// the refused request may have been the repetition of one that was executed.
+throw e.code().kind() == ErrorCode.Kind.USER ? as(ErrorCode.TIMEOUT, e) : e;
       }
     }
 
-    private static MillraceException unavailable(MillraceException why) {
-      return new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(why.getMessage()), why);
+    private static MillraceException as(ErrorCode code, MillraceException why) {
+return new MillraceException(code, String.valueOf(why.getMessage()), why);
     }
 
     @Override
