@@ -1,6 +1,7 @@
 package dev.millrace.net;
 
-//imports
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -32,9 +33,9 @@ public interface CatalogMaster extends AutoCloseable {
   @Override
   void close();
 
-/// Whether a failure is the outcome of the request itself, and so also of its earlier attempts.
-/// A master that is too old for a request says nothing about those.
-static boolean isOutcome(MillraceException failure) {
-return failure.code().kind() == ErrorCode.Kind.USER && failure.code() != ErrorCode.HOME_VERSION;
-}
+  /// Whether a failure is the outcome of the request itself, and so also of its earlier attempts. A
+  /// master that is too old for a request says nothing about those.
+  static boolean isOutcome(MillraceException failure) {
+    return failure.code().kind() == ErrorCode.Kind.USER && failure.code() != ErrorCode.HOME_VERSION;
+  }
 }

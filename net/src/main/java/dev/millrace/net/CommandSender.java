@@ -1,6 +1,5 @@
 package dev.millrace.net;
 
-//imports
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
@@ -78,8 +77,7 @@ public final class CommandSender {
         try {
           return master.execute(id, command, Duration.ofNanos(endNanos - clock.nanoTime()));
         } catch (MillraceException e) {
-          boolean refused =
-              CatalogMaster.isOutcome(e);
+          boolean refused = CatalogMaster.isOutcome(e);
           inDoubt |= Catalog.inDoubt(e);
           if (refused || !inDoubt || e.code() == ErrorCode.INTERRUPTED) {
             throw e;

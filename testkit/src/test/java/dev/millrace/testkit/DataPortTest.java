@@ -1,6 +1,5 @@
 package dev.millrace.testkit;
 
-//imports
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
@@ -34,6 +33,8 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class DataPortTest {
   private static final Duration LONG = Duration.ofMinutes(1);
@@ -143,8 +144,8 @@ final class DataPortTest {
   }
 
   @ParameterizedTest
-@EnumSource(names = {"NO_SUCH_SESSION", "DISK_FULL", "HOME_VERSION"})
-void aCallStaysInDoubtWhenTheNextMasterFailsItForItsOwnReason(ErrorCode reason) {
+  @EnumSource(names = {"NO_SUCH_SESSION", "DISK_FULL", "HOME_VERSION"})
+  void aCallStaysInDoubtWhenTheNextMasterFailsItForItsOwnReason(ErrorCode reason) {
     Iterator<ErrorCode> answers = List.of(ErrorCode.TIMEOUT, reason).iterator();
     MillraceException failure =
         failure(() ->

@@ -1,6 +1,5 @@
 package dev.millrace.net.peer;
 
-//imports
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -8,6 +7,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
+import dev.millrace.net.CatalogMaster;
 import dev.millrace.net.ClusterView;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package dev.millrace.net.peer;
 
-//imports
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
@@ -156,13 +155,13 @@ public final class RemoteCatalog implements Catalog {
         return peers.call(master, CALL, call, within);
       } catch (MillraceException e) {
         // A master with an old map may refuse the caller. That is not the command's outcome, and
-// the refused request may have been the repetition of one that was executed.
-throw e.code().kind() == ErrorCode.Kind.USER ? as(ErrorCode.TIMEOUT, e) : e;
+        // the refused request may have been the repetition of one that was executed.
+        throw e.code().kind() == ErrorCode.Kind.USER ? as(ErrorCode.TIMEOUT, e) : e;
       }
     }
 
     private static MillraceException as(ErrorCode code, MillraceException why) {
-return new MillraceException(code, String.valueOf(why.getMessage()), why);
+      return new MillraceException(code, String.valueOf(why.getMessage()), why);
     }
 
     @Override

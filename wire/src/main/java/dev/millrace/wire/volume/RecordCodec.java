@@ -2,6 +2,7 @@ package dev.millrace.wire.volume;
 
 import dev.millrace.base.Text;
 import dev.millrace.model.ChunkId;
+import dev.millrace.wire.Crc;
 import dev.millrace.wire.SealedChunk;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

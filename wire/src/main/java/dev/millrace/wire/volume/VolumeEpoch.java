@@ -1,6 +1,7 @@
 package dev.millrace.wire.volume;
 
 import dev.millrace.base.Check;
+import dev.millrace.wire.Crc;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;

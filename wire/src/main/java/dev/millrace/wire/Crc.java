@@ -1,4 +1,4 @@
-package dev.millrace.wire.volume;
+package dev.millrace.wire;
 
 import java.util.zip.CRC32C;
 
@@ -18,7 +18,7 @@ public final class Crc {
   /// A wrong correction of a range as short as a header is unlikely. Several bytes must be damaged
   /// in such a way that the result differs from another valid header in only one byte (1 in
   /// 100,000). The wrong header must then also pass the caller's checks of the fields.
-  static int correctByte(byte[] bytes, int offset, int length, int crc) {
+  public static int correctByte(byte[] bytes, int offset, int length, int crc) {
     for (int i = offset; i < offset + length; i++) {
       byte found = bytes[i];
       for (int change = 1; change < 256; change++) {
