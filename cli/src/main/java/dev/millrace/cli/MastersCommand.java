@@ -1,5 +1,6 @@
 package dev.millrace.cli;
 
+//imports
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.show.ClusterShapes;
@@ -97,7 +98,8 @@ final class MastersCommand implements Command {
     } else {
       ClusterText.masters(status).print(session.out());
     }
-    if (status.masters().size() == 2) {
+    long wanted = status.members().stream().filter(member -> member.has(Role.MASTER)).count();
+    if (status.masters().size() == 2 && wanted <= 2) {
       session.remark(
           "masters: two are worse than one, because the cluster stops when either fails: add a third with 'millrace masters add NODE'");
     }

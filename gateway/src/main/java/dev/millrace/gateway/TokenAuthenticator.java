@@ -22,7 +22,7 @@ final class TokenAuthenticator implements Authenticator {
       throw new MillraceException(
           ErrorCode.UNAUTHENTICATED,
           "request: no token or a wrong one: send 'Authorization: Bearer' with the token from the"
-              + " node's home");
+              + " node's home; in a cluster, copy the file 'token' again after 'millrace key rotate'");
     }
   }
 }

@@ -39,7 +39,7 @@ final class MasterFolder {
                 ErrorCode.CORRUPT_CATALOG,
                 "catalog "
                     + folder
-                    + ": it is empty: start the other masters, or restore it with 'millrace catalog restore'"));
+                    + ": it is empty: let the other masters run, which fill it; only if no master has a copy, see 'millrace catalog restore'"));
   }
 
   static MillraceException holdsNothing(Path folder) {

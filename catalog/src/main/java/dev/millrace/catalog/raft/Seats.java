@@ -315,7 +315,8 @@ final class Seats implements Voters {
               master
                   + (voter.isEmpty() ? " does not vote yet" : " does not answer")
                   + trouble.map(text -> " (" + text + ")").orElse(""),
-              "start it and check its Raft port, or run 'millrace masters remove "
+              (state.isPresent() ? "give it time to catch up; if this stays," : "start it and")
+ + " check its Raft port, or run 'millrace masters remove "
                   + node.brief()
                   + "'",
               false));
