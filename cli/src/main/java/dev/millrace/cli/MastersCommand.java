@@ -1,6 +1,5 @@
 package dev.millrace.cli;
 
-//imports
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.show.ClusterShapes;
@@ -9,6 +8,7 @@ import dev.millrace.cli.show.JsonOut;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Role;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

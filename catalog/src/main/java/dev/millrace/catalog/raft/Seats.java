@@ -316,7 +316,7 @@ final class Seats implements Voters {
                   + (voter.isEmpty() ? " does not vote yet" : " does not answer")
                   + trouble.map(text -> " (" + text + ")").orElse(""),
               (state.isPresent() ? "give it time to catch up; if this stays," : "start it and")
- + " check its Raft port, or run 'millrace masters remove "
+                  + " check its Raft port, or run 'millrace masters remove "
                   + node.brief()
                   + "'",
               false));
