@@ -56,7 +56,7 @@ record RestartCommand(String command, Output output) implements Siblings.Restart
     if (!shell.waitFor(atMost)) {
       Processes.kill(
           Stream.concat(Stream.of(shell.toHandle()), shell.descendants()).toList(), Duration.ZERO);
-      LOG.error("event=restart-command-killed machine={} after_s={}", machine, atMost.toSeconds());
+      LOG.error("event=restart-command-killed machine={} seconds={}", machine, atMost.toSeconds());
     } else if (shell.exitValue() != 0) {
       LOG.error(
           "event=restart-command-failed machine={} status={} reason=\"{}\"",

@@ -86,13 +86,13 @@ final class WatchedNode {
     ProcessTable.Entry entry = entry();
     if (entry.state() == State.LOOPING) {
       LOG.error(
-          "event=crash-loop home={} pause_s={} reason=\"{}\"",
+          "event=crash-loop home={} pause-seconds={} reason=\"{}\"",
           home,
           pause.toSeconds(),
           entry.note());
     } else {
       LOG.warn(
-          "event=node-ended home={} restart={} pause_s={} reason=\"{}\"",
+          "event=node-ended home={} restart={} pause-seconds={} reason=\"{}\"",
           home,
           restart,
           pause.toSeconds(),
