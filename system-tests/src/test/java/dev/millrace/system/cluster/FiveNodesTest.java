@@ -45,7 +45,7 @@ final class FiveNodesTest {
   @BeforeEach
   void unpack() throws IOException {
     cli = Cli.of(work.resolve("home"), work);
-    Corpus.unpack(work.resolve("corpus"), "logs/elastic");
+    Corpus.unpack(work.resolve("corpus"), "logs/elastic-logs.tar.xz");
     files = work.resolve(System.getProperty("millrace.cluster.files", "corpus"));
   }
 
