@@ -1,5 +1,6 @@
 package dev.millrace.http.client;
 
+//imports
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
@@ -32,7 +33,11 @@ public final class Links implements AutoCloseable {
   /// new one.
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private record Idle(Link link, long sinceNanos) {}
+  /// No connection is made for this long after [#breakAll]. The machine of a stopped node still
+/// accepts them, and each repeated call would wait for the node again.
+private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+private record Idle(Link link, long sinceNanos) {}
 
   private final String host;
   private final int port;
@@ -47,6 +52,9 @@ public final class Links implements AutoCloseable {
 
   @GuardedBy("this")
   private boolean closed;
+
+@GuardedBy("this")
+private long restUntilNanos = Clock.system().nanoTime();
 
   /// @param socket tried first
   public Links(String host, int port, Optional<Path> socket) {
@@ -94,6 +102,9 @@ public final class Links implements AutoCloseable {
   public Link connect(Duration atMost) throws IOException {
     synchronized (this) {
       checkOpen();
+if (Clock.system().nanoTime() - restUntilNanos < 0) {
+throw new ConnectException("it has just been silent for too long");
+}
     }
     Link link = reach(atMost.compareTo(CONNECT) < 0 ? atMost : CONNECT);
     synchronized (this) {
@@ -151,6 +162,7 @@ public final class Links implements AutoCloseable {
 
   /// Ends all connections. Running calls fail, and later ones connect again.
   public synchronized void breakAll() {
+restUntilNanos = Clock.system().nanoTime() + REST_NANOS;
     idle.forEach(entry -> entry.link.close());
     idle.clear();
     lent.forEach(Link::close);

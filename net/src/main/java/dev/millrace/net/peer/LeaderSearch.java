@@ -1,5 +1,6 @@
 package dev.millrace.net.peer;
 
+//imports
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -53,7 +54,8 @@ public final class LeaderSearch {
     long endNanos = clock.nanoTime() + within.toNanos();
     long patienceNanos = FIRST_PATIENCE.toNanos();
     Map<NodeId, MillraceException> failures = new TreeMap<>();
-    boolean inDoubt = false;
+    Map<NodeId, Long> passedOverUntilNanos = new HashMap<>();
+boolean inDoubt = false;
     while (clock.nanoTime() - endNanos < 0) {
       ClusterMap map = view.map();
       for (NodeId master : inOrder(map)) {
@@ -62,7 +64,10 @@ public final class LeaderSearch {
         if (leftNanos <= 0) {
           break;
         }
-        try {
+        if (startNanos - passedOverUntilNanos.getOrDefault(master, startNanos) < 0) {
+continue;
+}
+try {
           A answer = attempt.at(master, Duration.ofNanos(Math.min(leftNanos, patienceNanos)));
           found = new Found(master, map.epoch());
           return answer;
@@ -74,9 +79,14 @@ public final class LeaderSearch {
           } else if (e.code() != ErrorCode.NOT_LEADER && e.code() != ErrorCode.UNAVAILABLE) {
             throw inDoubt ? stillInDoubt(e) : e;
           }
-          // An attempt that the end of the time cut short says nothing against its master.
-          boolean cutShort = clock.nanoTime() - endNanos >= 0;
-          failures.merge(master, e, (before, now) -> cutShort ? before : now);
+          // The others get as much time to elect a leader as a silent master has just cost.
+long now = clock.nanoTime();
+if (e.getCause() instanceof IOException && map.with(Role.MASTER).size() > 1) {
+passedOverUntilNanos.put(master, now + Math.min(now - startNanos, FIRST_PATIENCE.toNanos()));
+}
+// An attempt that the end of the time cut short says nothing against its master.
+          boolean cutShort = now - endNanos >= 0;
+          failures.merge(master, e, (before, last) -> cutShort ? before : last);
         }
       }
       rest();
