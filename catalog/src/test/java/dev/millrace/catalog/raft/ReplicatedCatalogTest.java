@@ -108,6 +108,21 @@ final class ReplicatedCatalogTest {
   }
 
   @Test
+  void fiveVotersGoOnWithoutTwoLeadersAndFillThemWhenTheyAreBack() {
+    Node first = masters.found(5);
+    first.kill();
+    Node second = masters.leader();
+    second.kill();
+    masters.leader();
+    masters.assertWorking("by-three");
+
+    first.start();
+    second.start();
+    masters.awaitAgreement();
+    assertThat(TestMasters.eventually(first::buckets)).contains("by-three");
+  }
+
+  @Test
   void votersAreRemovedDownToTheLastButNeverBelowAMajority() {
     masters.found(3);
     Node silent = masters.followers().getFirst();

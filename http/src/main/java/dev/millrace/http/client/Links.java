@@ -1,11 +1,11 @@
 package dev.millrace.http.client;
 
-//imports
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,10 +34,10 @@ public final class Links implements AutoCloseable {
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// No connection is made for this long after [#breakAll]. The machine of a stopped node still
-/// accepts them, and each repeated call would wait for the node again.
-private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  /// accepts them, and each repeated call would wait for the node again.
+  private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-private record Idle(Link link, long sinceNanos) {}
+  private record Idle(Link link, long sinceNanos) {}
 
   private final String host;
   private final int port;
@@ -53,8 +53,8 @@ private record Idle(Link link, long sinceNanos) {}
   @GuardedBy("this")
   private boolean closed;
 
-@GuardedBy("this")
-private long restUntilNanos = Clock.system().nanoTime();
+  @GuardedBy("this")
+  private long restUntilNanos = Clock.system().nanoTime();
 
   /// @param socket tried first
   public Links(String host, int port, Optional<Path> socket) {
@@ -102,9 +102,9 @@ private long restUntilNanos = Clock.system().nanoTime();
   public Link connect(Duration atMost) throws IOException {
     synchronized (this) {
       checkOpen();
-if (Clock.system().nanoTime() - restUntilNanos < 0) {
-throw new ConnectException("it has just been silent for too long");
-}
+      if (Clock.system().nanoTime() - restUntilNanos < 0) {
+        throw new ConnectException("it has just been silent for too long");
+      }
     }
     Link link = reach(atMost.compareTo(CONNECT) < 0 ? atMost : CONNECT);
     synchronized (this) {
@@ -162,7 +162,7 @@ throw new ConnectException("it has just been silent for too long");
 
   /// Ends all connections. Running calls fail, and later ones connect again.
   public synchronized void breakAll() {
-restUntilNanos = Clock.system().nanoTime() + REST_NANOS;
+    restUntilNanos = Clock.system().nanoTime() + REST_NANOS;
     idle.forEach(entry -> entry.link.close());
     idle.clear();
     lent.forEach(Link::close);

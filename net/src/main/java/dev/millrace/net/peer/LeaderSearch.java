@@ -1,6 +1,5 @@
 package dev.millrace.net.peer;
 
-//imports
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -13,6 +12,7 @@ import dev.millrace.net.ClusterView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +55,7 @@ public final class LeaderSearch {
     long patienceNanos = FIRST_PATIENCE.toNanos();
     Map<NodeId, MillraceException> failures = new TreeMap<>();
     Map<NodeId, Long> passedOverUntilNanos = new HashMap<>();
-boolean inDoubt = false;
+    boolean inDoubt = false;
     while (clock.nanoTime() - endNanos < 0) {
       ClusterMap map = view.map();
       for (NodeId master : inOrder(map)) {
@@ -65,9 +65,9 @@ boolean inDoubt = false;
           break;
         }
         if (startNanos - passedOverUntilNanos.getOrDefault(master, startNanos) < 0) {
-continue;
-}
-try {
+          continue;
+        }
+        try {
           A answer = attempt.at(master, Duration.ofNanos(Math.min(leftNanos, patienceNanos)));
           found = new Found(master, map.epoch());
           return answer;
@@ -80,11 +80,12 @@ try {
             throw inDoubt ? stillInDoubt(e) : e;
           }
           // The others get as much time to elect a leader as a silent master has just cost.
-long now = clock.nanoTime();
-if (e.getCause() instanceof IOException && map.with(Role.MASTER).size() > 1) {
-passedOverUntilNanos.put(master, now + Math.min(now - startNanos, FIRST_PATIENCE.toNanos()));
-}
-// An attempt that the end of the time cut short says nothing against its master.
+          long now = clock.nanoTime();
+          if (e.getCause() instanceof IOException && map.with(Role.MASTER).size() > 1) {
+            passedOverUntilNanos.put(
+                master, now + Math.min(now - startNanos, FIRST_PATIENCE.toNanos()));
+          }
+          // An attempt that the end of the time cut short says nothing against its master.
           boolean cutShort = now - endNanos >= 0;
           failures.merge(master, e, (before, last) -> cutShort ? before : last);
         }

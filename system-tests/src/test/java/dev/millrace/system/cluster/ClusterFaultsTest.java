@@ -17,6 +17,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.system.process.LoopDisk;
 import dev.millrace.testkit.Seeds;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -34,6 +35,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -224,6 +226,57 @@ final class ClusterFaultsTest {
 
     machines.leader().kill();
     Cluster.assertStored(cluster.cli(), "lab/files/", files);
+  }
+
+  @Test
+  void aFollowerWithAFlippedBitInItsLogAndWithoutItsIndexesMendsItself() throws Exception {
+    Machine follower = machines.follower();
+    NodeId id = follower.id();
+    long before = incarnation(cluster.awaitHealth(), id);
+    for (int i = 0; i < 20; i++) {
+      putAt(follower, "logged");
+    }
+    follower.kill();
+    Homes.flipBit(Homes.largest(follower.home().resolve("catalog/raft"), "log_inprogress"), 20);
+    LoopDisk.run("find", follower.home().resolve("disk").toString(), "-name", "index", "-delete");
+    machines.startAll();
+
+    cluster.await("a new incarnation", status -> incarnation(status, id) > before);
+    cluster.awaitHealth();
+    Cluster.assertStored(follower.cli(), "lab/files/", files);
+  }
+
+  /// The order of an upgrade. `millrace.cluster.calm` adds seconds of load without any fault.
+  @Test
+  void nodesAreRestartedOneByOneWithoutAFailedOperation() throws Exception {
+    try (Load load = new Load(cluster, "rolling")) {
+      long before = terms();
+      Waits.pause("calm", Duration.ofSeconds(Long.getLong("millrace.cluster.calm", 0)));
+      System.out.println("changes of the leader without a fault: " + (terms() - before));
+      Machine leader = machines.leader();
+      for (Machine machine :
+          Stream.concat(machines.others(leader).stream(), Stream.of(leader)).toList()) {
+        load.awaitProgress();
+        machine.node().stop();
+        recover();
+      }
+      cluster.ok("upgrade", "finish");
+      assertThat(load.verify()).isEmpty();
+    }
+  }
+
+  private long terms() throws IOException {
+    long terms = 0;
+    for (Machine machine : machines.all()) {
+      terms +=
+          machine
+              .node()
+              .output()
+              .lines()
+              .filter(line -> line.contains("event=master-leads"))
+              .count();
+    }
+    return terms;
   }
 
   private static long incarnation(ClusterStatus status, NodeId node) {
