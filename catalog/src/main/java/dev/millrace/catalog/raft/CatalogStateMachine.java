@@ -1,6 +1,7 @@
 package dev.millrace.catalog.raft;
 
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.rocks.RocksTables;
 import dev.millrace.catalog.state.CatalogCore;
@@ -32,6 +33,7 @@ import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -179,11 +181,21 @@ final class CatalogStateMachine extends BaseStateMachine {
     }
   }
 
+  /// Ratis calls this before it replaces the checkpoints by one that it has received. It would do
+  /// so while the one before is still being loaded, and then count from the newer one over the
+  /// older tables. So this transfer fails, and the leader repeats it.
   @Override
   public void pause() {
+    long loadedIndex = checkpointIndex;
     if (getLifeCycleState() == LifeCycle.State.RUNNING) {
       getLifeCycle().transition(LifeCycle.State.PAUSING);
       getLifeCycle().transition(LifeCycle.State.PAUSED);
+      return;
+    }
+    SnapshotInfo received = checkpoints.getLatestSnapshot();
+    if (received != null && received.getIndex() > loadedIndex) {
+      throw new MillraceException(
+          ErrorCode.BUSY, "catalog: it is still loading a checkpoint: send the next one again");
     }
   }
 
@@ -239,6 +251,7 @@ final class CatalogStateMachine extends BaseStateMachine {
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     LogEntryProto logged = transaction.getLogEntry();
     try {
+      requireNoGap(logged.getIndex());
       Applied at = new Applied(logged.getTerm(), logged.getIndex());
       org.apache.ratis.thirdparty.com.google.protobuf.ByteString body =
           logged.getStateMachineLogEntry().getLogData();
@@ -262,6 +275,21 @@ final class CatalogStateMachine extends BaseStateMachine {
     }
   }
 
+  /// Tables that missed an entry would differ from those of the other masters for good. The failure
+  /// has the catalog opened again, from its newest checkpoint.
+  private void requireNoGap(long index) {
+    long last = tables.applied().index();
+    if (index > last + 1) {
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE,
+          "catalog: entry "
+              + index
+              + " does not follow entry "
+              + last
+              + ": wait until the catalog is open again");
+    }
+  }
+
   private void failed(Throwable failure, long index) {
     LOG.error(
         "event=catalog-entry-failed index={} reason=\"{}\"", index, failure.toString(), failure);
@@ -278,6 +306,7 @@ final class CatalogStateMachine extends BaseStateMachine {
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
     try {
+      requireNoGap(index);
       core.skip(new Applied(term, index));
       super.notifyTermIndexUpdated(term, index);
       progressed();
