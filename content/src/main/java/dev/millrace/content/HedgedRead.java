@@ -97,12 +97,14 @@ final class HedgedRead {
     Attempt done = ended.poll();
     long leastNanos = 0;
     while (done == null && !waiting.isEmpty()) {
+      Attempt newest = running.getLast();
       done =
-          ended.poll(
-              Math.max(leastNanos, order.hedgeNanos(running.getLast().member)),
-              TimeUnit.NANOSECONDS);
+          ended.poll(Math.max(leastNanos, order.hedgeNanos(newest.member)), TimeUnit.NANOSECONDS);
       if (done == null) {
-        Optional<byte[]> spare = pool.tryAcquire(BufferPool.Size.of(wanted.run().frameCount()));
+        Optional<byte[]> spare =
+            order.takeHedge(newest.member, clock.nanoTime() - newest.beganNanos)
+                ? pool.tryAcquire(BufferPool.Size.of(wanted.run().frameCount()))
+                : Optional.empty();
         if (spare.isPresent()) {
           wanted.tally().hedged();
           start(volume, spare.get(), true);
@@ -180,6 +182,7 @@ final class HedgedRead {
     private final long epoch;
     private final byte[] buffer;
     private final boolean borrowed;
+    private final long beganNanos = clock.nanoTime();
     private @Nullable Thread thread;
     private @Nullable Throwable failure;
     private int length;
@@ -194,14 +197,13 @@ final class HedgedRead {
     @Override
     public void run() {
       ChunkReads.Run run = wanted.run();
-      long began = clock.nanoTime();
       try {
         ChunkContext context = nodes.context(member, epoch, patienceNanos);
         length =
             nodes
                 .chunks(member)
                 .read(context, run.chunk(), run.firstFrame(), run.frameCount(), buffer);
-        order.answered(member, clock.nanoTime() - began);
+        order.answered(member, clock.nanoTime() - beganNanos);
       } catch (RuntimeException | Error e) {
         failure = e;
       } finally {

@@ -18,12 +18,22 @@ import java.util.function.Function;
 /// seen of the nodes. Time is passed in. Thread-safe.
 ///
 /// A request is hedged after the 95th percentile of its node's times, so that about one in twenty
-/// is sent twice (Dean and Barroso, "The Tail at Scale", 2013).
+/// is sent twice (Dean and Barroso, "The Tail at Scale", 2013). When the network is the limit,
+/// hedges make all requests later and cause more hedges. So they also have a budget.
 final class ReadOrder {
   static final long SHORTEST_HEDGE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /// A node that did not answer is asked after the others for so long.
   private static final long DISTRUST_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /// A request that takes this long is hedged whatever the budget.
+  static final long OVERDUE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /// So many answers pay for one hedge.
+  static final int ANSWERS_PER_HEDGE = 20;
+
+  /// The hedges that can be saved up.
+  static final int SAVED_HEDGES = 3;
 
   private static final int SAMPLES = 64;
   private static final double PERCENTILE = 0.95;
@@ -44,6 +54,9 @@ final class ReadOrder {
 
   @GuardedBy("this")
   private int turn;
+
+  @GuardedBy("this")
+  private int savedAnswers = SAVED_HEDGES * ANSWERS_PER_HEDGE;
 
   ReadOrder(Function<NodeId, Reach> reach) {
     this.reach = reach;
@@ -82,6 +95,18 @@ final class ReadOrder {
     return Math.max(SHORTEST_HEDGE_NANOS, times[(int) (times.length * PERCENTILE)]);
   }
 
+  /// Whether a request that is late may be hedged now. Takes the hedge from the budget.
+  synchronized boolean takeHedge(NodeId late, long waitedNanos) {
+    if (waitedNanos >= OVERDUE_NANOS || reach.apply(late) == Reach.SILENT) {
+      return true;
+    }
+    if (savedAnswers < ANSWERS_PER_HEDGE) {
+      return false;
+    }
+    savedAnswers -= ANSWERS_PER_HEDGE;
+    return true;
+  }
+
   synchronized void began(NodeId node) {
     seen(node).underWay++;
   }
@@ -94,6 +119,7 @@ final class ReadOrder {
   synchronized void answered(NodeId node, long tookNanos) {
     Seen seen = seen(node);
     seen.timesNanos[(int) (seen.answers++ % SAMPLES)] = tookNanos;
+    savedAnswers = Math.min(savedAnswers + 1, SAVED_HEDGES * ANSWERS_PER_HEDGE);
   }
 
   synchronized void failed(NodeId node, long nowNanos) {
