@@ -56,7 +56,10 @@ final class Enlisting {
     HomeFiles.makePrivateFolder(home.cluster());
     Listeners listeners =
         Listeners.choose(
-            home.cluster().resolve("listen"), config.cluster().listen(), master, random);
+            home.cluster().resolve("listen"),
+            config.cluster().listen(),
+            master,
+            ProcessHandle.current().pid());
     this.basis = new NodeBasis(home, config, listeners, new IdSource(clock, random), random, clock);
   }
 

@@ -19,7 +19,6 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.random.RandomGenerator;
 
 /// Where a node of a cluster listens. A file in its home keeps the choice, so that a plain
 /// `millrace up` starts the node where it was. The file has one line:
@@ -42,12 +41,19 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
   private static final int LAST_FREE_PORT = 32_000;
   private static final int TRIES = 100;
 
+  /// A port is chosen seconds before it is bound. So that nodes that start together choose
+  /// different ones, each process begins with a block of so many ports, which follows from its id.
+  private static final int PORTS_PER_PROCESS = 8;
+
+  /// The next blocks belong to the processes that were started next.
+  private static final int BLOCKS_BETWEEN_TRIES = 1009;
+
   /// Chooses the addresses by the settings and by the last start, and checks that they are free.
   ///
   /// @param master the host of any master; absent for the first node of a cluster
+  /// @param pid of this process
   /// @throws MillraceException CONFIGURATION
-  public static Listeners choose(
-      Path file, Listen wanted, Optional<String> master, RandomGenerator random) {
+  public static Listeners choose(Path file, Listen wanted, Optional<String> master, long pid) {
     String line = read(file);
     String[] last = line.split(" ", -1);
     String listen = wanted.bind().orElse(last[0]);
@@ -64,7 +70,7 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
           bind, "not an address of this machine: name one with --listen ('ip address' lists them)");
     }
     String apiBind = wanted.apiBind().orElse(bind);
-    Ports ports = new Ports(new HashSet<>(), Files.exists(file), random);
+    Ports ports = new Ports(new HashSet<>(), Files.exists(file), pid);
     Addresses addresses =
         new Addresses(
             host,
@@ -98,15 +104,20 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
         || uniqueLocal);
   }
 
-  private record Ports(Set<Integer> taken, boolean remembered, RandomGenerator random) {
+  private record Ports(Set<Integer> taken, boolean remembered, long pid) {
+    /// Each of a node's ports has its own place in a block, so none displaces a remembered one.
+    private int candidate(int attempt) {
+      long block = pid + (long) attempt * BLOCKS_BETWEEN_TRIES;
+      return FIRST_FREE_PORT
+          + Math.floorMod(
+              block * PORTS_PER_PROCESS + taken.size(), LAST_FREE_PORT - FIRST_FREE_PORT);
+    }
+
     int take(String bind, String key, OptionalInt wanted, String lastText) {
       int last = Integer.parseInt(lastText);
       boolean any = wanted.orElse(last) == 0;
       for (int i = 0; i < (any ? TRIES : 1); i++) {
-        int port =
-            !any
-                ? wanted.orElse(last)
-                : i == 0 && remembered ? last : random.nextInt(FIRST_FREE_PORT, LAST_FREE_PORT);
+        int port = !any ? wanted.orElse(last) : i == 0 && remembered ? last : candidate(i);
         if (isFree(bind, port) && taken.add(port)) {
           return port;
         }

@@ -10,7 +10,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
@@ -20,10 +21,25 @@ final class ListenersTest {
   @TempDir Path temp;
 
   private Listeners choose(Optional<String> bind, OptionalInt ports) {
+    return choose(bind, ports, ProcessHandle.current().pid());
+  }
+
+  private Listeners choose(Optional<String> bind, OptionalInt ports, long pid) {
     Listen listen =
         new Listen(bind, Optional.empty(), Optional.empty(), ports, ports, ports, ports);
-    return Listeners.choose(
-        temp.resolve("listen"), listen, Optional.of("127.0.0.1"), new SecureRandom());
+    return Listeners.choose(temp.resolve("listen"), listen, Optional.of("127.0.0.1"), pid);
+  }
+
+  @Test
+  void nodesThatStartTogetherChooseDifferentPorts() throws IOException {
+    List<Integer> ports = new ArrayList<>();
+    for (int pid = 1; pid <= 100; pid++) {
+      Addresses chosen = choose(Optional.of("127.0.0.8"), OptionalInt.of(0), pid).addresses();
+      ports.addAll(
+          List.of(chosen.controlPort(), chosen.dataPort(), chosen.raftPort(), chosen.apiPort()));
+      Files.delete(temp.resolve("listen"));
+    }
+    assertThat(ports).doesNotHaveDuplicates();
   }
 
   @Test
