@@ -28,11 +28,8 @@ import dev.millrace.net.trust.Authority;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.net.trust.OwnKey;
 import dev.millrace.net.trust.PeerTrust;
+import dev.millrace.testkit.FreePorts;
 import dev.millrace.testkit.MemoryCluster;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -194,11 +191,7 @@ final class TestMasters implements AutoCloseable {
   }
 
   static Addresses freeAddresses() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return new Addresses(HOST, 1, 1, socket.getLocalPort(), 0);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return new Addresses(HOST, 1, 1, FreePorts.next(), 0);
   }
 
   /// A further master, not yet started.
