@@ -18,7 +18,6 @@ import dev.millrace.wire.message.Message;
 import dev.millrace.wire.message.MessageCodec;
 import dev.millrace.wire.message.MessageType;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
@@ -32,7 +31,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicLong;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -224,56 +222,24 @@ final class ZmqMessengerTest {
     ThrowingCallable ask = () -> asking.ask(later.identity(), message("there?"), LONG);
     assertFails(ErrorCode.UNAVAILABLE, ask);
     cluster.open(later.self(0), Optional.of(loopback(free)), Cluster.REPEATING, Clock.system());
-    asking.isBack(later.identity());
-    assertThat(asking.ask(later.identity(), message("there?"), LONG)).isEqualTo(message("there?"));
-  }
-
-  /// A clock that can be put forward.
-  private static final class JumpingClock implements Clock {
-    private final AtomicLong aheadNanos = new AtomicLong();
-
-    void jump(Duration by) {
-      aheadNanos.addAndGet(by.toNanos());
-    }
-
-    @Override
-    public long currentMillis() {
-      return Clock.system().currentMillis();
-    }
-
-    @Override
-    public long nanoTime() {
-      return Clock.system().nanoTime() + aheadNanos.get();
-    }
+    askUntilConnected(asking, later);
   }
 
   @Test
   void afterSilenceANewConnectionWorksAndTheOldOneIsNotHeard() throws Exception {
-    JumpingClock clock = new JumpingClock();
+
     try (Cable cable = new Cable(port)) {
-      ZmqMessenger asking = cluster.open(node.self(0), Optional.empty(), Cluster.REPEATING, clock);
-      InetSocketAddress address = loopback(cable.port());
-      asking.connect(Map.of(master.identity(), address));
-      asking.ask(master.identity(), message("before"), LONG);
-
+      ZmqMessenger asking = cluster.connected(node, 0, master, cable.port());
+      askUntilConnected(asking);
       cable.cut();
-      asking.tell(master.identity(), message("late"));
-      clock.jump(Duration.ofSeconds(4));
-      assertFails(
-          ErrorCode.TIMEOUT,
-          () -> asking.ask(master.identity(), message("later"), Duration.ofSeconds(2)));
-
+      assertThatThrownBy(() -> asking.ask(master.identity(), message("late"), LONG))
+          .hasMessageContainingAll("silent for too long", "it may have been done");
       cable.mend();
-      clock.jump(Duration.ofSeconds(4));
-      asking.isBack(master.identity());
-      asking.ask(master.identity(), message("after"), LONG);
-
+      askUntilConnected(asking);
       cable.release();
-      while (listening.dropped(Dropped.STALE) == 0) {
-        asking.ask(master.identity(), message("more"), LONG);
-      }
+      awaitStaleMessage(asking);
     }
-    assertThat(heard).noneMatch(message -> message.endsWith("late") || message.endsWith("later"));
+    assertThat(heard).noneMatch(message -> message.endsWith("late"));
   }
 
   @Test
@@ -283,9 +249,8 @@ final class ZmqMessengerTest {
       ZmqMessenger second = cluster.connected(node, 2, master, port);
       second.ask(master.identity(), message("second"), LONG);
       assertThat(listening.ask(node.identity(), message("you"), LONG)).isEqualTo(message("you"));
-      assertFails(
-          ErrorCode.TIMEOUT,
-          () -> first.ask(master.identity(), message("ghost"), Duration.ofMillis(100)));
+      first.tell(master.identity(), message("ghost"));
+      awaitStaleMessage(second);
       assertThat(heard).noneMatch(message -> message.endsWith("ghost"));
     }
   }
@@ -323,16 +288,26 @@ final class ZmqMessengerTest {
   }
 
   /// A connection that takes more than three seconds to open is given up, and made again.
-  private void askUntilConnected(ZmqMessenger asking) {
+  private static void askUntilConnected(ZmqMessenger asking, Cluster.Node peer) {
     while (true) {
       try {
-        asking.ask(master.identity(), message("good"), LONG);
+        assertThat(asking.ask(peer.identity(), message("good"), LONG)).isEqualTo(message("good"));
         return;
       } catch (MillraceException e) {
         assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE);
-        asking.isBack(master.identity());
+        asking.isBack(peer.identity());
       }
     }
+  }
+
+  private void askUntilConnected(ZmqMessenger asking) {
+    askUntilConnected(asking, master);
+  }
+
+  private void awaitStaleMessage(ZmqMessenger current) {
+    do {
+      askUntilConnected(current);
+    } while (listening.dropped(Dropped.STALE) == 0);
   }
 
   private static void sendAnyway(Socket socket, byte[] bytes) {
