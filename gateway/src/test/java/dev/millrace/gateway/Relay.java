@@ -1,5 +1,6 @@
 package dev.millrace.gateway;
 
+import dev.millrace.base.Waits;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,9 +21,10 @@ final class Relay implements AutoCloseable {
 
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+  private final Thread acceptor;
 
   Relay(int port) throws IOException {
-    Thread.startVirtualThread(() -> accept(port));
+    acceptor = Thread.startVirtualThread(() -> accept(port));
   }
 
   int port() {
@@ -62,6 +64,8 @@ final class Relay implements AutoCloseable {
   @Override
   public void close() throws IOException {
     listener.close();
+    // The port takes connections until the thread that waits in accept has noticed.
+    Waits.uninterrupted(acceptor::join);
     for (Socket socket : sockets) {
       socket.close();
     }
