@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.testkit.Seeds;
+import java.util.LongSummaryStatistics;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -53,18 +54,23 @@ final class LearnedCostsTest {
         .contains(new Estimate.Pace(PieceCutter.MOST_BYTES, 32_000 * MILLI));
   }
 
+  /// One estimate rests on about twenty pieces and may be far off, so the mean of many is judged.
   @Test
   void aStartIsFoundInNoise() {
     SplittableRandom random = new SplittableRandom(Seeds.seed("LearnedCostsTest"));
-    for (int i = 0; i < 200; i++) {
+    LongSummaryStatistics least = new LongSummaryStatistics();
+    LongSummaryStatistics most = new LongSummaryStatistics();
+    for (int i = 0; i < 5000; i++) {
       long size = MIB * (1 + random.nextInt(60));
       double time = (40 + 10.0 * size / MIB) * (0.9 + 0.2 * random.nextDouble());
       costs.learn("noisy", size, (long) (time * MILLI));
+      least.accept(costs.sizes("noisy").leastBytes());
+      most.accept(costs.sizes("noisy").mostBytes());
     }
     // 400 ms of bytes are 40 MiB.
-    assertThat(costs.sizes("noisy").leastBytes()).isGreaterThan(10 * MIB);
+    assertThat(least.getAverage() / MIB).isBetween(35.0, 45.0);
     // Two seconds of bytes are 200 MiB.
-    assertThat(costs.sizes("noisy").mostBytes()).isBetween(150 * MIB, PieceCutter.MOST_BYTES);
+    assertThat(most.getAverage() / MIB).isBetween(190.0, 210.0);
   }
 
   @Test
