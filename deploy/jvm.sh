@@ -14,6 +14,11 @@ jvm_options="-Xms32m -Xmx256m -XX:MaxDirectMemorySize=256m -XX:+UseSerialGC
   -Dfile.encoding=UTF-8 -Dstdout.encoding=UTF-8 -Dstderr.encoding=UTF-8
   -Duser.language=en -Duser.country=US"
 
+# Java uses the processor's instructions for AES-GCM only after it has optimized this method, which takes
+# thousands of calls. Until then it is 50 times slower, and each call is a whole frame.
+jvm_options="$jvm_options -XX:CompileCommand=quiet
+  -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GaloisCounterMode::implGCMCrypt,0.001"
+
 # Without this option, Java searches every jar for a selector provider before it uses its own.
 if [ -d /proc/self ]; then # Linux
   jvm_options="$jvm_options -Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider"
