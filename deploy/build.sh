@@ -5,13 +5,14 @@
 #   lib/      the jars; millrace-node.jar names the others in its manifest
 #   stamp     has the time at which the build of lib/ started
 #   native/   the libraries of RocksDB and zstd for this machine, from their jars
-#   aot/      the JVM's caches of loaded classes for each JDK: one for nodes, and one for commands
-#             that only talk to a node. A file is empty when its training failed
+#   aot/      the JVM's caches of loaded classes for each JDK: one for a home by itself, one for commands
+#             that only talk to a node, and one for clusters. A file is empty when its training failed
 #   build.log the output of Maven
 
 built=$root/node/target/millrace
 aot=$built/aot/$jdk_version.aot
 client_aot=$built/aot/$jdk_version-client.aot
+cluster_aot=$built/aot/$jdk_version-cluster.aot
 
 # True when there is no build, or when a source, a folder of sources or a build script is newer.
 is_stale() {
@@ -103,8 +104,8 @@ train_aot() {
   training=$built/training.$$
   rm -rf "$built/aot" "$built"/training.*
   mkdir -p "$training" "$built/aot"
-  training_sample > "$training/sample"
-  if ! run_training "$training/home" "$jvm_options" "$training/cache" \
+  training_sample 2000 > "$training/sample"
+  if ! run_training Training "$training/home" "$jvm_options" "$training/cache" \
     > "$built/training.log" 2>&1 < /dev/null; then
     : > "$training/cache"
   fi
@@ -134,16 +135,39 @@ train_client() {
     sleep 1
   done
   training_status=0
-  run_training "$training/up" "$quick_options" "$training/client-cache" || training_status=1
+  run_training Training "$training/up" "$quick_options" "$training/client-cache" || training_status=1
   kill "$training_node" && wait "$training_node"
   return "$training_status"
 }
 
-# A text of about 130 MB: enough for the JVM to treat the inner loops as hot.
+# Makes the cache for clusters, unless it is there. That happens at the first use of a cluster, so that
+# a person with one machine does not wait for it.
+train_cluster() {
+  if [ -e "$cluster_aot" ] || [ ! -w "$built/aot" ]; then
+    return 0
+  fi
+  lock_build || return 1
+  if [ ! -e "$cluster_aot" ]; then
+    echo "Preparing quick starts for clusters …" >&2
+    training=$built/training.$$
+    mkdir -p "$training"
+    training_sample 400 > "$training/sample"
+    (
+      export MILLRACE_DIRECT=always
+      run_training ClusterTraining "$training/first" "$jvm_options" "$training/cache" && [ -s "$training/cache" ]
+    ) >> "$built/training.log" 2>&1 < /dev/null || { rm -f "$training/cache" && : > "$training/cache"; }
+    mv -f "$training/cache" "$cluster_aot"
+    rm -rf "$training"
+  fi
+  unlock_build
+}
+
+# training_sample N: a text of N times about 80 KB. 2,000 times is enough for the JVM to treat the inner
+# loops as hot, and 400 times for a command to use a plan.
 training_sample() {
   training_text=$(cat "$root"/pom.xml "$root"/*/pom.xml "$root"/*.md)
   training_count=0
-  while [ "$training_count" -lt 2000 ]; do
+  while [ "$training_count" -lt "$1" ]; do
     printf '%s\n' "$training_count $training_text"
     training_count=$((training_count + 1))
   done
@@ -156,14 +180,14 @@ limit() {
   fi
 }
 
-# run_training HOME OPTIONS CACHE ...: runs the training in HOME with OPTIONS and creates CACHE. It runs
+# run_training CLASS HOME OPTIONS CACHE: runs a training in HOME with OPTIONS and creates CACHE. It runs
 # in a subshell, so that its variables end with it.
 run_training() (
-  export MILLRACE_HOME="$1"
+  export MILLRACE_HOME="$2"
   unset MILLRACE_JAVA_OPTS
-  training_options=$2
-  training_cache=$3
-  set -- -cp "$built/lib/millrace-node.jar" dev.millrace.node.Training "$training/sample"
+  training_options=$3
+  training_cache=$4
+  set -- -cp "$built/lib/millrace-node.jar" "dev.millrace.node.$1" "$training/sample"
   if [ -e "$built/native/zstd-jni" ]; then
     set -- -Djava.library.path="$built/native" -DZstdNativePath="$built/native/zstd-jni" "$@"
   fi

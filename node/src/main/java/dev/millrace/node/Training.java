@@ -12,7 +12,10 @@ public final class Training {
 
   /// Ends the process with the status of the first command that fails, or 0.
   public static void main(String[] args) {
-    String sample = args[0];
+    System.exit(run(args[0]));
+  }
+
+  static int run(String sample) {
     String fetched = Path.of(sample).resolveSibling("fetched").toString();
     String packed = Path.of(sample).resolveSibling("packed").toString();
     List<List<String>> commands =
@@ -38,6 +41,6 @@ public final class Training {
         status = Main.run(command.toArray(String[]::new));
       }
     }
-    System.exit(status);
+    return status;
   }
 }

@@ -1,0 +1,80 @@
+package dev.millrace.node;
+
+import dev.millrace.base.Waits;
+import dev.millrace.cli.CommandLine;
+import dev.millrace.client.ClusterAdmin;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.api.BearerToken;
+import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.node.home.RunningNode;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// Runs a cluster of two masters and typical commands in one process, to train the JVM's cache for
+/// the nodes and clients of clusters. The call is `ClusterTraining SAMPLE`. The first node has the
+/// home from the environment, and both listen on free ports of the loopback address. This is a part
+/// of the launcher's build.
+public final class ClusterTraining {
+  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final int MOST_PAUSES = 600;
+
+  private ClusterTraining() {}
+
+  /// Ends the process with the status of the first command that fails, or 0. The nodes do not close
+  /// their homes, which are thrown away.
+  public static void main(String[] args) {
+    int status = CommandLine.FAILED;
+    try {
+      status = run(args[0]);
+    } finally {
+      Runtime.getRuntime().halt(status);
+    }
+  }
+
+  private static int run(String sample) {
+    Path first = Path.of(Objects.requireNonNull(System.getenv("MILLRACE_HOME")));
+    URI api = start(first, "--cluster");
+    try (Millrace client =
+        new RemoteMillrace(api, BearerToken.read(RunningNode.tokenFile(first)))) {
+      ClusterAdmin cluster = client.admin().cluster();
+      String token =
+          cluster.createToken(
+              Set.of(Role.MASTER, Role.STORAGE, Role.GATEWAY), 1, Duration.ofMinutes(1));
+      var _ = start(first.resolveSibling("second"), "--join=" + token);
+      var _ = await(() -> cluster.status().filter(status -> status.masters().size() == 2));
+    }
+    return Training.run(sample);
+  }
+
+  /// Starts a node that runs until the process ends, and returns the address of its API.
+  private static URI start(Path home, String how) {
+    String[] command = {
+      "up",
+      how,
+      "--home=" + home,
+      "--label=machine=" + home.getFileName(),
+      "--listen=127.0.0.1",
+      "--port=0",
+      "--set=cluster.control-port=0",
+      "--set=cluster.data-port=0",
+      "--set=cluster.raft-port=0"
+    };
+    Thread.ofPlatform().daemon().start(() -> Main.run(command));
+    return await(() -> RunningNode.find(home)).address();
+  }
+
+  private static <T> T await(Supplier<Optional<T>> answer) {
+    Optional<T> found = answer.get();
+    for (int pauses = 0; found.isEmpty() && pauses < MOST_PAUSES; pauses++) {
+      Waits.pause("training", PAUSE);
+      found = answer.get();
+    }
+    return found.orElseThrow();
+  }
+}
