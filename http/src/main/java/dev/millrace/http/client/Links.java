@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The connections to one node. Idle connections are kept for a while and reused. Thread-safe.
 public final class Links implements AutoCloseable {
-  private static final int KEPT = 16;
+  /// Calls that wait for the same log entry all end at the same time. With fewer idle connections
+  /// than calls, each entry would cause new TLS handshakes.
+  private static final int KEPT = 64;
 
   /// A node that runs and can be reached accepts a connection within this time, TLS included, also
   /// under load.
@@ -144,8 +146,9 @@ public final class Links implements AutoCloseable {
       link.close();
       return;
     }
-    idle.addFirst(new Idle(link, Clock.system().nanoTime()));
-    if (idle.size() > KEPT) {
+    long nowNanos = Clock.system().nanoTime();
+    idle.addFirst(new Idle(link, nowNanos));
+    while (idle.size() > KEPT || nowNanos - idle.getLast().sinceNanos > KEPT_NANOS) {
       idle.removeLast().link.close();
     }
   }
