@@ -6,8 +6,6 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
 
 /// The name of an object in its bucket: 1 to 1,024 bytes of UTF-8 without NUL. Keys are flat: `/`
@@ -37,12 +35,19 @@ public record ObjectKey(String value) implements Comparable<ObjectKey> {
     var _ = utf8Length(part);
   }
 
+  /// Counts without an encoder, because a listing checks each of its keys.
   private static int utf8Length(String value) {
-    try {
-      return UTF_8.newEncoder().encode(CharBuffer.wrap(value)).remaining();
-    } catch (CharacterCodingException e) {
-      throw invalid(value, "not valid Unicode");
+    int length = 0;
+    int at = 0;
+    while (at < value.length()) {
+      int point = value.codePointAt(at);
+      if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+        throw invalid(value, "not valid Unicode");
+      }
+      length += point < 0x80 ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4;
+      at += Character.charCount(point);
     }
+    return length;
   }
 
   private static MillraceException invalid(String value, String why) {

@@ -64,6 +64,16 @@ final class NamesTest {
   }
 
   @Test
+  void theLengthOfAKeyIsCountedInBytes() {
+    for (int point : List.of(0x7f, 0x80, 0x7ff, 0x800, 0xffff, 0x10000)) {
+      String first = Character.toString(point);
+      String longest = first + "x".repeat(1024 - new ObjectKey(first).utf8().length);
+      assertThat(new ObjectKey(longest).utf8()).hasSize(1024);
+      assertThatThrownBy(() -> new ObjectKey(longest + "x")).hasMessageContaining("1025 bytes");
+    }
+  }
+
+  @Test
   void keysThatNoStoreCouldKeepAreRefused() {
     for (String key : List.of("", "a\0b", "x".repeat(1025), "🌊".repeat(257), "\ud83c")) {
       assertThatThrownBy(() -> new ObjectKey(key))
