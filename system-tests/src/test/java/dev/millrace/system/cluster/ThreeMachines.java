@@ -5,6 +5,7 @@ import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.remote.Gateway;
 import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.MasterStatus;
 import dev.millrace.node.home.GatewayList;
 import dev.millrace.node.home.RunningNode;
 import dev.millrace.system.process.Cli;
@@ -90,9 +91,11 @@ final class ThreeMachines implements AutoCloseable {
         .await(
             "all open",
             status ->
-                status.nodes().stream()
-                    .allMatch(node ->
-                        pids.contains(node.pid()) && node.member().liveness() == Liveness.OPEN));
+                status.masters().stream().allMatch(MasterStatus::answers)
+                    && status.nodes().stream()
+                        .allMatch(node ->
+                            pids.contains(node.pid())
+                                && node.member().liveness() == Liveness.OPEN));
   }
 
   Machine leader() throws Exception {

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /// @param work the working folder of the commands, which also keeps their output
 /// @param wrapper words before the command, for example `strace -f …`
 public record Cli(Path home, Path work, List<String> wrapper) {
-  private static final int COMMAND_SECONDS = 240;
+  private static final int COMMAND_SECONDS = Integer.getInteger("millrace.command-seconds", 240);
 
   /// Background processes of a shell ignore SIGINT, and their children inherit that. This resets
   /// it.
