@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
-import dev.millrace.client.FileBody;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.remote.Gateway;
 import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.content.RewindableBody;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
@@ -24,7 +24,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -91,7 +90,7 @@ final class FailoverTest {
   @Test
   void aFileIsSentAgainFromItsBeginning() {
     first.up.set(1 << 20);
-    client.files().put(PUT, new Rewindable(new ByteArrayInputStream(large)));
+    client.files().put(PUT, new RewindableBody(large));
     assertThat(first.up.get()).isNegative();
     assertThat(read()).isEqualTo(large);
   }
@@ -165,35 +164,5 @@ final class FailoverTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     client.files().get(ObjectRef.current(LAB, KEY), ByteRange.whole(), out);
     return out.toByteArray();
-  }
-
-  private static final class Rewindable extends FileBody {
-    private final ByteArrayInputStream bytes;
-
-    Rewindable(ByteArrayInputStream bytes) {
-      this.bytes = bytes;
-    }
-
-    @Override
-    public int read(byte[] target, int offset, int length) {
-      return bytes.read(target, offset, length);
-    }
-
-    @Override
-    public boolean rewind() {
-      bytes.reset();
-      return true;
-    }
-
-    @Override
-    public Path path() {
-      return Path.of("/not-shared");
-    }
-
-    @Override
-    public void readElsewhere() {}
-
-    @Override
-    public void endedElsewhere(long count) {}
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.node;
 
+import dev.millrace.content.RewindableBody;
 import static dev.millrace.content.ChunkCluster.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -108,31 +109,7 @@ final class PlansTest {
     }
   }
 
-  private static final class Body extends FileBody {
-    private final ByteArrayInputStream bytes = new ByteArrayInputStream(BYTES);
-
-    @Override
-    public int read(byte[] target, int offset, int length) {
-      return bytes.read(target, offset, length);
-    }
-
-    @Override
-    public boolean rewind() {
-      bytes.reset();
-      return true;
-    }
-
-    @Override
-    public Path path() {
-      return Path.of("/no/such/file");
-    }
-
-    @Override
-    public void readElsewhere() {}
-
-    @Override
-    public void endedElsewhere(long count) {}
-  }
+  
 
   @BeforeEach
   void makeBucket() {
@@ -161,7 +138,7 @@ final class PlansTest {
   @Test
   void noBytePassesTheGatewayEvenWhenMembersRefuse() {
     cluster.stores.forEach(store -> store.chunks().failNextPut(ErrorCode.VOLUME_FULL));
-    ObjectInfo version = direct.put(PUT, new Body());
+    ObjectInfo version = direct.put(PUT, new RewindableBody(BYTES));
     assertThat(version.etag()).isEqualTo(Content.digest("MD5", BYTES));
     assertThat(version.metadata()).isEqualTo(PUT.metadata());
     assertThat(assertReads(777)).isPresent();
@@ -177,8 +154,8 @@ final class PlansTest {
   void missingCopiesAreToldOnBothWays() {
     cluster.volumes.shortfall = Optional.of(new Shortfall(2, 3, "node 8c11 is lost"));
     for (Files files : List.of(direct, remote.files())) {
-      assertFails(ErrorCode.TOO_FEW_COPIES, () -> files.put(PUT.requiringFull(true), new Body()));
-      ObjectInfo version = files.put(PUT, new Body());
+      assertFails(ErrorCode.TOO_FEW_COPIES, () -> files.put(PUT.requiringFull(true), new RewindableBody(BYTES)));
+      ObjectInfo version = files.put(PUT, new RewindableBody(BYTES));
       assertThat(version.shortfall()).isEqualTo(cluster.volumes.shortfall);
       assertThat(files.get(version.ref(), new ByteRange.Suffix(1), OutputStream.nullOutputStream()))
           .isEqualTo(version);
@@ -189,7 +166,7 @@ final class PlansTest {
   void aPutWhosePlanIsLostGoesThroughTheGateway() {
     cluster.stores.forEach(
         store -> store.chunks().beforePut(_ -> gate.plans = gate.over(cluster.nodes)));
-    direct.put(PUT, new Body());
+    direct.put(PUT, new RewindableBody(BYTES));
     assertThat(cluster.content.buffersMostLentBytes()).isPositive();
     assertThat(direct.versions(BUCKET, KEY)).hasSize(1);
     assertReads(0);
@@ -198,7 +175,7 @@ final class PlansTest {
   @Test
   void aReadThatLosesItsNodesGoesOnThroughTheGateway() {
     ChunkId last =
-        remote.plans().read(direct.put(PUT, new Body()).ref()).extents().getLast().chunk();
+        remote.plans().read(direct.put(PUT, new RewindableBody(BYTES)).ref()).extents().getLast().chunk();
     cluster.stores.forEach(store ->
         store
             .chunks()
@@ -221,7 +198,7 @@ final class PlansTest {
             true)) {
       gate.plans = gate.over(strict);
       assertFails(ErrorCode.UNSUPPORTED, () -> remote.plans().write(PUT));
-      direct.put(PUT, new Body());
+      direct.put(PUT, new RewindableBody(BYTES));
       assertThat(assertReads(0)).isEmpty();
     }
   }
