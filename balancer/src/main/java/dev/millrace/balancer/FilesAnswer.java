@@ -103,8 +103,7 @@ final class FilesAnswer {
       int next = 0;
       for (TaskFile file : FileTable.read(result.state())) {
         Check.that(file.extents() <= extents.size() - next, "task %s lacks extents", result.id());
-        Manifest manifest =
-            new Manifest(extents.subList(next, next + file.extents()), result.output().shortfall());
+        Manifest manifest = result.output().part(next, file.extents());
         next += file.extents();
         files.add(
             new PublishedFile(

@@ -16,7 +16,6 @@ import dev.millrace.model.Job;
 import dev.millrace.model.JobVersions;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectKey;
-import dev.millrace.model.Shortfall;
 import dev.millrace.model.Stored;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
@@ -95,15 +94,7 @@ final class Publisher {
   }
 
   private static Stored concatenation(Job job, List<TaskResult> results) {
-    List<Extent> extents = new ArrayList<>();
-    for (TaskResult result : results) {
-      extents.addAll(result.output().extents());
-    }
-    Manifest manifest =
-        new Manifest(
-            extents,
-            Shortfall.worst(
-                results.stream().flatMap(result -> result.output().shortfall().stream())));
+    Manifest manifest = Manifest.concatenation(results.stream().map(TaskResult::output).toList());
     return new Stored(
         manifest.sizeBytes(),
         tag(results),

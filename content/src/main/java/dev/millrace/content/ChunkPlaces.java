@@ -35,6 +35,8 @@ interface ChunkPlaces {
   void failed(Place place, Map<NodeId, ErrorCode> reasons);
 
   /// The manifest of the chunks that have arrived.
+  ///
+  /// @throws dev.millrace.base.MillraceException CHUNK_GONE when one has lost all its copies since
   Manifest manifest(List<Extent> extents);
 
   /// Frees chunks that have arrived and will not be named.

@@ -69,7 +69,7 @@ public final class DirectFiles implements Files {
   /// Whether a transfer that failed in this way may succeed through a gateway.
   static boolean gatewayMayHelp(MillraceException failure) {
     return switch (failure.code()) {
-      case UNSUPPORTED, UNAVAILABLE, TIMEOUT, BUSY, TOO_LARGE -> true;
+      case UNSUPPORTED, UNAVAILABLE, TIMEOUT, BUSY, TOO_LARGE, CHUNK_GONE -> true;
       default -> false;
     };
   }

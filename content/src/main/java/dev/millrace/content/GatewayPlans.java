@@ -170,20 +170,30 @@ public final class GatewayPlans implements Plans {
     }
     Write write = writes.remove(plan).orElseThrow(() -> unknown(plan));
     List<Given> chunks = takeAll(write);
-    Manifest manifest = write.places().manifest(extents(chunks));
-    long size = manifest.sizeBytes();
-    if (!isWhole(chunks) || write.request().expectedBytes().orElse(size) != size) {
-      write.places().free(manifest.extents());
+    Manifest manifest;
+    try {
+      requireWhole(plan, write.request(), chunks);
+      manifest = write.places().manifest(extents(chunks));
+    } catch (MillraceException e) {
+      write.places().free(extents(chunks));
+      throw e;
+    }
+    return files.commit(
+        write.request(),
+        write.order(),
+        new ContentWriter.Written(
+            manifest.sizeBytes(), Optional.of(md5), new Content.Chunked(manifest)));
+  }
+
+  private static void requireWhole(Id128 plan, PutRequest request, List<Given> chunks) {
+    long size = chunks.stream().mapToLong(given -> given.position().plainBytes()).sum();
+    if (!isWhole(chunks) || request.expectedBytes().orElse(size) != size) {
       throw new MillraceException(
           ErrorCode.INCOMPLETE_BODY,
           "plan "
               + plan
               + ": its chunks are not the whole file, nothing was stored: send it again");
     }
-    return files.commit(
-        write.request(),
-        write.order(),
-        new ContentWriter.Written(size, Optional.of(md5), new Content.Chunked(manifest)));
   }
 
   /// The chunks in order. None of them can be given up afterwards.

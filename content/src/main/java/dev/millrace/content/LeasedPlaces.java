@@ -1,5 +1,6 @@
 package dev.millrace.content;
 
+import java.util.OptionalLong;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
@@ -58,13 +59,13 @@ final class LeasedPlaces implements ChunkPlaces {
 
   private final Tools tools;
   private final WriteOrder order;
-  private final Clock clock;
-  private final long beganNanos;
-  private final long beganMillis;
+  
   private final Map<ChunkId, Shortfall> degraded = new ConcurrentHashMap<>();
 
   private volatile @Nullable Bucket knownBucket;
-  private volatile boolean atOtherNodes;
+  
+/// That of the first lease. Only the leases of a cluster have it.
+private volatile OptionalLong leasedMillis = OptionalLong.empty();
 
   @GuardedBy("this")
   private @Nullable VolumeLease lease;
@@ -76,12 +77,10 @@ final class LeasedPlaces implements ChunkPlaces {
   @GuardedBy("this")
   private @Nullable MillraceException refusal;
 
-  LeasedPlaces(Tools tools, WriteOrder order, Clock clock) {
+  LeasedPlaces(Tools tools, WriteOrder order) {
     this.tools = tools;
     this.order = order;
-    this.clock = clock;
-    this.beganNanos = clock.nanoTime();
-    this.beganMillis = clock.currentMillis();
+    
   }
 
   @Override
@@ -157,9 +156,7 @@ final class LeasedPlaces implements ChunkPlaces {
                   : "leave out --require-full"));
     }
     tools.map().remember(fresh.volume());
-    if (!tools.nodes().allHere(fresh.volume())) {
-      atOtherNodes = true;
-    }
+    if (leasedMillis.isEmpty()) { leasedMillis = fresh.logMillis(); }
     return fresh;
   }
 
@@ -177,9 +174,12 @@ final class LeasedPlaces implements ChunkPlaces {
 
   @Override
   public Manifest manifest(List<Extent> extents) {
-    refuseOldWriter();
-    if (degraded.isEmpty()) {
-      return new Manifest(extents);
+    if (leasedMillis.isPresent() && extents.size() > 1) {
+// The last chunk has arrived just now.
+new RollCall(tools.map(), tools.nodes()).require(extents.subList(0, extents.size() - 1));
+}
+if (degraded.isEmpty()) {
+      return new Manifest(extents, Optional.empty(), leasedMillis);
     }
     Optional<Shortfall> worst =
         Shortfall.worst(
@@ -192,25 +192,10 @@ final class LeasedPlaces implements ChunkPlaces {
             shortfall.copies(),
             shortfall.target(),
             shortfall.reason()));
-    return new Manifest(extents, worst);
+    return new Manifest(extents, worst, leasedMillis);
   }
 
-  /// Other nodes do not know of this writer. Its first chunks may have been swept so long ago that
-  /// the catalog would no longer refuse them. A monotonic clock stands still while its machine
-  /// sleeps.
-  private void refuseOldWriter() {
-    long days =
-        Math.max(
-            TimeUnit.NANOSECONDS.toDays(clock.nanoTime() - beganNanos),
-            TimeUnit.MILLISECONDS.toDays(clock.currentMillis() - beganMillis));
-    if (atOtherNodes && days >= CatalogCommand.CondemnChunks.CONDEMNED_DAYS) {
-      throw new MillraceException(
-          ErrorCode.PRECONDITION_FAILED,
-          "stored bytes: writing them took "
-              + days
-              + " days, and they may be gone: write them again");
-    }
-  }
+  
 
   @Override
   public void free(List<Extent> extents) {

@@ -119,7 +119,7 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
   }
 
   ChunkPlaces places(WriteOrder order) {
-    return new LeasedPlaces(placing, order, clock);
+    return new LeasedPlaces(placing, order);
   }
 
   VolumeRows rows() {

@@ -181,7 +181,7 @@ final class SealedContentWriter implements ContentWriter {
       if (held != null) {
         dispatch(held, true, lastPiece);
       }
-      tools.writers().checkAge(ticket);
+
       Manifest manifest = underWay.join();
       Check.that(
           manifest.sizeBytes() == sentBytes, "%d bytes of %d", manifest.sizeBytes(), sentBytes);

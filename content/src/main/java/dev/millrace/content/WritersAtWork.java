@@ -2,23 +2,16 @@ package dev.millrace.content;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
-import dev.millrace.model.catalog.CatalogCommand;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /// When each writer began that has not ended. The sweep of chunks that no version names asks for
 /// it: such a chunk may belong to a writer that is still at work. Thread-safe.
 final class WritersAtWork {
-  /// A day less than the catalog remembers a condemned chunk, which leaves time for the commit.
-  private static final int LONGEST_DAYS = CatalogCommand.CondemnChunks.CONDEMNED_DAYS - 1;
-
   /// One writer; compared by identity.
   static final class Ticket {
     private final long beganNanos;
@@ -41,17 +34,6 @@ final class WritersAtWork {
     Ticket ticket = new Ticket(clock.nanoTime());
     tickets.add(ticket);
     return ticket;
-  }
-
-  /// Refuses a writer whose first chunks may have been swept and forgotten.
-  ///
-  /// @throws MillraceException PRECONDITION_FAILED
-  void checkAge(Ticket ticket) {
-    if (TimeUnit.NANOSECONDS.toDays(clock.nanoTime() - ticket.beganNanos) >= LONGEST_DAYS) {
-      throw new MillraceException(
-          ErrorCode.PRECONDITION_FAILED,
-          "write: it took more than " + LONGEST_DAYS + " days: store it in smaller files");
-    }
   }
 
   /// Ends a writer; once more does nothing.

@@ -37,7 +37,8 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 /// A leading master, a gateway and storage nodes that talk over real data ports. Chunks and the
 /// catalog are in memory.
 public final class ChunkCluster implements AutoCloseable {
-  private static final Bytes SECRET = Bytes.copyOf(new byte[32]);
+  static final long LOG_MILLIS = 77;
+private static final Bytes SECRET = Bytes.copyOf(new byte[32]);
 
   /// A storage node.
   public record Store(
@@ -47,7 +48,7 @@ public final class ChunkCluster implements AutoCloseable {
     }
   }
 
-  private record FixedTerm(long lineage, long number, Catalog catalog, long appliedIndex)
+  private record FixedTerm(long lineage, long number, Catalog catalog, long appliedIndex, long appliedMillis)
       implements Term {
     @Override
     public void confirm() {}
@@ -103,7 +104,7 @@ public final class ChunkCluster implements AutoCloseable {
   void lead(long lineage) {
     duty.close();
     duty =
-        new LeaseDuty(new FixedTerm(lineage, 1, catalog, 0), volumes, SECRET, master.procedures());
+        new LeaseDuty(new FixedTerm(lineage, 1, catalog, 0, LOG_MILLIS), volumes, SECRET, master.procedures());
   }
 
   public static MillraceException assertFails(ErrorCode code, ThrowingCallable call) {

@@ -1,5 +1,8 @@
 package dev.millrace.content;
 
+import dev.millrace.model.Manifest;
+import dev.millrace.testkit.MemoryChunks;
+import dev.millrace.testkit.SampleChunks;
 import static dev.millrace.content.ChunkCluster.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -76,13 +79,12 @@ final class ClusterFilesTest {
     }
   }
 
-  private List<ChunkCluster.Store> holders(ObjectInfo version) {
-    ChunkId chunk =
-        ((Content.Chunked) cluster.files.find(version.ref()).stored().content())
-            .manifest()
-            .extents()
-            .getFirst()
-            .chunk();
+  private Manifest manifest(ObjectInfo version) {
+ return ((Content.Chunked) cluster.files.find(version.ref()).stored().content()).manifest();
+}
+
+private List<ChunkCluster.Store> holders(ObjectInfo version) {
+ ChunkId chunk = manifest(version).extents().getFirst().chunk();
     return cluster.stores.stream().filter(store -> store.chunks().all().contains(chunk)).toList();
   }
 
@@ -213,27 +215,26 @@ final class ClusterFilesTest {
   }
 
   @Test
-  void aWriterThatOutlivesTheMarksOfSweptChunksFails() {
-    SettableClock clock = new SettableClock(0);
-    try (SealedContentStore store =
-        new SealedContentStore(
-            cluster.catalog,
-            cluster.nodes,
-            cluster.leases,
-            TestKeys.ring(),
-            cluster.ids,
-            clock,
-            Site.BUDGET_BYTES)) {
-      ChunkPlaces places = store.places(cluster.files.order(PUT));
-      List<Extent> extents =
-          List.of(
-              new Extent(places.place(new ChunkPosition(0, 0, 1, true, true), Set.of()).id(), 1));
-      clock.advanceMillis(TimeUnit.DAYS.toMillis(29));
-      assertThat(places.manifest(extents).extents()).isEqualTo(extents);
-      clock.advanceMillis(TimeUnit.DAYS.toMillis(1));
-      assertFails(ErrorCode.PRECONDITION_FAILED, () -> places.manifest(extents));
-    }
-  }
+  void aCommitCarriesTheTimeOfTheLogAtItsFirstLease() {
+ assertThat(manifest(put(PUT, small)).leasedMillis()).hasValue(ChunkCluster.LOG_MILLIS);
+}
+
+@Test
+void aWriterEndsOnlyWhileItsChunksHaveACopy() {
+ ChunkPlaces places = cluster.content.places(cluster.files.order(PUT));
+ ChunkPlaces.Place place = places.place(new ChunkPosition(0, 0, 1, false, false), Set.of());
+ Volume volume = place.volume();
+ List<Extent> extents = List.of(new Extent(place.id(), 1), new Extent(new ChunkId(1, 1), 1));
+ // The volume has moved since its lease, and only its new member has the chunk.
+ MemoryChunks heir = cluster.stores.stream().filter(store -> !volume.members().contains(store.id())).findFirst().orElseThrow().chunks();
+ heir.open(volume.id(), 1);
+ heir.put(SampleChunks.context(1), SampleChunks.of(place.id(), 1));
+ cluster.catalog.repoint(volume.id(), List.of(volume.members().getFirst(), heir.node()));
+ assertThat(places.manifest(extents).extents()).isEqualTo(extents);
+
+ heir.wipe();
+ assertFails(ErrorCode.CHUNK_GONE, () -> places.manifest(extents));
+}
 
   @Test
   void anOldVolumeRowIsUsedWhileItIsReadAgain() {

@@ -11,7 +11,7 @@ import dev.millrace.base.ErrorCode;
 /// | 403 Forbidden | `ACCESS_DENIED` |
 /// | 404 Not Found | `NO_SUCH_BUCKET`, `NO_SUCH_KEY`, `NO_SUCH_VERSION`, `NO_SUCH_JOB`, `NO_SUCH_PROGRAM`, `NO_SUCH_FILE` |
 /// | 408 Request Timeout | only for a body that came too slowly; `TIMEOUT` otherwise is 504 |
-/// | 409 Conflict | `BUCKET_EXISTS`, `BUCKET_NOT_EMPTY`, `INPUT_CHANGED`, `CHUNK_DIFFERS`, `CANCELLED`, `HOME_IN_USE` |
+/// | 409 Conflict | `BUCKET_EXISTS`, `BUCKET_NOT_EMPTY`, `INPUT_CHANGED`, `CHUNK_DIFFERS`, `CHUNK_GONE`, `CANCELLED`, `HOME_IN_USE` |
 /// | 412 Precondition Failed | `PRECONDITION_FAILED` |
 /// | 413 Content Too Large | `TOO_LARGE` |
 /// | 416 Range Not Satisfiable | `INVALID_RANGE` |
@@ -41,7 +41,13 @@ public final class ErrorStatus {
           NO_SUCH_PROGRAM,
           NO_SUCH_FILE ->
           404;
-      case BUCKET_EXISTS, BUCKET_NOT_EMPTY, INPUT_CHANGED, CHUNK_DIFFERS, CANCELLED, HOME_IN_USE ->
+      case BUCKET_EXISTS,
+          BUCKET_NOT_EMPTY,
+          INPUT_CHANGED,
+          CHUNK_DIFFERS,
+          CHUNK_GONE,
+          CANCELLED,
+          HOME_IN_USE ->
           409;
       case PRECONDITION_FAILED -> 412;
       case TOO_LARGE -> 413;

@@ -3,20 +3,37 @@ package dev.millrace.model;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Lists the chunks that contain a version's bytes, in order, with the number of bytes in each. To
 /// concatenate files, concatenate their manifests: no bytes are copied.
 ///
 /// @param shortfall of the chunk with the fewest copies when they were written; repair does not
 ///   change it
-public record Manifest(List<Extent> extents, Optional<Shortfall> shortfall) {
+/// @param leasedMillis a time of the catalog's log from before the first chunk was written. Absent
+///   outside a cluster, where the chunks of a writer at work are never swept
+public record Manifest(
+    List<Extent> extents, Optional<Shortfall> shortfall, OptionalLong leasedMillis) {
   /// Chunks that were written with all their copies.
   public Manifest(List<Extent> extents) {
-    this(extents, Optional.empty());
+    this(extents, Optional.empty(), OptionalLong.empty());
   }
 
   public Manifest {
     extents = List.copyOf(extents);
+  }
+
+  /// The chunks of all parts, one after the other.
+  public static Manifest concatenation(List<Manifest> parts) {
+    return new Manifest(
+        parts.stream().flatMap(part -> part.extents.stream()).toList(),
+        Shortfall.worst(parts.stream().flatMap(part -> part.shortfall.stream())),
+        parts.stream().flatMapToLong(part -> part.leasedMillis.stream()).min());
+  }
+
+  /// So many of its extents, from the one at `index` on.
+  public Manifest part(int index, int count) {
+    return new Manifest(extents.subList(index, index + count), shortfall, leasedMillis);
   }
 
   public long sizeBytes() {

@@ -20,4 +20,7 @@ public interface Term {
 
   /// The index of the last log entry that was applied here. It tells whether anything changed.
   long appliedIndex();
+
+  /// The time of that entry. No later entry has an earlier time, whatever the clocks do.
+  long appliedMillis();
 }

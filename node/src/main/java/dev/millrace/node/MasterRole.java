@@ -71,6 +71,10 @@ final class MasterRole implements AutoCloseable {
     public long appliedIndex() {
       return term.appliedIndex();
     }
+
+@Override
+public long appliedMillis() { return term.appliedMillis(); }
+
   }
 
   MasterRole(NodeBasis basis, Network network, KeyHolder holder, Compute compute, PeerApi api) {

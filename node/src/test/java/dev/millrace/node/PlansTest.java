@@ -1,5 +1,7 @@
 package dev.millrace.node;
 
+import dev.millrace.model.catalog.CatalogCommand;
+import java.util.concurrent.atomic.AtomicBoolean;
 import dev.millrace.content.RewindableBody;
 import static dev.millrace.content.ChunkCluster.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -214,4 +216,22 @@ final class PlansTest {
     assertFails(ErrorCode.UNAVAILABLE, () -> plans.commit(plan, "0".repeat(32)));
     assertFails(ErrorCode.NO_SUCH_KEY, () -> direct.stat(ObjectRef.current(BUCKET, KEY)));
   }
+
+@Test
+void afterARefusedCommitAFileIsSentAgainAndAPipeFails() {
+ AtomicBoolean sweep = new AtomicBoolean();
+ cluster.catalog.beforeCommand(command -> {
+  if (command instanceof CatalogCommand.CommitVersion && sweep.getAndSet(false)) {
+   cluster.stores.forEach(store -> cluster.catalog.execute(new CatalogCommand.CondemnChunks(List.copyOf(store.chunks().all()))));
+  }
+ });
+ for (Files files : List.of(direct, remote.files())) {
+  sweep.set(true);
+  files.put(PUT, new RewindableBody(BYTES));
+  assertReads(0);
+ }
+ sweep.set(true);
+ assertFails(ErrorCode.CHUNK_GONE, () -> direct.put(PUT, new ByteArrayInputStream(BYTES)));
+ assertThat(direct.versions(BUCKET, KEY)).hasSize(2);
+}
 }

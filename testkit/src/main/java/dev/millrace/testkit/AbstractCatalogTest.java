@@ -229,7 +229,7 @@ public abstract class AbstractCatalogTest {
     ChunkId orphan = new ChunkId(3, 2);
     assertThat(catalog.execute(new CatalogCommand.CondemnChunks(List.of(named, orphan))))
         .containsExactly(orphan);
-    assertFails(ErrorCode.PRECONDITION_FAILED, () -> committed(KEY, chunks(4, 2)));
+    assertFails(ErrorCode.CHUNK_GONE, () -> committed(KEY, chunks(4, 2)));
     Job job = accepted(List.of());
     TaskResult result =
         new TaskResult(
@@ -242,7 +242,7 @@ public abstract class AbstractCatalogTest {
             NODE,
             5);
     assertFails(
-        ErrorCode.PRECONDITION_FAILED,
+        ErrorCode.CHUNK_GONE,
         () -> catalog.execute(new CatalogCommand.RecordTasks(job.id(), List.of(result))));
     committed(KEY, chunks(1, 4));
   }
@@ -286,7 +286,7 @@ public abstract class AbstractCatalogTest {
         ErrorCode.PRECONDITION_FAILED,
         () -> catalog.execute(new CatalogCommand.ChangeVolume(lost)));
     assertThat(catalog.query(new CatalogQuery.GetVolume(lost.id()))).contains(lost);
-    assertFails(ErrorCode.PRECONDITION_FAILED, () -> committed(KEY, chunks(1)));
+    assertFails(ErrorCode.CHUNK_GONE, () -> committed(KEY, chunks(1)));
     catalog.execute(
         new CatalogCommand.ChangeVolume(lost.next(Volume.State.CLOSED, lost.members())));
     committed(KEY, chunks(1));

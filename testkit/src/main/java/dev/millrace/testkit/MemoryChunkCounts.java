@@ -28,7 +28,7 @@ final class MemoryChunkCounts {
         .map(Extent::chunk)
         .anyMatch(
             chunk -> condemned.contains(chunk) || lostVolumes.contains(chunk.volumeNumber()))) {
-      throw MemoryObjects.failure(ErrorCode.PRECONDITION_FAILED, "a chunk: it was abandoned");
+      throw MemoryObjects.failure(ErrorCode.CHUNK_GONE, "a chunk: it was abandoned");
     }
     for (Extent extent : manifest.extents()) {
       counts.merge(extent.chunk(), 1, Integer::sum);

@@ -45,4 +45,9 @@ public final class MemoryTerm implements Term {
   public long appliedIndex() {
     return catalog.executed().size();
   }
+
+  @Override
+  public long appliedMillis() {
+    return 0;
+  }
 }

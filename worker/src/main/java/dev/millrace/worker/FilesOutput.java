@@ -10,11 +10,9 @@ import dev.millrace.content.ContentStore;
 import dev.millrace.content.ContentWriter;
 import dev.millrace.content.ContentWriter.Written;
 import dev.millrace.model.Content;
-import dev.millrace.model.Extent;
 import dev.millrace.model.JobVersions;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectKey;
-import dev.millrace.model.Shortfall;
 import dev.millrace.model.TaskFile;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.WriteOrder;
@@ -55,8 +53,7 @@ final class FilesOutput extends TaskOutput {
   private final Set<String> names = new HashSet<>();
   private final Deque<Ending> ending = new ArrayDeque<>();
   private final List<TaskFile> ended = new ArrayList<>();
-  private final List<Extent> extents = new ArrayList<>();
-  private final Set<Shortfall> shortfalls = new HashSet<>();
+  private final List<Manifest> manifests = new ArrayList<>();
   private @Nullable Begun open;
   private long tableBytes = FileTable.HEAD_BYTES;
 
@@ -129,8 +126,7 @@ final class FilesOutput extends TaskOutput {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
     Manifest manifest = manifest(written);
-    extents.addAll(manifest.extents());
-    manifest.shortfall().ifPresent(shortfalls::add);
+    manifests.add(manifest);
     TaskFile file =
         new TaskFile(
             first.file().name(),
@@ -170,10 +166,8 @@ final class FilesOutput extends TaskOutput {
     while (!ending.isEmpty()) {
       takeFirst();
     }
-    Part part =
-        new Part(
-            new Manifest(extents, Shortfall.worst(shortfalls.stream())), FileTable.write(ended));
-    extents.clear(); // they belong to the result now
+    Part part = new Part(Manifest.concatenation(manifests), FileTable.write(ended));
+    manifests.clear(); // they belong to the result now
     return part;
   }
 
@@ -186,14 +180,15 @@ final class FilesOutput extends TaskOutput {
     }
     for (Ending end : ending) {
       end.written()
-          .handle((written, _) -> written == null ? List.<Extent>of() : manifest(written).extents())
-          .thenAccept(extents::addAll)
+          .handle(
+              (written, _) -> written == null ? List.<Manifest>of() : List.of(manifest(written)))
+          .thenAccept(manifests::addAll)
           .join();
     }
     ending.clear();
-    if (!extents.isEmpty()) {
-      store.discard(new Content.Chunked(new Manifest(extents)));
-      extents.clear();
+    if (!manifests.isEmpty()) {
+      store.discard(new Content.Chunked(Manifest.concatenation(manifests)));
+      manifests.clear();
     }
   }
 }

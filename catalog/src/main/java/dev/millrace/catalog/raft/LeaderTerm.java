@@ -3,6 +3,7 @@ package dev.millrace.catalog.raft;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogConfig;
+import dev.millrace.catalog.state.CatalogCore;
 import dev.millrace.model.MasterId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand;
@@ -63,6 +64,11 @@ final class LeaderTerm implements Term, CatalogMaster {
   @Override
   public long appliedIndex() {
     return replica.appliedIndex();
+  }
+
+  @Override
+  public long appliedMillis() {
+    return replica.catalog().read(CatalogCore::lastMillis);
   }
 
   /// Whether it lasts as far as this master knows.

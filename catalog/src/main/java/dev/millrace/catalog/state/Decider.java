@@ -1,5 +1,7 @@
 package dev.millrace.catalog.state;
 
+import dev.millrace.model.Content;
+import dev.millrace.model.Manifest;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Bucket;
@@ -202,7 +204,7 @@ final class Decider {
       long sequence,
       long createdMillis,
       Stored stored) {
-    refuseFreed(Replay.chunks(stored.content()));
+    if (stored.content() instanceof Content.Chunked chunked) { refuseFreed(chunked.manifest()); }
     StoredVersion version =
         new StoredVersion(bucket.name(), key, id, sequence, createdMillis, stored);
     records.add(new CatalogRecord.VersionAdded(bucket.id(), version));
@@ -229,17 +231,18 @@ final class Decider {
   }
 
   /// Chunks that are freed can't be named again: their bytes may be gone already. Nor can those of
-  /// a lost volume.
-  void refuseFreed(List<ChunkId> chunks) {
-    long checkedVolume = 0;
-    for (ChunkId chunk : chunks) {
+  /// a lost volume, or new ones that are so old that their marks may have been dropped.
+void refuseFreed(Manifest manifest) {
+ boolean tooOld = manifest.leasedMillis().isPresent() && manifest.leasedMillis().getAsLong() < rows.last(Rows.Counter.PARDON);
+ long checkedVolume = 0;
+ for (ChunkId chunk : Replay.chunks(manifest)) {
       if (!chunk.inline() && chunk.volumeNumber() != checkedVolume) {
         refuseLost(chunk.volume());
         checkedVolume = chunk.volumeNumber();
       }
-      if (rows.garbage(chunk) || rows.condemned(chunk).isPresent()) {
+      if (rows.garbage(chunk) || rows.condemned(chunk).isPresent() || (tooOld && rows.count(chunk) == 0)) {
         throw new MillraceException(
-            ErrorCode.PRECONDITION_FAILED,
+            ErrorCode.CHUNK_GONE,
             "stored bytes: they were abandoned and are being freed: write them again");
       }
     }
@@ -249,7 +252,7 @@ final class Decider {
     Optional<Volume> volume = rows.volume(id);
     if (volume.isPresent() && volume.get().state() == Volume.State.LOST) {
       throw new MillraceException(
-          ErrorCode.PRECONDITION_FAILED,
+          ErrorCode.CHUNK_GONE,
           "stored bytes: all nodes of volume " + id + " are lost: write them again");
     }
   }

@@ -112,7 +112,7 @@ final class JobDecider {
       if (job.state().ended() || rows.hasTask(job.id(), result.id()) || !added.add(result.id())) {
         offered.addAll(chunks);
       } else {
-        versions.refuseFreed(chunks);
+        versions.refuseFreed(result.output());
         records.add(new CatalogRecord.TaskRecorded(job.id(), result));
       }
     }

@@ -41,12 +41,14 @@ final class Replay {
   private final Overlay tables;
   private final Rows rows;
   private final boolean noteDescendants;
+  private final boolean notePardons;
 
   /// @param format of the log entry that the records come from
   Replay(Overlay tables, int format) {
     this.tables = tables;
     this.rows = new Rows(tables);
     this.noteDescendants = format >= EntryCodec.FORMAT_DESCENDANTS;
+    this.notePardons = format >= EntryCodec.FORMAT_CLUSTER;
   }
 
   void replay(CatalogRecord fact) {
@@ -245,7 +247,11 @@ final class Replay {
 
   private void condemn(CatalogRecord.ChunksCondemned condemned) {
     long oldestMillis = Math.max(0, condemned.timeMillis() - CONDEMNED_MILLIS);
-    rows.condemnedBefore(oldestMillis, Limits.PAGE_ENTRIES).forEach(this::pardon);
+    List<ChunkId> expired = rows.condemnedBefore(oldestMillis, Limits.PAGE_ENTRIES);
+    if (notePardons && !expired.isEmpty()) {
+      count(Rows.Counter.PARDON, rows.condemned(expired.getLast()).orElseThrow() + 1);
+    }
+    expired.forEach(this::pardon);
     for (ChunkId chunk : condemned.chunks()) {
       pardon(chunk);
       tables.put(Table.CONDEMNED, Keys.condemned(chunk), Keys.number(condemned.timeMillis()));

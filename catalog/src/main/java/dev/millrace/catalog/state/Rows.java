@@ -46,6 +46,8 @@ final class Rows {
     SEQUENCE,
     TIME,
     SESSION,
+    /// Marks of chunks that were condemned before this time may have been dropped.
+    PARDON,
     FORMAT;
 
     byte[] key() {
@@ -53,6 +55,7 @@ final class Rows {
         case BUCKET -> "counter.bucket".getBytes(UTF_8);
         case VOLUME -> "counter.volume".getBytes(UTF_8);
         case SEQUENCE -> "counter.sequence".getBytes(UTF_8);
+        case PARDON -> "counter.pardon".getBytes(UTF_8);
         case TIME -> "counter.time".getBytes(UTF_8);
         case FORMAT -> "counter.format".getBytes(UTF_8);
         case SESSION -> "counter.session".getBytes(UTF_8);

@@ -3,6 +3,7 @@ package dev.millrace.catalog.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
@@ -13,18 +14,25 @@ import dev.millrace.catalog.state.CatalogCore.Outcome;
 import dev.millrace.catalog.state.CatalogTables.Applied;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
+import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stored;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
+import dev.millrace.model.catalog.Precondition;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.Seeds;
 import dev.millrace.testkit.SettableClock;
+import dev.millrace.wire.catalog.NounCodec;
 import dev.millrace.wire.proto.Command;
 import dev.millrace.wire.proto.LogEntry;
 import java.time.Duration;
@@ -33,7 +41,9 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -111,6 +121,47 @@ final class CatalogCoreTest {
     condemn(40 * dayMillis + 1, new ChunkId(1, 3));
     assertThat(new Rows(tables).condemned(twice)).isEmpty();
     Invariants.check(tables);
+  }
+
+  @Test
+  void aWriterFromBeforeADroppedMarkIsRefused() {
+    run(new CatalogCommand.CreateBucket(new BucketName("lab"), StoragePolicy.AUTO), 100);
+    ChunkId named = new ChunkId(1, 1);
+    ChunkId swept = new ChunkId(1, 2);
+    assertThat(commit(named, 100)).isInstanceOf(Outcome.Executed.class);
+    condemn(5, swept); // The clock is set back, and then far ahead.
+    condemn(Duration.ofDays(365).toMillis(), new ChunkId(1, 3));
+    assertThat(new Rows(tables).condemned(swept)).isEmpty();
+
+    assertThat(commit(swept, 100))
+        .isInstanceOfSatisfying(
+            Outcome.Refused.class,
+            refused -> assertThat(refused.code()).isEqualTo(ErrorCode.CHUNK_GONE));
+    assertThat(commit(named, 100)).isInstanceOf(Outcome.Executed.class);
+    assertThat(commit(new ChunkId(1, 4), 101)).isInstanceOf(Outcome.Executed.class);
+  }
+
+  /// Commits a chunk as a job does: joined to a younger part, and through the log's encoding.
+  private Outcome commit(ChunkId chunk, long leasedMillis) {
+    Manifest manifest =
+        Manifest.concatenation(
+            List.of(
+                new Manifest(List.of(), Optional.empty(), OptionalLong.of(leasedMillis + 1)),
+                new Manifest(
+                    List.of(new Extent(chunk, 1)),
+                    Optional.empty(),
+                    OptionalLong.of(leasedMillis))));
+    Content content = new Content.Chunked(NounCodec.read(NounCodec.write(manifest)));
+    Stored stored =
+        new Stored(1, "etag", content, new WrappedKey(1, Bytes.EMPTY), Map.of(), Optional.empty());
+    return run(
+        new CatalogCommand.CommitVersion(
+            new BucketName("lab"),
+            new ObjectKey("k"),
+            new VersionId(new Id128(1, index)),
+            stored,
+            new Precondition.None()),
+        0);
   }
 
   private void condemn(long timeMillis, ChunkId... chunks) {

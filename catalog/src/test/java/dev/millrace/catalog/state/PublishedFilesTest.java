@@ -92,7 +92,7 @@ final class PublishedFilesTest {
     assertThat(run(new CatalogCommand.PublishFiles(job, List.of(good, bad)), 4))
         .isInstanceOfSatisfying(
             Outcome.Refused.class,
-            refused -> assertThat(refused.code()).isEqualTo(ErrorCode.PRECONDITION_FAILED));
+            refused -> assertThat(refused.code()).isEqualTo(ErrorCode.CHUNK_GONE));
     assertThat(new Queries(tables).answer(list).entries()).isEmpty();
     assertThat(new Queries(tables).answer(new CatalogQuery.GetJob(job)).state())
         .isEqualTo(JobState.ACCEPTED);

@@ -5,6 +5,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
+import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.FileJson;
@@ -67,7 +68,15 @@ final class RemoteFiles implements Files {
             ? request
             : request.as(new VersionId(ids.timeOrdered()));
     Put put = new Put(named, body);
-    return api.attempt(put::rewind, put::run);
+    try {
+      return api.attempt(put::rewind, put::run);
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.CHUNK_GONE || !put.rewind()) {
+        throw e;
+      }
+      // A gateway keeps no chunk until the commit. Only this caller still has the bytes.
+      return api.attempt(put::rewind, put::run);
+    }
   }
 
   @Override

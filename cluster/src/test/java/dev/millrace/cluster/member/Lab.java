@@ -68,6 +68,11 @@ final class Lab implements AutoCloseable {
   private record FixedTerm(long lineage, long number, Catalog catalog, long appliedIndex)
       implements Term {
     @Override
+    public long appliedMillis() {
+      return 0;
+    }
+
+    @Override
     public void confirm() {}
   }
 

@@ -41,7 +41,7 @@ final class LedgerTest {
     assertThat(belowAtRiskLost()).containsExactly(0L, 0L, 1L);
     assertThat(world.keeper.problems()).anyMatch(problem -> problem.what().endsWith("files/key"));
     assertThat(world.row(chunk).state()).isEqualTo(Volume.State.LOST);
-    assertRefused(ErrorCode.PRECONDITION_FAILED, "", () -> world.commit(pending));
+    assertRefused(ErrorCode.CHUNK_GONE, "", () -> world.commit(pending));
     world.set(2, Liveness.OPEN);
     world.run(2);
     world.commit(pending);
@@ -131,7 +131,7 @@ final class LedgerTest {
     ChunkId young = world.write(world.lease());
     world.skip(Duration.ofHours(2));
     assertThat(world.nodes.node(1).all()).containsExactlyInAnyOrder(slow, young);
-    assertRefused(ErrorCode.PRECONDITION_FAILED, "", () -> world.commit(orphan));
+    assertRefused(ErrorCode.CHUNK_GONE, "", () -> world.commit(orphan));
   }
 
   @Test

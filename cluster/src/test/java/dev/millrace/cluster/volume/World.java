@@ -323,6 +323,11 @@ final class World implements Roster {
     }
 
     @Override
+    public long appliedMillis() {
+      return clock.currentMillis();
+    }
+
+    @Override
     public <R> R execute(CatalogCommand<R> command) {
       return wire.carry(
           "command",

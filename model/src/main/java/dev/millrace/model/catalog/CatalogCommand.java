@@ -59,7 +59,7 @@ public sealed interface CatalogCommand<R> {
 
   /// Makes a version visible as the current version of its key, and counts its chunks. When the
   /// same command (with the same version id) is executed again, it returns the existing version.
-  /// NO_SUCH_BUCKET; PRECONDITION_FAILED.
+  /// NO_SUCH_BUCKET; PRECONDITION_FAILED; CHUNK_GONE.
   record CommitVersion(
       BucketName bucket, ObjectKey key, VersionId id, Stored stored, Precondition precondition)
       implements CatalogCommand<StoredVersion> {}
@@ -110,7 +110,7 @@ public sealed interface CatalogCommand<R> {
   /// those that are condemned now; one that a version or a job names, or that is listed as garbage,
   /// is passed over.
   record CondemnChunks(List<ChunkId> chunks) implements CatalogCommand<Set<ChunkId>> {
-    /// Longer than any writer is at work.
+    /// A writer that began before a mark that was dropped is refused, too.
     public static final int CONDEMNED_DAYS = 30;
 
     public CondemnChunks {

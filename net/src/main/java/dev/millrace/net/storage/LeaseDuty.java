@@ -34,7 +34,8 @@ public final class LeaseDuty implements Registration {
   /// How long callers wait for this duty. It covers an election.
   static final Duration PATIENCE = Duration.ofSeconds(14);
 
-  private final long lineage;
+  private final Term term;
+private final long lineage;
   private final VolumeLeases leases;
   private final Procedures procedures;
   private final TokenMint mint;
@@ -43,7 +44,8 @@ public final class LeaseDuty implements Registration {
 
   /// @param secret 32 random bytes that all masters know, and no other node
   public LeaseDuty(Term term, VolumeLeases leases, Bytes secret, Procedures procedures) {
-    this.lineage = term.lineage();
+    this.term = term;
+this.lineage = term.lineage();
     this.leases = leases;
     this.procedures = procedures;
     this.mint =
@@ -83,13 +85,13 @@ public final class LeaseDuty implements Registration {
           Optional.of(lease.volume()),
           Duration.ofNanos(lease.untilNanos() - clock.nanoTime()),
           lease.shortfall().map(Shortfall::target).orElse(lease.volume().members().size()),
-          lease.shortfall().map(Shortfall::reason).orElse(""));
+          lease.shortfall().map(Shortfall::reason).orElse(""), term.appliedMillis());
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.UNAVAILABLE) {
         throw e;
       }
       // As a failure, this would send the caller to look for another leader.
-      return new LeaseAnswer(Optional.empty(), Duration.ZERO, 0, String.valueOf(e.getMessage()));
+      return new LeaseAnswer(Optional.empty(), Duration.ZERO, 0, String.valueOf(e.getMessage()), 0);
     }
   }
 

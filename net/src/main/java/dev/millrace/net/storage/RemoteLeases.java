@@ -1,5 +1,6 @@
 package dev.millrace.net.storage;
 
+import java.util.OptionalLong;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -78,7 +79,7 @@ public final class RemoteLeases implements VolumeLeases {
       LeaseAnswer answer = peers.callLeader(TransferCalls.LEASE, request, LeaseDuty.PATIENCE);
       if (answer.volume().isPresent()) {
         return new VolumeLease(
-            answer.volume().get(), clock.nanoTime() + answer.life().toNanos(), answer.shortfall());
+            answer.volume().get(), clock.nanoTime() + answer.life().toNanos(), answer.shortfall(), OptionalLong.of(answer.logMillis()));
       }
       if (clock.nanoTime() - endNanos >= 0) {
         throw new MillraceException(ErrorCode.UNAVAILABLE, answer.reason());

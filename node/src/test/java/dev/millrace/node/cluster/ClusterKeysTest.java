@@ -37,6 +37,11 @@ final class ClusterKeysTest {
   private record EndlessTerm(long lineage, long number, Catalog catalog, long appliedIndex)
       implements Term {
     @Override
+    public long appliedMillis() {
+      return 0;
+    }
+
+    @Override
     public void confirm() {}
   }
 

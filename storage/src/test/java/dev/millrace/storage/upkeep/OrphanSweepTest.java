@@ -99,8 +99,7 @@ final class OrphanSweepTest {
               new Precondition.None());
       assertThatThrownBy(() -> site.catalog.execute(commit))
           .isInstanceOfSatisfying(
-              MillraceException.class,
-              e -> assertThat(e.code()).isEqualTo(ErrorCode.PRECONDITION_FAILED));
+              MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CHUNK_GONE));
     }
   }
 

@@ -37,7 +37,8 @@ public final class TransferCalls {
   /// @param volume absent when none takes writes now
   /// @param target the copies that the policy asks for
   /// @param reason why there are fewer members, or no volume
-  public record LeaseAnswer(Optional<Volume> volume, Duration life, int target, String reason) {
+  /// @param logMillis the time of the last log entry that the leader has applied
+public record LeaseAnswer(Optional<Volume> volume, Duration life, int target, String reason, long logMillis) {
     public Optional<Shortfall> shortfall() {
       return volume
           .filter(row -> row.members().size() < target)
@@ -141,7 +142,7 @@ public final class TransferCalls {
         TransferMessages.LeaseAnswer.newBuilder()
             .setLifeMillis(answer.life().toMillis())
             .setTarget(answer.target())
-            .setReason(answer.reason());
+            .setReason(answer.reason()).setLogMillis(answer.logMillis());
     answer.volume().ifPresent(volume -> message.setVolume(RowCodec.message(volume)));
     return message.build();
   }
@@ -184,7 +185,7 @@ public final class TransferCalls {
         message.hasVolume() ? Optional.of(RowCodec.noun(message.getVolume())) : Optional.empty(),
         Duration.ofMillis(message.getLifeMillis()),
         message.getTarget(),
-        message.getReason());
+        message.getReason(), message.getLogMillis());
   }
 
   private static WriteFailure read(TransferMessages.WriteFailure message) {

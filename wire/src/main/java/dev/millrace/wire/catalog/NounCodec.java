@@ -31,6 +31,7 @@ import dev.millrace.wire.proto.WrappedKeyRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /// Converts the nouns that both rows and commands contain to messages, and back. Reading throws
@@ -98,14 +99,24 @@ public final class NounCodec {
       row.addLengthBytes(extent.lengthBytes());
     }
     if (manifest.shortfall().isPresent()) {
-      Shortfall shortfall = manifest.shortfall().get();
-      row.setShortfall(
-          ShortfallRow.newBuilder()
-              .setCopies(shortfall.copies())
-              .setTarget(shortfall.target())
-              .setReason(shortfall.reason()));
+      row.setShortfall(write(manifest.shortfall().get()));
+    }
+    if (manifest.leasedMillis().isPresent()) {
+      row.setLeasedMillis(manifest.leasedMillis().getAsLong());
     }
     return row.build();
+  }
+
+  public static ShortfallRow write(Shortfall shortfall) {
+    return ShortfallRow.newBuilder()
+        .setCopies(shortfall.copies())
+        .setTarget(shortfall.target())
+        .setReason(shortfall.reason())
+        .build();
+  }
+
+  public static Shortfall read(ShortfallRow row) {
+    return new Shortfall(row.getCopies(), row.getTarget(), row.getReason());
   }
 
   public static Manifest read(ManifestRow row) {
@@ -118,14 +129,10 @@ public final class NounCodec {
       extents.add(
           new Extent(new ChunkId(row.getVolumeNumber(i), row.getLocal(i)), row.getLengthBytes(i)));
     }
-    if (!row.hasShortfall()) {
-      return new Manifest(extents);
-    }
-    ShortfallRow shortfall = row.getShortfall();
     return new Manifest(
         extents,
-        Optional.of(
-            new Shortfall(shortfall.getCopies(), shortfall.getTarget(), shortfall.getReason())));
+        row.hasShortfall() ? Optional.of(read(row.getShortfall())) : Optional.empty(),
+        row.hasLeasedMillis() ? OptionalLong.of(row.getLeasedMillis()) : OptionalLong.empty());
   }
 
   static InlineRow write(Content.Inline inline) {

@@ -24,6 +24,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 final class FileRowTest {
@@ -110,7 +111,9 @@ final class FileRowTest {
 
   @Test
   void aManifestKeepsItsShortfall() {
-    Manifest manifest = new Manifest(List.of(), Optional.of(new Shortfall(2, 3, "a node is lost")));
+    Manifest manifest =
+        new Manifest(
+            List.of(), Optional.of(new Shortfall(2, 3, "a node is lost")), OptionalLong.of(7));
     assertThat(NounCodec.read(NounCodec.write(manifest))).isEqualTo(manifest);
   }
 }
