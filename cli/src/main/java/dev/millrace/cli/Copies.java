@@ -137,6 +137,7 @@ final class Copies implements AutoCloseable {
   private synchronized void done(ObjectInfo version) {
     count++;
     bytes += version.sizeBytes();
+    session.announce(version);
     progress.at(bytes, -1, Printable.count(count, "object"));
     if (json != null) {
       json.element(Shapes.version(version));

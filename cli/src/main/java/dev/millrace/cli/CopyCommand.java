@@ -111,6 +111,7 @@ final class CopyCommand implements Command {
     } else {
       made = GetCommand.find(files, selected, () -> files.copy(ref, place.bucket(), place.key()));
     }
+    session.announce(made);
     session.answer(Shapes.version(made), (move ? "moved " : "copied ") + source + " to " + place);
   }
 }

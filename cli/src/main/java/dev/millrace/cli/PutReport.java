@@ -12,12 +12,8 @@ import dev.millrace.cli.show.Shapes;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
-import dev.millrace.model.Shortfall;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Reports what a `put` does, while it runs and at its end. Thread-safe.
@@ -45,10 +41,6 @@ final class PutReport implements AutoCloseable {
   @GuardedBy("this")
   private long failedCount;
 
-  /// Each is said once, however many files it concerns.
-  @GuardedBy("this")
-  private final Set<Shortfall> announced = new HashSet<>();
-
   PutReport(Session session) {
     this(session, "put", false);
   }
@@ -69,10 +61,7 @@ final class PutReport implements AutoCloseable {
   synchronized void stored(String source, ObjectInfo version) {
     storedCount++;
     storedBytes += version.sizeBytes();
-    Optional<Shortfall> shortfall = version.shortfall();
-    if (shortfall.isPresent() && announced.add(shortfall.get())) {
-      session.remark("stored with " + shortfall.get());
-    }
+    session.announce(version);
     progress.at(storedBytes, -1, note());
     if (json != null) {
       Map<String, @Nullable Object> fields = new LinkedHashMap<>();
@@ -100,6 +89,7 @@ final class PutReport implements AutoCloseable {
   /// The bytes of the file were stored already, and it got another time or mode.
   synchronized void updated(LocalFile file, ObjectInfo version) {
     updatedCount++;
+    session.announce(version);
     progress.at(storedBytes, -1, note());
     if (json != null) {
       Map<String, @Nullable Object> fields = new LinkedHashMap<>();

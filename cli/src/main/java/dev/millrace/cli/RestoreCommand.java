@@ -23,6 +23,7 @@ final class RestoreCommand implements Command {
             .orElseThrow(() -> new UsageException("no version given: add --version ID"));
     ObjectInfo made =
         session.millrace().files().copy(name.ref(arguments.version()), name.bucket(), name.key());
+    session.announce(made);
     session.answer(
         Shapes.version(made), "restored " + name + " from " + version + " as " + made.id());
   }

@@ -15,6 +15,8 @@ import dev.millrace.cli.show.TextOnly;
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.NoCluster;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.cluster.ClusterStatus;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,6 +24,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +40,7 @@ final class Session implements AutoCloseable {
   private static final Duration WAIT = Duration.ofMinutes(10);
 
   private final Terminal terminal;
+  private final Set<Shortfall> announced = ConcurrentHashMap.newKeySet();
   private final NodeAccess access;
   private final StandardOutput out;
   private final Arguments arguments;
@@ -220,6 +225,15 @@ final class Session implements AutoCloseable {
   /// Prints a message that is not a failure on standard error.
   void remark(String text) {
     complain(terminal, text);
+  }
+
+  /// Says when a new version lacks copies. Each reason is said once, however many files it
+  /// concerns.
+  void announce(ObjectInfo version) {
+    Optional<Shortfall> shortfall = version.shortfall();
+    if (shortfall.isPresent() && announced.add(shortfall.get())) {
+      remark("stored with " + shortfall.get());
+    }
   }
 
   int status() {

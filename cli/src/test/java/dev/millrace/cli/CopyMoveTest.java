@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.cli.Shell.Outcome;
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.catalog.CatalogCommand;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -199,5 +202,19 @@ final class CopyMoveTest {
     Outcome missing = shell.run("du", "lab/nothing", "lab/a");
     assertThat(missing.status()).isEqualTo(1);
     assertThat(missing.out()).contains("lab/a");
+  }
+
+  @Test
+  void missingCopiesAreSaidOnce() {
+    shell.store("lab", "big/1", "1".repeat(5000));
+    shell.store("lab", "big/2", "2".repeat(5000));
+    shell.millrace.leases.storedShortfall = Optional.of(new Shortfall(2, 3, "node 8c11 is lost"));
+    for (Outcome outcome :
+        List.of(
+            shell.run("cp", "lab/big/1", "other/"), shell.run("mv", "-r", "lab/big/", "other/z"))) {
+      assertThat(outcome.status()).isZero();
+      assertThat(outcome.err())
+          .isEqualTo("millrace: stored with 2 of 3 copies: node 8c11 is lost\n");
+    }
   }
 }

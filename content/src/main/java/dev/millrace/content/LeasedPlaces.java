@@ -1,5 +1,7 @@
 package dev.millrace.content;
 
+import dev.millrace.model.BucketName;
+import dev.millrace.model.VersionId;
 import java.util.OptionalLong;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ByteUnits;
@@ -184,16 +186,12 @@ if (degraded.isEmpty()) {
     Optional<Shortfall> worst =
         Shortfall.worst(
             extents.stream().map(extent -> degraded.get(extent.chunk())).filter(Objects::nonNull));
-    worst.ifPresent(shortfall ->
-        LOG.warn(
-            "event=write-degraded bucket={} version={} copies={} target={} reason=\"{}\"",
-            order.bucket(),
-            order.version(),
-            shortfall.copies(),
-            shortfall.target(),
-            shortfall.reason()));
-    return new Manifest(extents, worst, leasedMillis);
-  }
+    worst.ifPresent(shortfall -> logDegraded(order.bucket(), order.version(), shortfall));
+return new Manifest(extents, worst, leasedMillis); }
+
+static void logDegraded(BucketName bucket, VersionId version, Shortfall shortfall) {
+ LOG.warn("event=write-degraded bucket={} version={} copies={} target={} reason=\"{}\"", bucket, version, shortfall.copies(), shortfall.target(), shortfall.reason());
+}
 
   
 

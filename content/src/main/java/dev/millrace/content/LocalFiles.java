@@ -304,8 +304,6 @@ public final class LocalFiles implements Files {
   public ObjectInfo copy(
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
     return ObjectInfo.of(
-        catalog.execute(
-            new CatalogCommand.CopyVersion(
-                source, bucket, key, new VersionId(ids.timeOrdered()), file)));
+        new VersionCopies(catalog, content, leases, ids).copy(find(source), bucket, key, file));
   }
 }

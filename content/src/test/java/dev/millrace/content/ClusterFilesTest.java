@@ -1,8 +1,5 @@
 package dev.millrace.content;
 
-import dev.millrace.model.Manifest;
-import dev.millrace.testkit.MemoryChunks;
-import dev.millrace.testkit.SampleChunks;
 import static dev.millrace.content.ChunkCluster.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +14,7 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.ChunkPosition;
 import dev.millrace.model.Content;
 import dev.millrace.model.Extent;
+import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ReadStats;
@@ -27,8 +25,9 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.VolumeLease;
 import dev.millrace.net.storage.RemoteLeases;
+import dev.millrace.testkit.MemoryChunks;
+import dev.millrace.testkit.SampleChunks;
 import dev.millrace.testkit.SettableClock;
-import dev.millrace.testkit.TestKeys;
 import dev.millrace.wire.SealedChunk;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -37,7 +36,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -80,11 +78,11 @@ final class ClusterFilesTest {
   }
 
   private Manifest manifest(ObjectInfo version) {
- return ((Content.Chunked) cluster.files.find(version.ref()).stored().content()).manifest();
-}
+    return ((Content.Chunked) cluster.files.find(version.ref()).stored().content()).manifest();
+  }
 
-private List<ChunkCluster.Store> holders(ObjectInfo version) {
- ChunkId chunk = manifest(version).extents().getFirst().chunk();
+  private List<ChunkCluster.Store> holders(ObjectInfo version) {
+    ChunkId chunk = manifest(version).extents().getFirst().chunk();
     return cluster.stores.stream().filter(store -> store.chunks().all().contains(chunk)).toList();
   }
 
@@ -216,25 +214,30 @@ private List<ChunkCluster.Store> holders(ObjectInfo version) {
 
   @Test
   void aCommitCarriesTheTimeOfTheLogAtItsFirstLease() {
- assertThat(manifest(put(PUT, small)).leasedMillis()).hasValue(ChunkCluster.LOG_MILLIS);
-}
+    assertThat(manifest(put(PUT, small)).leasedMillis()).hasValue(ChunkCluster.LOG_MILLIS);
+  }
 
-@Test
-void aWriterEndsOnlyWhileItsChunksHaveACopy() {
- ChunkPlaces places = cluster.content.places(cluster.files.order(PUT));
- ChunkPlaces.Place place = places.place(new ChunkPosition(0, 0, 1, false, false), Set.of());
- Volume volume = place.volume();
- List<Extent> extents = List.of(new Extent(place.id(), 1), new Extent(new ChunkId(1, 1), 1));
- // The volume has moved since its lease, and only its new member has the chunk.
- MemoryChunks heir = cluster.stores.stream().filter(store -> !volume.members().contains(store.id())).findFirst().orElseThrow().chunks();
- heir.open(volume.id(), 1);
- heir.put(SampleChunks.context(1), SampleChunks.of(place.id(), 1));
- cluster.catalog.repoint(volume.id(), List.of(volume.members().getFirst(), heir.node()));
- assertThat(places.manifest(extents).extents()).isEqualTo(extents);
+  @Test
+  void aWriterEndsOnlyWhileItsChunksHaveACopy() {
+    ChunkPlaces places = cluster.content.places(cluster.files.order(PUT));
+    ChunkPlaces.Place place = places.place(new ChunkPosition(0, 0, 1, false, false), Set.of());
+    Volume volume = place.volume();
+    List<Extent> extents = List.of(new Extent(place.id(), 1), new Extent(new ChunkId(1, 1), 1));
+    // The volume has moved since its lease, and only its new member has the chunk.
+    MemoryChunks heir =
+        cluster.stores.stream()
+            .filter(store -> !volume.members().contains(store.id()))
+            .findFirst()
+            .orElseThrow()
+            .chunks();
+    heir.open(volume.id(), 1);
+    heir.put(SampleChunks.context(1), SampleChunks.of(place.id(), 1));
+    cluster.catalog.repoint(volume.id(), List.of(volume.members().getFirst(), heir.node()));
+    assertThat(places.manifest(extents).extents()).isEqualTo(extents);
 
- heir.wipe();
- assertFails(ErrorCode.CHUNK_GONE, () -> places.manifest(extents));
-}
+    heir.wipe();
+    assertFails(ErrorCode.CHUNK_GONE, () -> places.manifest(extents));
+  }
 
   @Test
   void anOldVolumeRowIsUsedWhileItIsReadAgain() {
@@ -245,5 +248,45 @@ void aWriterEndsOnlyWhileItsChunksHaveACopy() {
     clock.advanceMillis(11_000);
     assertThat(rows.volume(old.id())).isEqualTo(old);
     assertThat(rows.volume(old.id()).members()).hasSize(3);
+  }
+
+  private ObjectInfo copy(ObjectInfo source) {
+    return cluster.files.copy(source.ref(), Site.BUCKET, new ObjectKey("copy"));
+  }
+
+  @Test
+  void aCopyRecordsWhatItsChunksLackNow() {
+    ObjectInfo source = put(PUT, small);
+    cluster.volumes.storedShortfall = Optional.of(SHORT);
+    ObjectInfo copy = copy(source);
+    assertThat(copy.shortfall()).contains(SHORT);
+    assertThat(manifest(copy).extents()).isEqualTo(manifest(source).extents());
+    cluster.volumes.storedShortfall = Optional.empty();
+    assertThat(copy(copy).shortfall()).isEmpty();
+  }
+
+  @Test
+  void aCopyBelowTheMinimumIsWrittenAgain() {
+    byte[] bytes = Site.bytes(3, 300_000);
+    ObjectInfo source = put(PUT, bytes);
+    cluster.catalog.execute(
+        new CatalogCommand.SetBucketPolicy(Site.BUCKET, new StoragePolicy.Replicated(3), false));
+    cluster.volumes.storedShortfall = Optional.of(new Shortfall(1, 3, "a test"));
+    ObjectInfo copy = copy(source);
+    assertThat(copy.shortfall()).isEmpty();
+    assertThat(copy.etag()).isEqualTo(source.etag());
+    assertThat(holders(copy)).hasSize(3);
+    assertReads(copy, bytes);
+  }
+
+  @Test
+  void aCopyIntoABucketOfFullWritesGetsAllCopiesOrFails() {
+    ObjectInfo source = put(PUT, small);
+    cluster.catalog.execute(new CatalogCommand.SetBucketPolicy(Site.BUCKET, TWO, true));
+    cluster.volumes.storedShortfall = Optional.of(SHORT);
+    assertThat(manifest(copy(source)).extents()).isNotEqualTo(manifest(source).extents());
+    cluster.volumes.shortfall = Optional.of(SHORT);
+    cluster.network.members().lead(cluster.master.id());
+    assertFails(ErrorCode.TOO_FEW_COPIES, () -> copy(source));
   }
 }

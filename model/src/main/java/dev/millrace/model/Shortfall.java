@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /// @param reason such as `node 8c11 is lost`
 public record Shortfall(int copies, int target, String reason) {
   public Shortfall {
-    Check.that(copies >= 1 && copies < target, "%d of %d copies", copies, target);
+    Check.that(copies >= 0 && copies < target, "%d of %d copies", copies, target);
   }
 
   /// Such as `2 of 3 copies: node 8c11 is lost`.

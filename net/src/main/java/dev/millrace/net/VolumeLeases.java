@@ -2,7 +2,10 @@ package dev.millrace.net;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.VolumeId;
+import java.util.Optional;
 import java.util.Set;
 
 /// Where writers get volumes to write to. The leading master decides where volumes lie and which of
@@ -26,4 +29,10 @@ public interface VolumeLeases {
   /// The policy of a bucket for which none was chosen: as many copies as there are nodes that fail
   /// apart, three at most.
   StoragePolicy defaultPolicy();
+
+  /// What the worst of these volumes lacks of the copies that a policy asks for. Only a cluster
+  /// counts copies.
+  default Optional<Shortfall> shortfall(StoragePolicy policy, Set<VolumeId> volumes) {
+    return Optional.empty();
+  }
 }

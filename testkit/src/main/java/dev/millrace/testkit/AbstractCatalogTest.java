@@ -22,10 +22,12 @@ import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.Sha256;
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
@@ -220,6 +222,17 @@ public abstract class AbstractCatalogTest {
     catalog.execute(new CatalogCommand.ForgetChunks(List.of(freed)));
     assertThat(catalog.query(new CatalogQuery.KnownChunks(List.of(freed, new ChunkId(3, 2)))))
         .isEqualTo(Set.of(new ChunkId(3, 2)));
+  }
+
+  @Test
+  void aCopyHasItsOwnShortfall() {
+    Optional<Shortfall> shortfall = Optional.of(new Shortfall(2, 3, "a node is lost"));
+    ObjectRef source = ObjectRef.of(committed(KEY, chunks(1)));
+    StoredVersion copy =
+        catalog.execute(
+            new CatalogCommand.CopyVersion(
+                source, BUCKET, KEY, new VersionId(newId()), Optional.empty(), shortfall));
+    assertThat(ObjectInfo.of(copy).shortfall()).isEqualTo(shortfall);
   }
 
   @Test

@@ -142,12 +142,7 @@ final class MemoryObjects {
       }
     }
     Stored source = source(command.source()).stored();
-    return add(
-        command.bucket(),
-        command.key(),
-        command.id(),
-        command.file().map(source::with).orElse(source),
-        now);
+    return add(command.bucket(), command.key(), command.id(), command.applyTo(source), now);
   }
 
   /// The version with bytes that `ref` names.

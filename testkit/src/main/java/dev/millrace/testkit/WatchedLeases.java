@@ -4,6 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.VolumeId;
 import dev.millrace.net.VolumeLease;
 import dev.millrace.net.VolumeLeases;
 import java.util.List;
@@ -17,6 +18,7 @@ public final class WatchedLeases implements VolumeLeases {
   public final AtomicInteger asked = new AtomicInteger();
   public final List<NodeId> blamed = new CopyOnWriteArrayList<>();
   public volatile Optional<Shortfall> shortfall = Optional.empty();
+  public volatile Optional<Shortfall> storedShortfall = Optional.empty();
   public volatile Runnable beforeOpen = () -> {};
   private final VolumeLeases real;
 
@@ -36,6 +38,11 @@ public final class WatchedLeases implements VolumeLeases {
   public void report(VolumeLease lease, NodeId member, ErrorCode reason) {
     blamed.add(member);
     real.report(lease, member, reason);
+  }
+
+  @Override
+  public Optional<Shortfall> shortfall(StoragePolicy policy, Set<VolumeId> volumes) {
+    return storedShortfall;
   }
 
   @Override

@@ -1,13 +1,13 @@
 package dev.millrace.catalog.state;
 
-import dev.millrace.model.Content;
-import dev.millrace.model.Manifest;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
 import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.Manifest;
 import dev.millrace.model.Missing;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -204,7 +204,9 @@ final class Decider {
       long sequence,
       long createdMillis,
       Stored stored) {
-    if (stored.content() instanceof Content.Chunked chunked) { refuseFreed(chunked.manifest()); }
+    if (stored.content() instanceof Content.Chunked chunked) {
+      refuseFreed(chunked.manifest());
+    }
     StoredVersion version =
         new StoredVersion(bucket.name(), key, id, sequence, createdMillis, stored);
     records.add(new CatalogRecord.VersionAdded(bucket.id(), version));
@@ -232,15 +234,19 @@ final class Decider {
 
   /// Chunks that are freed can't be named again: their bytes may be gone already. Nor can those of
   /// a lost volume, or new ones that are so old that their marks may have been dropped.
-void refuseFreed(Manifest manifest) {
- boolean tooOld = manifest.leasedMillis().isPresent() && manifest.leasedMillis().getAsLong() < rows.last(Rows.Counter.PARDON);
- long checkedVolume = 0;
- for (ChunkId chunk : Replay.chunks(manifest)) {
+  void refuseFreed(Manifest manifest) {
+    boolean tooOld =
+        manifest.leasedMillis().isPresent()
+            && manifest.leasedMillis().getAsLong() < rows.last(Rows.Counter.PARDON);
+    long checkedVolume = 0;
+    for (ChunkId chunk : Replay.chunks(manifest)) {
       if (!chunk.inline() && chunk.volumeNumber() != checkedVolume) {
         refuseLost(chunk.volume());
         checkedVolume = chunk.volumeNumber();
       }
-      if (rows.garbage(chunk) || rows.condemned(chunk).isPresent() || (tooOld && rows.count(chunk) == 0)) {
+      if (rows.garbage(chunk)
+          || rows.condemned(chunk).isPresent()
+          || (tooOld && rows.count(chunk) == 0)) {
         throw new MillraceException(
             ErrorCode.CHUNK_GONE,
             "stored bytes: they were abandoned and are being freed: write them again");
@@ -297,9 +303,8 @@ void refuseFreed(Manifest manifest) {
       return version;
     }
     StoredVersion source = source(copy.source());
-    Stored stored = source.stored();
-    return addVersion(
-        target, copy.key(), copy.id(), timeMillis, copy.file().map(stored::with).orElse(stored));
+
+    return addVersion(target, copy.key(), copy.id(), timeMillis, copy.applyTo(source.stored()));
   }
 
   /// The version with bytes that `ref` names.

@@ -5,6 +5,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
@@ -14,6 +15,7 @@ import dev.millrace.wire.volume.ChunkSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -56,6 +58,16 @@ final class Leasing implements VolumeLeases {
     this.fleet = fleet;
     this.random = random;
     this.clock = clock;
+  }
+
+  @Override
+  public Optional<Shortfall> shortfall(StoragePolicy policy, Set<VolumeId> volumes) {
+    book.load();
+    Sites sites = fleet.sites();
+    return Shortfall.worst(
+        volumes.stream()
+            .flatMap(
+                id -> book.find(id).flatMap(facts -> facts.shortfall(policy, sites)).stream()));
   }
 
   @Override

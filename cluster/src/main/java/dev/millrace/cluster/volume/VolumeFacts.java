@@ -1,10 +1,13 @@
 package dev.millrace.cluster.volume;
 
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.volume.Inventory;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -71,5 +74,22 @@ record VolumeFacts(Volume row, Optional<Count> count, Demand demand) {
     return !lower || demand.settledEpoch().equals(OptionalLong.of(row.epoch()))
         ? demanded
         : row.policy();
+  }
+
+  /// What it lacks of the copies of a policy. As for a write, a member that is away does not count.
+  Optional<Shortfall> shortfall(StoragePolicy wanted, Sites sites) {
+    List<Site> good = new ArrayList<>();
+    String reason = "its source has no more, and repair adds the others";
+    for (Site member : sites.members(row)) {
+      if (member.lost() || member.presence() == Site.Presence.AWAY) {
+        reason = member.obstacle();
+      } else if (lacking(member) == 0) {
+        good.add(member);
+      }
+    }
+    int copies = sites.copies(wanted, good);
+    return copies < sites.target(wanted)
+        ? Optional.of(new Shortfall(copies, sites.target(wanted), reason))
+        : Optional.empty();
   }
 }

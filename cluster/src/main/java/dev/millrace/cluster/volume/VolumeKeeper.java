@@ -5,7 +5,9 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.cluster.Copies;
 import dev.millrace.cluster.Roster;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
@@ -29,6 +31,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -159,6 +162,11 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
   @Override
   public void report(VolumeLease lease, NodeId member, ErrorCode reason) {
     leasing.report(lease, member, reason);
+  }
+
+  @Override
+  public Optional<Shortfall> shortfall(StoragePolicy policy, Set<VolumeId> volumes) {
+    return leasing.shortfall(policy, volumes);
   }
 
   @Override

@@ -1,5 +1,8 @@
 package dev.millrace.cluster.volume;
 
+import dev.millrace.model.Shortfall;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.VolumeId;
 import static dev.millrace.cluster.volume.Refusals.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -144,4 +147,18 @@ final class LedgerTest {
     world.skip(Garbage.ORPHAN_AGE);
     assertThat(world.nodes.node(1).all()).isEmpty();
   }
+
+@Test
+void theCopiesOfAVolumeAreComparedWithAnyPolicy() {
+ Set<VolumeId> volumes = Set.of(world.put().volume());
+ assertThat(world.keeper.shortfall(StoragePolicy.AUTO, volumes)).isEmpty();
+ world.set(3, Liveness.LOST);
+ assertThat(world.keeper.shortfall(StoragePolicy.AUTO, volumes)).contains(new Shortfall(2, 3, "node " + World.id(3).brief() + " is lost"));
+ StoragePolicy two = new StoragePolicy.Replicated(2);
+ assertThat(world.keeper.shortfall(two, volumes)).isEmpty();
+ world.networkFault = true;
+ world.nodes.node(2).wipe();
+ world.run(3);
+ assertThat(world.keeper.shortfall(two, volumes)).map(Shortfall::copies).contains(1);
+}
 }

@@ -6,17 +6,20 @@ import dev.millrace.model.AnswerParts;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
 import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
+import dev.millrace.model.Manifest;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.Sha256;
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
@@ -29,6 +32,7 @@ import dev.millrace.model.WrappedKey;
 import dev.millrace.model.cluster.Lease;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /// A change to the catalog. The command contains all identifiers and random values, and the leader
@@ -77,13 +81,42 @@ public sealed interface CatalogCommand<R> {
   /// NO_SUCH_VERSION (also when the source is a delete marker).
   ///
   /// @param file the file attributes of the new version; absent to copy those of the source
+  /// @param shortfall of its chunks under the policy of `bucket`; replaces that of the source
   record CopyVersion(
       ObjectRef source,
       BucketName bucket,
       ObjectKey key,
       VersionId id,
-      Optional<FileAttributes> file)
-      implements CatalogCommand<StoredVersion> {}
+      Optional<FileAttributes> file,
+      Optional<Shortfall> shortfall)
+      implements CatalogCommand<StoredVersion> {
+    /// A version that has all its copies.
+    public CopyVersion(
+        ObjectRef source,
+        BucketName bucket,
+        ObjectKey key,
+        VersionId id,
+        Optional<FileAttributes> file) {
+      this(source, bucket, key, id, file, Optional.empty());
+    }
+
+    /// What the new version has, given what the source has.
+    public Stored applyTo(Stored from) {
+      Content content =
+          from.content() instanceof Content.Chunked chunked
+              ? new Content.Chunked(
+                  new Manifest(chunked.manifest().extents(), shortfall, OptionalLong.empty()))
+              : from.content();
+      return new Stored(
+          from.sizeBytes(),
+          from.etag(),
+          content,
+          from.key(),
+          from.metadata(),
+          from.producer(),
+          file.orElse(from.file()));
+    }
+  }
 
   /// Adds an open volume to the map.
   record CreateVolume(StoragePolicy policy, List<NodeId> members)

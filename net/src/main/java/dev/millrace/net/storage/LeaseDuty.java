@@ -56,7 +56,8 @@ this.lineage = term.lineage();
             procedures.serve(TransferCalls.KEY, this::key),
             procedures.serve(TransferCalls.LEASE, (_, request) -> lease(request)),
             procedures.serve(TransferCalls.WRITE_FAILED, (_, failure) -> report(failure)),
-            procedures.serve(TransferCalls.DEFAULT_POLICY, (_, _) -> leases.defaultPolicy()));
+            procedures.serve(TransferCalls.SHORTFALL, (_, asked) -> leases.shortfall(asked.policy(), asked.volumes())),
+procedures.serve(TransferCalls.DEFAULT_POLICY, (_, _) -> leases.defaultPolicy()));
   }
 
   private List<Grant> grants(NodeId caller, List<ChunkUse> uses) {

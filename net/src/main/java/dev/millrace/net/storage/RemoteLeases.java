@@ -1,12 +1,13 @@
 package dev.millrace.net.storage;
 
-import java.util.OptionalLong;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.VolumeLease;
@@ -17,6 +18,8 @@ import dev.millrace.wire.access.TransferCalls.LeaseAnswer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -79,7 +82,10 @@ public final class RemoteLeases implements VolumeLeases {
       LeaseAnswer answer = peers.callLeader(TransferCalls.LEASE, request, LeaseDuty.PATIENCE);
       if (answer.volume().isPresent()) {
         return new VolumeLease(
-            answer.volume().get(), clock.nanoTime() + answer.life().toNanos(), answer.shortfall(), OptionalLong.of(answer.logMillis()));
+            answer.volume().get(),
+            clock.nanoTime() + answer.life().toNanos(),
+            answer.shortfall(),
+            OptionalLong.of(answer.logMillis()));
       }
       if (clock.nanoTime() - endNanos >= 0) {
         throw new MillraceException(ErrorCode.UNAVAILABLE, answer.reason());
@@ -100,6 +106,14 @@ public final class RemoteLeases implements VolumeLeases {
           "event=report-not-sent volume={} reason=\"{}\"", lease.volume().id(), e.getMessage());
     }
     kept.values().removeIf(known -> known.lease().volume().members().contains(member));
+  }
+
+  @Override
+  public Optional<Shortfall> shortfall(StoragePolicy policy, Set<VolumeId> volumes) {
+    return peers.callLeader(
+        TransferCalls.SHORTFALL,
+        new TransferCalls.ShortfallRequest(policy, volumes),
+        LeaseDuty.PATIENCE);
   }
 
   @Override

@@ -38,13 +38,17 @@ public final class TransferCalls {
   /// @param target the copies that the policy asks for
   /// @param reason why there are fewer members, or no volume
   /// @param logMillis the time of the last log entry that the leader has applied
-public record LeaseAnswer(Optional<Volume> volume, Duration life, int target, String reason, long logMillis) {
+  public record LeaseAnswer(
+      Optional<Volume> volume, Duration life, int target, String reason, long logMillis) {
     public Optional<Shortfall> shortfall() {
       return volume
           .filter(row -> row.members().size() < target)
           .map(row -> new Shortfall(row.members().size(), target, reason));
     }
   }
+
+  /// Asks whether volumes have the copies of a policy.
+  public record ShortfallRequest(StoragePolicy policy, Set<VolumeId> volumes) {}
 
   /// A member did not take a chunk.
   public record WriteFailure(Volume volume, NodeId member, ErrorCode reason) {}
@@ -108,7 +112,34 @@ public record LeaseAnswer(Optional<Volume> volume, Duration life, int target, St
           Codec.NOTHING,
           Codec.of(Policy.parser(), NounCodec::write, NounCodec::read));
 
+  public static final Procedure<ShortfallRequest, Optional<Shortfall>> SHORTFALL =
+      new Procedure<>(
+          Service.LEASES,
+          "shortfall",
+          Codec.of(
+              TransferMessages.ShortfallRequest.parser(),
+              TransferCalls::write,
+              TransferCalls::read),
+          Codec.of(
+              TransferMessages.ShortfallAnswer.parser(),
+              TransferCalls::write,
+              TransferCalls::read));
+
   private TransferCalls() {}
+
+  private static TransferMessages.ShortfallRequest write(ShortfallRequest request) {
+    return TransferMessages.ShortfallRequest.newBuilder()
+        .setPolicy(NounCodec.write(request.policy()))
+        .addAllVolumes(request.volumes().stream().map(VolumeId::value).toList())
+        .build();
+  }
+
+  private static TransferMessages.ShortfallAnswer write(Optional<Shortfall> answer) {
+    TransferMessages.ShortfallAnswer.Builder message =
+        TransferMessages.ShortfallAnswer.newBuilder();
+    answer.ifPresent(shortfall -> message.setShortfall(NounCodec.write(shortfall)));
+    return message.build();
+  }
 
   private static TransferMessages.Use write(ChunkUse use) {
     Access access = use.access();
@@ -142,7 +173,8 @@ public record LeaseAnswer(Optional<Volume> volume, Duration life, int target, St
         TransferMessages.LeaseAnswer.newBuilder()
             .setLifeMillis(answer.life().toMillis())
             .setTarget(answer.target())
-            .setReason(answer.reason()).setLogMillis(answer.logMillis());
+            .setReason(answer.reason())
+            .setLogMillis(answer.logMillis());
     answer.volume().ifPresent(volume -> message.setVolume(RowCodec.message(volume)));
     return message.build();
   }
@@ -185,7 +217,8 @@ public record LeaseAnswer(Optional<Volume> volume, Duration life, int target, St
         message.hasVolume() ? Optional.of(RowCodec.noun(message.getVolume())) : Optional.empty(),
         Duration.ofMillis(message.getLifeMillis()),
         message.getTarget(),
-        message.getReason(), message.getLogMillis());
+        message.getReason(),
+        message.getLogMillis());
   }
 
   private static WriteFailure read(TransferMessages.WriteFailure message) {
@@ -193,5 +226,19 @@ public record LeaseAnswer(Optional<Volume> volume, Duration life, int target, St
         RowCodec.noun(message.getVolume()),
         new NodeId(NounCodec.read(message.getMember())),
         ErrorCode.ofNumber(message.getErrorCode()));
+  }
+
+  private static ShortfallRequest read(TransferMessages.ShortfallRequest message) {
+    return new ShortfallRequest(
+        NounCodec.read(message.getPolicy()),
+        message.getVolumesList().stream()
+            .map(VolumeId::new)
+            .collect(Collectors.toUnmodifiableSet()));
+  }
+
+  private static Optional<Shortfall> read(TransferMessages.ShortfallAnswer message) {
+    return message.hasShortfall()
+        ? Optional.of(NounCodec.read(message.getShortfall()))
+        : Optional.empty();
   }
 }

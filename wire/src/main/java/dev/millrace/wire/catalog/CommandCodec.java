@@ -76,6 +76,7 @@ public final class CommandCodec {
                 .setKey(copy.key().value())
                 .setId(NounCodec.write(copy.id().value()));
         copy.file().ifPresent(file -> row.setFile(FileCodec.message(file)));
+        copy.shortfall().ifPresent(shortfall -> row.setShortfall(NounCodec.write(shortfall)));
         message.setCopyVersion(row);
       }
       case CatalogCommand.CreateVolume create -> {
@@ -269,7 +270,10 @@ public final class CommandCodec {
             new BucketName(copy.getBucket()),
             new ObjectKey(copy.getKey()),
             new VersionId(NounCodec.read(copy.getId())),
-            copy.hasFile() ? Optional.of(FileCodec.read(copy.getFile())) : Optional.empty());
+            copy.hasFile() ? Optional.of(FileCodec.read(copy.getFile())) : Optional.empty(),
+            copy.hasShortfall()
+                ? Optional.of(NounCodec.read(copy.getShortfall()))
+                : Optional.empty());
       }
       case CREATE_VOLUME ->
           new CatalogCommand.CreateVolume(

@@ -1,0 +1,116 @@
+package dev.millrace.content;
+
+import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Content;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Shortfall;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.VolumeLeases;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Gives the bytes of a version another name, with the copies that the target's bucket promises.
+/// That is done by reference where a put with as many copies would be acknowledged. Otherwise the
+/// bytes are written again. Thread-safe.
+final class VersionCopies {
+  private static final Logger LOG = LoggerFactory.getLogger(VersionCopies.class);
+
+  private final Catalog catalog;
+  private final ContentStore content;
+  private final VolumeLeases leases;
+  private final IdSource ids;
+
+  VersionCopies(Catalog catalog, ContentStore content, VolumeLeases leases, IdSource ids) {
+    this.catalog = catalog;
+    this.content = content;
+    this.leases = leases;
+    this.ids = ids;
+  }
+
+  /// @param file absent to keep the attributes of the source
+  StoredVersion copy(
+      StoredVersion source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
+    VersionId id = new VersionId(ids.timeOrdered());
+    Stored stored = source.stored();
+    Optional<Shortfall> shortfall = Optional.empty();
+    if (stored.content() instanceof Content.Chunked(Manifest manifest)) {
+      Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
+      shortfall = leases.shortfall(target.policy(), volumes(manifest));
+      if (shortfall.isPresent() && !accepts(target, shortfall.get())) {
+        return writeAgain(
+            stored.with(file.orElse(stored.file())),
+            new WriteOrder(bucket, key, id, content.newDataKey(), 0, false, false));
+      }
+    }
+    StoredVersion copy =
+        catalog.execute(
+            new CatalogCommand.CopyVersion(ObjectRef.of(source), bucket, key, id, file, shortfall));
+    shortfall.ifPresent(missing -> LeasedPlaces.logDegraded(bucket, id, missing));
+    return copy;
+  }
+
+  private static Set<VolumeId> volumes(Manifest manifest) {
+    return manifest.extents().stream()
+        .map(extent -> extent.chunk().volume())
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean accepts(Bucket bucket, Shortfall shortfall) {
+    return !bucket.fullWrites()
+        && shortfall.copies() >= bucket.policy().minimum(shortfall.target());
+  }
+
+  /// The chunks of a commit that fails are swept later.
+  private StoredVersion writeAgain(Stored source, WriteOrder order) {
+    LOG.info(
+        "event=copy-writes-bytes bucket={} version={} bytes={}",
+        order.bucket(),
+        order.version(),
+        source.sizeBytes());
+    Stored stored =
+        new Stored(
+            source.sizeBytes(),
+            source.etag(),
+            transfer(source, order),
+            order.dataKey(),
+            source.metadata(),
+            source.producer(),
+            source.file());
+    return catalog.execute(
+        new CatalogCommand.CommitVersion(
+            order.bucket(), order.key(), order.version(), stored, new Precondition.None()));
+  }
+
+  private Content transfer(Stored source, WriteOrder order) {
+    ContentReader reader = content.open(source);
+    ContentWriter writer = content.write(order);
+    try {
+      byte[] block = new byte[Limits.FRAME_BYTES];
+      for (long at = 0; at < source.sizeBytes(); at += block.length) {
+        int length = (int) Math.min(block.length, source.sizeBytes() - at);
+        reader.read(at, block, 0, length);
+        writer.write(block, 0, length);
+      }
+      return writer.finish(true).content();
+    } finally {
+      writer.abort();
+    }
+  }
+}
