@@ -1,6 +1,9 @@
 package dev.millrace.volumes;
 
+import java.io.IOException;
+
 /// A record isn't what was written.
+
 final class DamagedRecord extends Exception {
   private static final long serialVersionUID = 1;
 
@@ -11,6 +14,11 @@ final class DamagedRecord extends Exception {
   DamagedRecord(String what, long offset) {
     super(what, null, false, false);
     this.offset = offset;
+  }
+
+  /// A record that the disk does not deliver.
+  DamagedRecord(IOException failure, long offset) {
+    this("read: " + IoFailure.text(failure), offset);
   }
 
   String what() {

@@ -69,7 +69,7 @@ final class Scrub {
     } catch (DamagedRecord e) {
       found(segment, entry, e);
     } catch (IOException e) {
-      found(segment, entry, new DamagedRecord("read: " + IoFailure.text(e), at.offset()));
+      found(segment, entry, new DamagedRecord(e, at.offset()));
     }
     return pace.proceed(at.shape().extentBytes());
   }

@@ -37,10 +37,15 @@ final class VolumeReader {
                 "chunk %s: frames %d to %d: it has %d: ask for those"
                     .formatted(chunk, firstFrame, firstFrame + frameCount - 1L, frames));
           }
-          return volume
-              .context
-              .records()
-              .readFrames(segment, chunk, at, firstFrame, frameCount, target);
+          int length =
+              volume
+                  .context
+                  .records()
+                  .readFrames(segment, chunk, at, firstFrame, frameCount, target);
+          if (frameCount == frames) {
+            volume.sound(chunk); // An error of the disk may have passed.
+          }
+          return length;
         });
   }
 
@@ -104,6 +109,7 @@ final class VolumeReader {
       } catch (IOException e) {
         if (at.equals(volume.locate(chunk))) {
           volume.checkOpen();
+          volume.damaged(chunk, segment, new DamagedRecord(e, at.offset()));
           throw new MillraceException(
               ErrorCode.IO_ERROR,
               "read "

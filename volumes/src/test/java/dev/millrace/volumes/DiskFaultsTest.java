@@ -230,6 +230,20 @@ final class DiskFaultsTest {
   }
 
   @Test
+  void aChunkThatGaveAReadErrorIsDamagedUntilItIsReadWhole() {
+    DiskStore store = open();
+    SealedChunk chunk = Chunks.of(1, 1, 200_000);
+    Chunks.append(store, chunk);
+    disk.failing(on(SimulatedDisk.Operation.READ, EIO));
+    assertFails(ErrorCode.IO_ERROR, () -> Chunks.read(store, chunk));
+    disk.failing(on(SimulatedDisk.Operation.WRITE, EIO));
+    store.read(chunk.id(), 0, 1, new byte[SealedChunk.SEALED_FRAME_BYTES]);
+    assertThat(store.damaged(chunk.id().volume()).size()).isOne();
+    assertHolds(store, chunk);
+    assertThat(store.damaged(chunk.id().volume()).size()).isZero();
+  }
+
+  @Test
   void concurrentAppendsSurviveAPowerCutWhenTheyWereAcknowledged() throws Exception {
     long first = Chunks.seed();
     for (int round = 0; round < Chunks.rounds(4); round++) {

@@ -32,7 +32,7 @@ final class Advice {
                   + ": "
                   + String.join(", ", figures.losses())
                   + (figures.lost() > figures.losses().size() ? ", …" : ""),
-              "start the lost nodes with their disks; if they are gone for good, delete these versions and put the files again",
+              "start the lost nodes with their disks, and run 'millrace scrub'; if the copies are gone for good, delete these versions and put the files again",
               false));
     }
     long chunked = figures.belowTarget() - figures.inlineShort();

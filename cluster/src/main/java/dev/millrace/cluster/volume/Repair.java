@@ -165,7 +165,7 @@ final class Repair {
       left = left.minus(offered).plus(pull(member, row, offered, source));
     }
     fleet.at(member).seal(volume, row.epoch());
-    // An error of the disk does not mark a chunk as damaged, so a census still lists it.
+    // A disk that fails only at times may list a chunk again that it could not read.
     if (!left.isEmpty() && !move.dropped().isEmpty()) {
       require(
           left.within(fleet.at(member).census(volume, chunks)).isEmpty(),
