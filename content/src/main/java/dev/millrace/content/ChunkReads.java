@@ -30,7 +30,9 @@ final class ChunkReads {
   /// Whether this process has a copy of the chunk, as far as it knows.
   boolean isHere(ChunkId chunk) {
     return rows.volume(chunk.volume()).members().stream()
-        .anyMatch(member -> nodes.reach(member) == StorageNodes.Reach.SELF);
+        .map(nodes::reach)
+        .anyMatch(
+            reach -> reach == StorageNodes.Reach.SELF || reach == StorageNodes.Reach.OWN_DISKS);
   }
 
   /// Takes the frames that a member gave.

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /// Places in volumes that the leading master has leased. Thread-safe.
 ///
 /// A writer stays on a volume for a run of 64 MiB, so that a task finds its whole piece on one
-/// node. Where all is on this node anyway, each chunk goes to the next volume, so that all disks
+/// node. Outside a cluster, each chunk goes to the next volume, so that all disks
 /// have work.
 final class LeasedPlaces implements ChunkPlaces {
   private static final Logger LOG = LoggerFactory.getLogger(LeasedPlaces.class);

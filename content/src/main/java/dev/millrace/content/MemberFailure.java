@@ -6,7 +6,7 @@ import dev.millrace.model.NodeId;
 
 /// A member did not take or deliver a chunk.
 ///
-/// @param remote whether the member is another process
+/// @param remote whether the call had a deadline, as all in a cluster have
 record MemberFailure(NodeId member, boolean remote, MillraceException reason) {
   ErrorCode code() {
     return reason.code();

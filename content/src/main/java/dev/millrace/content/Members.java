@@ -68,7 +68,7 @@ final class Members {
     for (NodeId member : volume.members()) {
       switch (nodes.reach(member)) {
         case SELF -> delete(member, volume, chunks);
-        case SAME_MACHINE, NETWORK ->
+        case OWN_DISKS, SAME_MACHINE, NETWORK ->
             Thread.ofVirtual().name("millrace-free").start(() -> delete(member, volume, chunks));
         case SILENT -> {}
       }

@@ -16,6 +16,8 @@ public interface StorageNodes {
   enum Reach {
     /// By a call in this process, which can't be cancelled.
     SELF,
+    /// This node of a cluster. Its calls have deadlines and can be cancelled, like those of others.
+    OWN_DISKS,
     SAME_MACHINE,
     NETWORK,
     /// The leading master does not hear it. It may still answer.
@@ -27,7 +29,7 @@ public interface StorageNodes {
     return Reach.SELF;
   }
 
-  /// Whether all members of a volume are in this process.
+  /// Whether all members of a volume are [Reach#SELF].
   default boolean allHere(Volume volume) {
     for (NodeId member : volume.members()) {
       if (reach(member) != Reach.SELF) {
@@ -39,7 +41,7 @@ public interface StorageNodes {
 
   /// The context of a call that begins now.
   ///
-  /// @param patienceNanos how long it may take when the node is another process
+  /// @param patienceNanos how long it may take unless the node is [Reach#SELF]
   default ChunkContext context(NodeId node, long epoch, long patienceNanos) {
     return reach(node) == Reach.SELF
         ? ChunkContext.of(epoch)

@@ -5,6 +5,7 @@ import dev.millrace.net.ChunkService;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.storage.ChunkRoutes;
 import dev.millrace.net.storage.ClusterStorageNodes;
+import dev.millrace.net.storage.OwnChunks;
 import dev.millrace.node.home.Home;
 import dev.millrace.node.recovery.RestoreSource;
 import dev.millrace.storage.StorageDuty;
@@ -30,11 +31,17 @@ record StorageRole(
     DiskSet diskSet = new DiskSet(home, basis.config(), basis.ids(), basis.clock());
     Disks disks = closing.add(diskSet.open(true));
     ChunkService own = new StorageNode(home.node(), disks);
+    var pool = ChunkRoutes.defaultPool();
     ClusterStorageNodes nodes =
         closing.add(
             new ClusterStorageNodes(
-                view, network.peers(), network.links(), Optional.of(own), basis.dataTls()));
-    ChunkRoutes routes = closing.add(new ChunkRoutes(own, view, network.peers(), basis.dataTls()));
+                view,
+                network.peers(),
+                network.links(),
+                Optional.of(new OwnChunks(own, pool)),
+                basis.dataTls()));
+    ChunkRoutes routes =
+        closing.add(new ChunkRoutes(own, view, network.peers(), basis.dataTls(), pool));
     network.port().serveChunks(routes);
     closing.add(new RestoreSource(view, disks, home.catalog()).serve(network.procedures()));
     var settings =

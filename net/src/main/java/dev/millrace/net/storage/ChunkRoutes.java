@@ -47,7 +47,7 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
   private static final long MAX_BUDGET_BYTES = 256 * ByteUnits.MIB;
 
   /// Less than the shortest deadline of a caller, who then knows that the node is alive.
-  private static final Duration MEMORY_PATIENCE = Duration.ofMillis(1500);
+  static final Duration MEMORY_PATIENCE = Duration.ofMillis(1500);
 
   private static final Pattern PLAIN = Pattern.compile(ChunkHttp.PLAIN + "([1-9]\\d{0,6})");
   private static final Pattern FRAMES = Pattern.compile(ChunkHttp.FRAMES + "(\\d{1,2}),(\\d{1,2})");
@@ -62,24 +62,18 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
   private final Semaphore places = new Semaphore(MOST_REQUESTS);
   private final Recent<Long, Boolean> nonces = new Recent<>(REMEMBERED_NONCES);
 
-  /// Routes whose buffers suit the heap.
-  ///
-  /// @param chunks of this node
-  /// @param tls whether callers must also show the certificate of a member
-  public ChunkRoutes(ChunkService chunks, ClusterView view, Peers peers, boolean tls) {
-    this(
-        chunks,
-        view,
-        peers,
-        tls,
-        new BufferPool(
-            Math.clamp(
-                (long) (Runtime.getRuntime().maxMemory() * HEAP_SHARE),
-                BufferPool.MIN_BUDGET_BYTES,
-                MAX_BUDGET_BYTES)));
+  /// Buffers for all requests to this node, as many as suit the heap.
+  public static BufferPool defaultPool() {
+    return new BufferPool(
+        Math.clamp(
+            (long) (Runtime.getRuntime().maxMemory() * HEAP_SHARE),
+            BufferPool.MIN_BUDGET_BYTES,
+            MAX_BUDGET_BYTES));
   }
 
-  /// Routes that hold the bytes of all requests in buffers of this pool.
+  /// @param chunks of this node
+  /// @param tls whether callers must also show the certificate of a member
+  /// @param pool holds the bytes of all requests
   public ChunkRoutes(
       ChunkService chunks, ClusterView view, Peers peers, boolean tls, BufferPool pool) {
     this.chunks = chunks;

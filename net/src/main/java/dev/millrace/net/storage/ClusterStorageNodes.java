@@ -36,7 +36,7 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
 
   private final ClusterView view;
   private final DataLinks links;
-  private final Optional<ChunkService> local;
+  private final Optional<OwnChunks> local;
   private final boolean tls;
   private final LeaderGrants grants;
   private final Map<Start, RemoteChunks> remote = new ConcurrentHashMap<>();
@@ -46,7 +46,7 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
   /// @param local the chunks of this node, if it has any
   /// @param tls whether chunks travel under TLS even to nodes that do not ask for it
   public ClusterStorageNodes(
-      ClusterView view, Peers peers, DataLinks links, Optional<ChunkService> local, boolean tls) {
+      ClusterView view, Peers peers, DataLinks links, Optional<OwnChunks> local, boolean tls) {
     this.view = view;
     this.links = links;
     this.local = local;
@@ -88,7 +88,7 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
   @Override
   public Reach reach(NodeId node) {
     if (isLocal(node)) {
-      return Reach.SELF;
+      return Reach.OWN_DISKS;
     }
     ClusterMap map = view.map();
     Optional<String> machine =

@@ -1,0 +1,145 @@
+package dev.millrace.net.storage;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.NodeId;
+import dev.millrace.net.BufferPool;
+import dev.millrace.net.ChunkContext;
+import dev.millrace.net.ChunkService;
+import dev.millrace.wire.ChunkInfo;
+import dev.millrace.wire.SealedChunk;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/// The chunks of this node for callers in its own process. As with another node, a call ends at its
+/// deadline or by an interrupt, even when the disk hangs. Thread-safe.
+///
+/// Nothing can stop a call to a disk. So it runs on another thread and with another buffer, and
+/// keeps both when its caller gives up. With the caller's buffer, a late write could store
+/// plaintext.
+public final class OwnChunks implements ChunkService {
+  private static final long IDLE_SECONDS = 10;
+
+  private final ChunkService disks;
+  private final BufferPool pool;
+
+  /// Platform threads, because a virtual one that waits for a disk blocks its carrier.
+  private final Executor threads =
+      new ThreadPoolExecutor(
+          0,
+          ChunkRoutes.MOST_REQUESTS,
+          IDLE_SECONDS,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          Thread.ofPlatform().daemon().name("millrace-disk-", 0).factory());
+
+  /// @param pool shared with the requests of other nodes
+  public OwnChunks(ChunkService disks, BufferPool pool) {
+    this.disks = disks;
+    this.pool = pool;
+  }
+
+  @Override
+  public NodeId node() {
+    return disks.node();
+  }
+
+  @Override
+  public void put(ChunkContext context, SealedChunk chunk) {
+    byte[] buffer = borrow(SealedChunk.frameCount(chunk.plainBytes()));
+    System.arraycopy(chunk.buffer(), 0, buffer, 0, chunk.sealedBytes());
+    SealedChunk copy =
+        new SealedChunk(
+            chunk.id(), chunk.plainBytes(), chunk.recovery(), buffer, chunk.sealedBytes());
+    CompletableFuture<Boolean> call =
+        start(() -> {
+          disks.put(context, copy);
+          return true;
+        });
+    try {
+      await(context, call);
+    } finally {
+      releaseAfter(call, buffer);
+    }
+  }
+
+  @Override
+  public int read(ChunkContext context, ChunkId id, int firstFrame, int frameCount, byte[] target) {
+    byte[] buffer = borrow(frameCount);
+    CompletableFuture<Integer> call =
+        start(() -> disks.read(context, id, firstFrame, frameCount, buffer));
+    try {
+      int length = await(context, call);
+      System.arraycopy(buffer, 0, target, 0, length);
+      return length;
+    } finally {
+      releaseAfter(call, buffer);
+    }
+  }
+
+  @Override
+  public Optional<ChunkInfo> stat(ChunkContext context, ChunkId id) {
+    return await(context, start(() -> disks.stat(context, id)));
+  }
+
+  @Override
+  public void delete(ChunkContext context, ChunkId id) {
+    await(
+        context,
+        start(() -> {
+          disks.delete(context, id);
+          return true;
+        }));
+  }
+
+  private byte[] borrow(int frames) {
+    return pool.acquire(BufferPool.Size.of(frames), ChunkRoutes.MEMORY_PATIENCE)
+        .orElseThrow(this::busy);
+  }
+
+  private void releaseAfter(CompletableFuture<?> call, byte[] buffer) {
+    var _ = call.whenComplete((_, _) -> pool.release(buffer));
+  }
+
+  private <T> CompletableFuture<T> start(Supplier<T> call) {
+    try {
+      return CompletableFuture.supplyAsync(call, threads);
+    } catch (RejectedExecutionException _) {
+      return CompletableFuture.failedFuture(busy());
+    }
+  }
+
+  private <T> T await(ChunkContext context, Future<T> call) {
+    try {
+      return call.get(context.deadlineNanos() - Clock.system().nanoTime(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause
+          ? cause
+          : new IllegalStateException("bug: a call to a disk died", e);
+    } catch (TimeoutException _) {
+      throw failure(ErrorCode.TIMEOUT, "its disk did not answer in time: check the disk");
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      throw failure(ErrorCode.INTERRUPTED, "interrupted while waiting for its disk: try again");
+    }
+  }
+
+  private MillraceException busy() {
+    return failure(ErrorCode.BUSY, "too many requests wait for its disks: try again");
+  }
+
+  private MillraceException failure(ErrorCode code, String rest) {
+    return new MillraceException(code, "node " + node().brief() + ": " + rest);
+  }
+}
