@@ -9,6 +9,9 @@ public final class Limits {
   /// Plaintext of one chunk, the unit of placement.
   public static final int CHUNK_BYTES = (int) (8 * ByteUnits.MIB);
 
+  /// Plaintext that a writer in a cluster sends to one volume before it changes to another.
+  public static final int RUN_BYTES = 8 * CHUNK_BYTES;
+
   /// Objects of up to this size are stored, sealed, in their catalog record.
   public static final int INLINE_BYTES = (int) (4 * ByteUnits.KIB);
 

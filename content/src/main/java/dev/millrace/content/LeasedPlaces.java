@@ -1,25 +1,23 @@
 package dev.millrace.content;
 
-import dev.millrace.model.BucketName;
-import dev.millrace.model.VersionId;
-import java.util.OptionalLong;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.content.ChunkPlaces.Place;
 import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.ChunkPosition;
 import dev.millrace.model.Extent;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Shortfall;
+import dev.millrace.model.VersionId;
 import dev.millrace.model.WriteOrder;
-import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.StorageNodes;
@@ -32,9 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,12 +40,9 @@ import org.slf4j.LoggerFactory;
 /// Places in volumes that the leading master has leased. Thread-safe.
 ///
 /// A writer stays on a volume for a run of 64 MiB, so that a task finds its whole piece on one
-/// node. Outside a cluster, each chunk goes to the next volume, so that all disks
-/// have work.
+/// node. Outside a cluster, each chunk goes to the next volume, so that all disks have work.
 final class LeasedPlaces implements ChunkPlaces {
   private static final Logger LOG = LoggerFactory.getLogger(LeasedPlaces.class);
-
-  static final long RUN_BYTES = 64 * ByteUnits.MIB;
 
   /// What all writers of a store share.
   record Tools(
@@ -61,13 +56,13 @@ final class LeasedPlaces implements ChunkPlaces {
 
   private final Tools tools;
   private final WriteOrder order;
-  
+
   private final Map<ChunkId, Shortfall> degraded = new ConcurrentHashMap<>();
 
   private volatile @Nullable Bucket knownBucket;
-  
-/// That of the first lease. Only the leases of a cluster have it.
-private volatile OptionalLong leasedMillis = OptionalLong.empty();
+
+  /// That of the first lease. Only the leases of a cluster have it.
+  private volatile OptionalLong leasedMillis = OptionalLong.empty();
 
   @GuardedBy("this")
   private @Nullable VolumeLease lease;
@@ -82,7 +77,6 @@ private volatile OptionalLong leasedMillis = OptionalLong.empty();
   LeasedPlaces(Tools tools, WriteOrder order) {
     this.tools = tools;
     this.order = order;
-    
   }
 
   @Override
@@ -101,7 +95,7 @@ private volatile OptionalLong leasedMillis = OptionalLong.empty();
 
   @Override
   public Place place(ChunkPosition position, Set<NodeId> avoid) {
-    VolumeLease held = lease(position.offset() / RUN_BYTES, avoid);
+    VolumeLease held = lease(position.offset() / Limits.RUN_BYTES, avoid);
     ChunkId id = new ChunkId(held.volume().id().value(), tools.ids().random64());
     held.shortfall().ifPresent(shortfall -> degraded.put(id, shortfall));
     Recovery recovery =
@@ -158,7 +152,9 @@ private volatile OptionalLong leasedMillis = OptionalLong.empty();
                   : "leave out --require-full"));
     }
     tools.map().remember(fresh.volume());
-    if (leasedMillis.isEmpty()) { leasedMillis = fresh.logMillis(); }
+    if (leasedMillis.isEmpty()) {
+      leasedMillis = fresh.logMillis();
+    }
     return fresh;
   }
 
@@ -177,23 +173,28 @@ private volatile OptionalLong leasedMillis = OptionalLong.empty();
   @Override
   public Manifest manifest(List<Extent> extents) {
     if (leasedMillis.isPresent() && extents.size() > 1) {
-// The last chunk has arrived just now.
-new RollCall(tools.map(), tools.nodes()).require(extents.subList(0, extents.size() - 1));
-}
-if (degraded.isEmpty()) {
+      // The last chunk has arrived just now.
+      new RollCall(tools.map(), tools.nodes()).require(extents.subList(0, extents.size() - 1));
+    }
+    if (degraded.isEmpty()) {
       return new Manifest(extents, Optional.empty(), leasedMillis);
     }
     Optional<Shortfall> worst =
         Shortfall.worst(
             extents.stream().map(extent -> degraded.get(extent.chunk())).filter(Objects::nonNull));
     worst.ifPresent(shortfall -> logDegraded(order.bucket(), order.version(), shortfall));
-return new Manifest(extents, worst, leasedMillis); }
+    return new Manifest(extents, worst, leasedMillis);
+  }
 
-static void logDegraded(BucketName bucket, VersionId version, Shortfall shortfall) {
- LOG.warn("event=write-degraded bucket={} version={} copies={} target={} reason=\"{}\"", bucket, version, shortfall.copies(), shortfall.target(), shortfall.reason());
-}
-
-  
+  static void logDegraded(BucketName bucket, VersionId version, Shortfall shortfall) {
+    LOG.warn(
+        "event=write-degraded bucket={} version={} copies={} target={} reason=\"{}\"",
+        bucket,
+        version,
+        shortfall.copies(),
+        shortfall.target(),
+        shortfall.reason());
+  }
 
   @Override
   public void free(List<Extent> extents) {

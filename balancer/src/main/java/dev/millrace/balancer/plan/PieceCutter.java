@@ -16,12 +16,13 @@ import java.util.List;
 /// about the same time. Pieces are large enough to be efficient, unless there would be fewer than
 /// about four for each slot, or fewer than one for each slot in a short job.
 ///
-/// For example, with two slots 1 GiB is cut into pieces of 128, 112, 96 … 8 MiB, if such pieces are
+/// For example, with two slots 1 GiB is cut into pieces of 128, 64, 64 … 8 MiB, if such pieces are
 /// efficient. Small pieces come before them when [PieceSizes] asks for them.
 ///
-/// Large pieces are cut at the edges of chunks (8 MiB), small ones at the edges of frames, counted
-/// from the start of the input. Up to 1,000 small inputs are packed into one piece. If an input
-/// ends near the wanted end of a piece, the piece ends there. Input without any bytes is one piece.
+/// Large pieces end with a run (64 MiB on the same nodes), smaller ones with a chunk or a frame,
+/// counted from the start of the input. Up to 1,000 small inputs are packed into one piece. If an
+/// input ends near the wanted end of a piece, the piece ends there. Input without any bytes is one
+/// piece.
 public final class PieceCutter {
   /// The largest piece, except for an input that can't be cut.
   public static final long MOST_BYTES = 256 * ByteUnits.MIB;
@@ -242,6 +243,10 @@ public final class PieceCutter {
     long edge = edgeNear(at, wanted, input);
     if (edge > 0) {
       return edge;
+    }
+    long runEnd = end - (end - layout.start(input)) % Limits.RUN_BYTES;
+    if (wanted >= Limits.RUN_BYTES && runEnd - at >= Math.max(leastBytes, wanted / 2)) {
+      return runEnd;
     }
     for (int unit : new int[] {Limits.CHUNK_BYTES, Limits.FRAME_BYTES}) {
       long aligned = end - (end - layout.start(input)) % unit;

@@ -269,4 +269,12 @@ final class PieceCutterTest {
           .anyMatch(piece -> piece.end() == edge);
     }
   }
+
+  @Test
+  void aPieceEndsWithARunWhereOneIsNear() {
+    long before = 12_345;
+    List<Piece> pieces = cut(layout(before, 1000 * ByteUnits.MIB), BYTES, 2);
+    assertThat(pieces.subList(0, 7))
+        .allMatch(piece -> (piece.end() - before) % Limits.RUN_BYTES == 0);
+  }
 }
