@@ -1,6 +1,7 @@
 package dev.millrace.cluster.volume;
 
 import dev.millrace.model.DiskInfo;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Problem;
@@ -57,7 +58,23 @@ final class Advice {
     for (Site site : sites.where(site -> site.member().liveness() == Liveness.OPEN)) {
       ofNode(site).ifPresent(problems::add);
     }
+    fewDomains(sites).ifPresent(problems::add);
     return problems;
+  }
+
+  /// The target of `auto` sinks when nodes are removed, and the ledger then misses nothing.
+  private static Optional<Problem> fewDomains(Sites sites) {
+    int copies = sites.target(StoragePolicy.AUTO);
+    if (copies == StoragePolicy.AUTO.members()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Problem(
+            copies == 1
+                ? "all storage is on one machine, so the policy auto keeps only 1 copy of each file"
+                : "all storage is on two machines, so the policy auto keeps only 2 copies of each file",
+            "for 3 copies, join storage nodes until there are three machines: see 'millrace token'",
+            true));
   }
 
   private static String moreMasters(Sites sites, List<Member> masters) {

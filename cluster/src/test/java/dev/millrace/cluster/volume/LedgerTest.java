@@ -1,8 +1,5 @@
 package dev.millrace.cluster.volume;
 
-import dev.millrace.model.Shortfall;
-import dev.millrace.model.StoragePolicy;
-import dev.millrace.model.VolumeId;
 import static dev.millrace.cluster.volume.Refusals.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,8 +7,11 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
+import dev.millrace.model.Shortfall;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Redundancy;
@@ -148,17 +148,35 @@ final class LedgerTest {
     assertThat(world.nodes.node(1).all()).isEmpty();
   }
 
-@Test
-void theCopiesOfAVolumeAreComparedWithAnyPolicy() {
- Set<VolumeId> volumes = Set.of(world.put().volume());
- assertThat(world.keeper.shortfall(StoragePolicy.AUTO, volumes)).isEmpty();
- world.set(3, Liveness.LOST);
- assertThat(world.keeper.shortfall(StoragePolicy.AUTO, volumes)).contains(new Shortfall(2, 3, "node " + World.id(3).brief() + " is lost"));
- StoragePolicy two = new StoragePolicy.Replicated(2);
- assertThat(world.keeper.shortfall(two, volumes)).isEmpty();
- world.networkFault = true;
- world.nodes.node(2).wipe();
- world.run(3);
- assertThat(world.keeper.shortfall(two, volumes)).map(Shortfall::copies).contains(1);
-}
+  @Test
+  void theCopiesOfAVolumeAreComparedWithAnyPolicy() {
+    Set<VolumeId> volumes = Set.of(world.put().volume());
+    assertThat(world.keeper.shortfall(StoragePolicy.AUTO, volumes)).isEmpty();
+    world.set(3, Liveness.LOST);
+    assertThat(world.keeper.shortfall(StoragePolicy.AUTO, volumes))
+        .contains(new Shortfall(2, 3, "node " + World.id(3).brief() + " is lost"));
+    StoragePolicy two = new StoragePolicy.Replicated(2);
+    assertThat(world.keeper.shortfall(two, volumes)).isEmpty();
+    world.networkFault = true;
+    world.nodes.node(2).wipe();
+    world.run(3);
+    assertThat(world.keeper.shortfall(two, volumes)).map(Shortfall::copies).contains(1);
+  }
+
+  @Test
+  void afterRemovalsAReminderSaysHowManyCopiesAreLeft() {
+    world.put();
+    world.run(3);
+    assertThat(world.keeper.problems()).isEmpty();
+    for (int left = 2; left > 0; left--) {
+      world.remove(World.id(left + 1));
+      assertThat(belowAtRiskLost()).containsExactly(0L, 0L, 0L);
+      assertThat(world.keeper.problems())
+          .singleElement()
+          .matches(Problem::reminder)
+          .extracting(Problem::what)
+          .asString()
+          .contains("only " + left + " cop");
+    }
+  }
 }
