@@ -1,6 +1,5 @@
 package dev.millrace.content;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
@@ -12,18 +11,12 @@ import dev.millrace.model.Endpoint;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ReadStats;
-import dev.millrace.model.Volume;
-import dev.millrace.model.VolumeId;
 import dev.millrace.net.BufferPool;
-import dev.millrace.net.storage.Grants;
 import dev.millrace.wire.seal.DataKey;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /// A part of a version that is read from the storage nodes by a plan. When they can't be reached,
@@ -92,7 +85,10 @@ final class PlannedObject implements OpenObject {
     try (PlannedNodes nodes = new PlannedNodes()) {
       ContentReader reader =
           new SealedContentReader(
-              new ChunkReads(new PlannedRows(nodes, plan), nodes, pool),
+              new ChunkReads(
+                  new PlannedRows(nodes, plan, () -> plans.read(info.ref()), Clock.system()),
+                  nodes,
+                  pool),
               pool,
               Clock.system(),
               DataKey.of(plan.dataKey().toArray()),
@@ -100,43 +96,6 @@ final class PlannedObject implements OpenObject {
               info.sizeBytes());
       new StoredObject(info, part, reader).writeTo(sink);
       stats = Optional.of(reader.stats());
-    }
-  }
-
-  /// The volumes of the plan. The plan is renewed at half of its life. Thread-safe.
-  private final class PlannedRows implements VolumeRows {
-    private final PlannedNodes nodes;
-
-    @GuardedBy("this")
-    private final Map<VolumeId, Volume> rows = new HashMap<>();
-
-    @GuardedBy("this")
-    private long plannedNanos;
-
-    PlannedRows(PlannedNodes nodes, Plans.ReadPlan plan) {
-      this.nodes = nodes;
-      learn(plan);
-    }
-
-    private synchronized void learn(Plans.ReadPlan plan) {
-      plannedNanos = Clock.system().nanoTime();
-      for (Plans.Holders holders : plan.volumes()) {
-        rows.put(holders.volume(), nodes.learn(holders, Optional.empty()));
-      }
-    }
-
-    @Override
-    public synchronized Volume volume(VolumeId id) {
-      if (Clock.system().nanoTime() - plannedNanos > Grants.LIFE.toNanos() / 2) {
-        learn(plans.read(info.ref()));
-      }
-      return Objects.requireNonNull(rows.get(id));
-    }
-
-    @Override
-    public Volume refresh(VolumeId id) {
-      learn(plans.read(info.ref()));
-      return volume(id);
     }
   }
 

@@ -38,7 +38,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 /// catalog are in memory.
 public final class ChunkCluster implements AutoCloseable {
   static final long LOG_MILLIS = 77;
-private static final Bytes SECRET = Bytes.copyOf(new byte[32]);
+  private static final Bytes SECRET = Bytes.copyOf(new byte[32]);
 
   /// A storage node.
   public record Store(
@@ -48,7 +48,8 @@ private static final Bytes SECRET = Bytes.copyOf(new byte[32]);
     }
   }
 
-  private record FixedTerm(long lineage, long number, Catalog catalog, long appliedIndex, long appliedMillis)
+  private record FixedTerm(
+      long lineage, long number, Catalog catalog, long appliedIndex, long appliedMillis)
       implements Term {
     @Override
     public void confirm() {}
@@ -69,7 +70,7 @@ private static final Bytes SECRET = Bytes.copyOf(new byte[32]);
           catalog, nodes, leases, TestKeys.ring(), ids, Clock.system(), 64 * ByteUnits.MIB);
   public final LocalFiles files = new LocalFiles(catalog, content, leases, ids);
 
-  /// Added to the leader's time as the storage nodes know it.
+  /// Added to the leader's time, also as the storage nodes know it.
   volatile long laterMillis;
 
   private Registration duty = () -> {};
@@ -104,7 +105,12 @@ private static final Bytes SECRET = Bytes.copyOf(new byte[32]);
   void lead(long lineage) {
     duty.close();
     duty =
-        new LeaseDuty(new FixedTerm(lineage, 1, catalog, 0, LOG_MILLIS), volumes, SECRET, master.procedures());
+        new LeaseDuty(
+            new FixedTerm(lineage, 1, catalog, 0, LOG_MILLIS),
+            volumes,
+            SECRET,
+            master.procedures(),
+            new LaterClock());
   }
 
   public static MillraceException assertFails(ErrorCode code, ThrowingCallable call) {
@@ -112,6 +118,18 @@ private static final Bytes SECRET = Bytes.copyOf(new byte[32]);
     assertThat(failure).isNotNull();
     assertThat(failure.code()).as(failure.getMessage()).isEqualTo(code);
     return failure;
+  }
+
+  private final class LaterClock implements Clock {
+    @Override
+    public long currentMillis() {
+      return Clock.system().currentMillis() + laterMillis;
+    }
+
+    @Override
+    public long nanoTime() {
+      return Clock.system().nanoTime();
+    }
   }
 
   private final class LaterView implements ClusterView {

@@ -72,9 +72,10 @@ final class MasterRole implements AutoCloseable {
       return term.appliedIndex();
     }
 
-@Override
-public long appliedMillis() { return term.appliedMillis(); }
-
+    @Override
+    public long appliedMillis() {
+      return term.appliedMillis();
+    }
   }
 
   MasterRole(NodeBasis basis, Network network, KeyHolder holder, Compute compute, PeerApi api) {
@@ -133,7 +134,7 @@ public long appliedMillis() { return term.appliedMillis(); }
         duties.add(
             VolumeKeeper.start(
                 term, nodes, raft.voters(), network.peers(), procedures, repair, clock));
-    duties.add(new LeaseDuty(term, volumes, membership.tokenSecret(), procedures));
+    duties.add(new LeaseDuty(term, volumes, membership.tokenSecret(), procedures, basis.clock()));
     MonitorDesk monitors = duties.add(new MonitorDesk(term, membership, procedures, clock));
     return new LeaderAdmin(
         term, nodes, nodes, volumes, raft.voters(), monitors, () -> List.of(KEEP_KEYS));

@@ -1,8 +1,5 @@
 package dev.millrace.node;
 
-import dev.millrace.model.catalog.CatalogCommand;
-import java.util.concurrent.atomic.AtomicBoolean;
-import dev.millrace.content.RewindableBody;
 import static dev.millrace.content.ChunkCluster.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,7 +8,6 @@ import dev.millrace.base.Id128;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin;
-import dev.millrace.client.FileBody;
 import dev.millrace.client.Files;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.Jobs;
@@ -23,30 +19,33 @@ import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.content.ChunkCluster;
 import dev.millrace.content.DirectFiles;
 import dev.millrace.content.GatewayPlans;
+import dev.millrace.content.RewindableBody;
 import dev.millrace.gateway.ApiConfig;
 import dev.millrace.gateway.ApiServer;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.ChunkPosition;
+import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ReadStats;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.net.storage.ClusterStorageNodes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.net.URI;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -111,8 +110,6 @@ final class PlansTest {
     }
   }
 
-  
-
   @BeforeEach
   void makeBucket() {
     direct.createBucket(BUCKET, Optional.of(new StoragePolicy.Replicated(2)));
@@ -156,7 +153,9 @@ final class PlansTest {
   void missingCopiesAreToldOnBothWays() {
     cluster.volumes.shortfall = Optional.of(new Shortfall(2, 3, "node 8c11 is lost"));
     for (Files files : List.of(direct, remote.files())) {
-      assertFails(ErrorCode.TOO_FEW_COPIES, () -> files.put(PUT.requiringFull(true), new RewindableBody(BYTES)));
+      assertFails(
+          ErrorCode.TOO_FEW_COPIES,
+          () -> files.put(PUT.requiringFull(true), new RewindableBody(BYTES)));
       ObjectInfo version = files.put(PUT, new RewindableBody(BYTES));
       assertThat(version.shortfall()).isEqualTo(cluster.volumes.shortfall);
       assertThat(files.get(version.ref(), new ByteRange.Suffix(1), OutputStream.nullOutputStream()))
@@ -177,7 +176,12 @@ final class PlansTest {
   @Test
   void aReadThatLosesItsNodesGoesOnThroughTheGateway() {
     ChunkId last =
-        remote.plans().read(direct.put(PUT, new RewindableBody(BYTES)).ref()).extents().getLast().chunk();
+        remote
+            .plans()
+            .read(direct.put(PUT, new RewindableBody(BYTES)).ref())
+            .extents()
+            .getLast()
+            .chunk();
     cluster.stores.forEach(store ->
         store
             .chunks()
@@ -217,21 +221,36 @@ final class PlansTest {
     assertFails(ErrorCode.NO_SUCH_KEY, () -> direct.stat(ObjectRef.current(BUCKET, KEY)));
   }
 
-@Test
-void afterARefusedCommitAFileIsSentAgainAndAPipeFails() {
- AtomicBoolean sweep = new AtomicBoolean();
- cluster.catalog.beforeCommand(command -> {
-  if (command instanceof CatalogCommand.CommitVersion && sweep.getAndSet(false)) {
-   cluster.stores.forEach(store -> cluster.catalog.execute(new CatalogCommand.CondemnChunks(List.copyOf(store.chunks().all()))));
+  @Test
+  void afterARefusedCommitAFileIsSentAgainAndAPipeFails() {
+    AtomicBoolean sweep = new AtomicBoolean();
+    cluster.catalog.beforeCommand(command -> {
+      if (command instanceof CatalogCommand.CommitVersion && sweep.getAndSet(false)) {
+        cluster.stores.forEach(store ->
+            cluster.catalog.execute(
+                new CatalogCommand.CondemnChunks(List.copyOf(store.chunks().all()))));
+      }
+    });
+    for (Files files : List.of(direct, remote.files())) {
+      sweep.set(true);
+      files.put(PUT, new RewindableBody(BYTES));
+      assertReads(0);
+    }
+    sweep.set(true);
+    assertFails(ErrorCode.CHUNK_GONE, () -> direct.put(PUT, new ByteArrayInputStream(BYTES)));
+    assertThat(direct.versions(BUCKET, KEY)).hasSize(2);
   }
- });
- for (Files files : List.of(direct, remote.files())) {
-  sweep.set(true);
-  files.put(PUT, new RewindableBody(BYTES));
-  assertReads(0);
- }
- sweep.set(true);
- assertFails(ErrorCode.CHUNK_GONE, () -> direct.put(PUT, new ByteArrayInputStream(BYTES)));
- assertThat(direct.versions(BUCKET, KEY)).hasSize(2);
-}
+
+  @Test
+  void aCallerThatCannotReachANodeUsesTheGateway() {
+    Plans.ReadPlan plan = remote.plans().read(direct.put(PUT, new RewindableBody(BYTES)).ref());
+    NodeId holder = plan.volumes().getFirst().passes().getFirst().node();
+    cluster.stores.stream()
+        .map(ChunkCluster.Store::node)
+        .filter(node -> node.id().equals(holder))
+        .forEach(node -> node.port().close());
+    assertThat(assertReads(0)).isEmpty();
+    direct.put(PUT, new RewindableBody(BYTES));
+    assertThat(direct.versions(BUCKET, KEY)).hasSize(2);
+  }
 }

@@ -35,18 +35,20 @@ public final class LeaseDuty implements Registration {
   static final Duration PATIENCE = Duration.ofSeconds(14);
 
   private final Term term;
-private final long lineage;
+  private final long lineage;
   private final VolumeLeases leases;
   private final Procedures procedures;
   private final TokenMint mint;
-  private final Clock clock = Clock.system();
+  private final Clock clock;
   private final List<Registration> served;
 
   /// @param secret 32 random bytes that all masters know, and no other node
-  public LeaseDuty(Term term, VolumeLeases leases, Bytes secret, Procedures procedures) {
+  public LeaseDuty(
+      Term term, VolumeLeases leases, Bytes secret, Procedures procedures, Clock clock) {
     this.term = term;
-this.lineage = term.lineage();
+    this.lineage = term.lineage();
     this.leases = leases;
+    this.clock = clock;
     this.procedures = procedures;
     this.mint =
         new TokenMint(Hmac.derive(secret, ("lineage " + lineage).getBytes(US_ASCII)), clock);
@@ -56,8 +58,10 @@ this.lineage = term.lineage();
             procedures.serve(TransferCalls.KEY, this::key),
             procedures.serve(TransferCalls.LEASE, (_, request) -> lease(request)),
             procedures.serve(TransferCalls.WRITE_FAILED, (_, failure) -> report(failure)),
-            procedures.serve(TransferCalls.SHORTFALL, (_, asked) -> leases.shortfall(asked.policy(), asked.volumes())),
-procedures.serve(TransferCalls.DEFAULT_POLICY, (_, _) -> leases.defaultPolicy()));
+            procedures.serve(
+                TransferCalls.SHORTFALL,
+                (_, asked) -> leases.shortfall(asked.policy(), asked.volumes())),
+            procedures.serve(TransferCalls.DEFAULT_POLICY, (_, _) -> leases.defaultPolicy()));
   }
 
   private List<Grant> grants(NodeId caller, List<ChunkUse> uses) {
@@ -86,7 +90,8 @@ procedures.serve(TransferCalls.DEFAULT_POLICY, (_, _) -> leases.defaultPolicy())
           Optional.of(lease.volume()),
           Duration.ofNanos(lease.untilNanos() - clock.nanoTime()),
           lease.shortfall().map(Shortfall::target).orElse(lease.volume().members().size()),
-          lease.shortfall().map(Shortfall::reason).orElse(""), term.appliedMillis());
+          lease.shortfall().map(Shortfall::reason).orElse(""),
+          term.appliedMillis());
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.UNAVAILABLE) {
         throw e;

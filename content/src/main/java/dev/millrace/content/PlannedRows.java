@@ -1,0 +1,56 @@
+package dev.millrace.content;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.client.Plans;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.net.storage.Grants;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// The volumes of a read plan. The plan is renewed at half of its life. Thread-safe.
+final class PlannedRows implements VolumeRows {
+  private final PlannedNodes nodes;
+  private final Supplier<Plans.ReadPlan> renewal;
+  private final Clock clock;
+
+  @GuardedBy("this")
+  private final Map<VolumeId, Volume> rows = new HashMap<>();
+
+  @GuardedBy("this")
+  private long plannedNanos;
+
+  /// @param nodes get the tokens of each plan
+  PlannedRows(
+      PlannedNodes nodes, Plans.ReadPlan first, Supplier<Plans.ReadPlan> renewal, Clock clock) {
+    this.nodes = nodes;
+    this.renewal = renewal;
+    this.clock = clock;
+    learn(first);
+  }
+
+  private synchronized void learn(Plans.ReadPlan plan) {
+    plannedNanos = clock.nanoTime();
+    for (Plans.Holders holders : plan.volumes()) {
+      rows.put(holders.volume(), nodes.learn(holders, Optional.empty()));
+    }
+  }
+
+  @Override
+  public synchronized Volume volume(VolumeId id) {
+    if (clock.nanoTime() - plannedNanos > Grants.LIFE.toNanos() / 2) {
+      learn(renewal.get());
+    }
+    return Objects.requireNonNull(rows.get(id));
+  }
+
+  @Override
+  public Volume refresh(VolumeId id) {
+    learn(renewal.get());
+    return volume(id);
+  }
+}
