@@ -10,6 +10,7 @@ import dev.millrace.catalog.raft.PendingEntry.PendingCommand;
 import dev.millrace.catalog.state.EntryCodec;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
+import dev.millrace.wire.catalog.CallCodec;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -36,6 +37,8 @@ final class CommandBatcher {
   static {
     Check.that(ENTRY_BYTES <= RaftSettings.ENTRY_MAX_BYTES, "a full entry fits the log");
     Check.that(RaftSettings.ENTRY_MAX_BYTES <= WAITING_BYTES, "the largest command can wait");
+    Check.that(CommandId.WINDOW < WAITING_COMMANDS, "one session leaves room for others");
+    Check.that(RaftSettings.ENTRY_MAX_BYTES <= CallCodec.CALL_BYTES, "any command fits a call");
   }
 
   /// Appends an entry to the log. Calls [#entryDurable] when it is on the disk, and [#entryEnded]

@@ -1,11 +1,13 @@
 package dev.millrace.wire.member;
 
 import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
 import dev.millrace.model.ClusterId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.wire.catalog.NounCodec;
+import dev.millrace.wire.message.Message;
 import dev.millrace.wire.message.MessageType;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.MemberProto;
@@ -42,6 +44,12 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
   public static final int PARTS = Math.ceilDiv(MAP_BYTES, PART_BYTES - ENTRY_BYTES);
 
   private static final int DIGEST_BYTES = 16;
+
+  static {
+    Check.that(
+        PART_BYTES + MEMBERS * DIGEST_BYTES < Message.BODY_BYTES,
+        "a part and the head fit a message");
+  }
 
   private static final Codec<MemberProto.MapHead> HEAD =
       Codec.of(MemberProto.MapHead.parser(), head -> head, head -> head);

@@ -8,6 +8,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.wire.catalog.CallCodec;
 import dev.millrace.wire.catalog.NounCodec;
 import dev.millrace.wire.catalog.RowCodec;
 import dev.millrace.wire.peer.Codec;
@@ -29,6 +30,10 @@ import java.util.Optional;
 public final class VolumeCalls {
   /// The chunks on a page of a census: 1 MiB.
   public static final int CENSUS_PAGE_CHUNKS = 1 << 17;
+
+  static {
+    Check.that(CENSUS_PAGE_CHUNKS * Long.BYTES < CallCodec.ANSWER_BYTES, "a page fits an answer");
+  }
 
   /// A request, with the mandate of the leader that makes it.
   public record Ordered<B>(Mandate mandate, B body) {}
