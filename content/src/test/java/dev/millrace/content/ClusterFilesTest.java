@@ -235,6 +235,22 @@ final class ClusterFilesTest {
     cluster.catalog.repoint(volume.id(), List.of(volume.members().getFirst(), heir.node()));
     assertThat(places.manifest(extents).extents()).isEqualTo(extents);
 
+    MemoryChunks stayer =
+        cluster.stores.stream()
+            .map(ChunkCluster.Store::chunks)
+            .filter(chunks -> chunks.node().equals(volume.members().getFirst()))
+            .findFirst()
+            .orElseThrow();
+    stayer.fail(ErrorCode.IO_ERROR);
+    heir.fail(ErrorCode.BUSY);
+    AtomicInteger rounds = new AtomicInteger();
+    cluster.catalog.beforeQuery(_ -> {
+      if (rounds.incrementAndGet() == 2) {
+        heir.recover();
+      }
+    });
+    assertThat(places.manifest(extents).extents()).isEqualTo(extents);
+
     heir.wipe();
     assertFails(ErrorCode.CHUNK_GONE, () -> places.manifest(extents));
   }

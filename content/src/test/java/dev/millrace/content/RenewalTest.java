@@ -4,6 +4,7 @@ import static dev.millrace.content.ChunkCluster.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.Plans;
@@ -92,6 +93,9 @@ final class RenewalTest {
 
   @Test
   void aPlanIsRenewedBeforeItsTokensEnd() {
+    long hourMillis = TimeUnit.HOURS.toMillis(1);
+    long toNextKeyMillis = hourMillis - Clock.system().currentMillis() % hourMillis;
+    cluster.laterMillis = toNextKeyMillis;
     ObjectRef ref = put();
     Plans.ReadPlan plan = plans.read(ref);
     ChunkId chunk = plan.extents().getFirst().chunk();
@@ -107,7 +111,7 @@ final class RenewalTest {
             callersClock);
     for (int minute = 1; minute <= 12; minute++) {
       callersClock.advanceMillis(60_000);
-      cluster.laterMillis = callersClock.currentMillis();
+      cluster.laterMillis = toNextKeyMillis + callersClock.currentMillis();
       NodeId member = rows.volume(chunk.volume()).members().getFirst();
       assertThat(planned.chunks(member).stat(SampleChunks.context(0), chunk)).isPresent();
       assertThat(renewals).hasValue(minute / 3);
@@ -124,6 +128,7 @@ final class RenewalTest {
             planned,
             new BufferPool(BufferPool.MIN_BUDGET_BYTES));
     cluster.laterMillis = TimeUnit.DAYS.toMillis(1);
+    put(); // The nodes have that day's key afterwards.
     ReadTally tally = new ReadTally();
     reads.read(
         new ChunkReads.Wanted(
