@@ -129,6 +129,7 @@ final class Lab implements AutoCloseable {
     final NodeId id;
     final Path home = folder.resolve("home" + nodes.size());
     final AtomicLong aheadMillis = new AtomicLong();
+    final AtomicLong aheadNanos = new AtomicLong();
     final BlockingQueue<MillraceException> refusals = new LinkedBlockingQueue<>();
     Addresses addresses = freeAddresses();
     Map<String, String> labels = Map.of();
@@ -227,7 +228,7 @@ final class Lab implements AutoCloseable {
 
     @Override
     public long nanoTime() {
-      return Clock.system().nanoTime();
+      return Clock.system().nanoTime() + aheadNanos.get();
     }
   }
 }

@@ -11,6 +11,7 @@ import dev.millrace.model.ClusterId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.StoredRegistry;
+import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.model.cluster.Role;
@@ -35,6 +36,7 @@ import dev.millrace.wire.member.NodeKeys;
 import dev.millrace.wire.member.NodeStart;
 import dev.millrace.wire.member.Probe;
 import dev.millrace.wire.member.Ready;
+import dev.millrace.wire.member.SignedMap;
 import dev.millrace.wire.message.Call;
 import dev.millrace.wire.message.Message;
 import dev.millrace.wire.message.MessageType;
@@ -134,6 +136,16 @@ final class MembershipTest {
     assertThat(trusts(first, first.membership().mastersAuthority(), node)).isFalse();
     assertThat(holdsSecrets(node)).isFalse();
     assertThat(lab.catalog.executed()).hasSize(commands);
+  }
+
+  @Test
+  void aMapThatNeitherProbesNorEchoesAnnounceComesByTheSubscription() {
+    Node node = lab.join(first, Role.STORAGE);
+    ClusterMap map = first.membership().map();
+    // Probes name the keeper's map, and echoes only an epoch.
+    ClusterMap next = new ClusterMap(map.cluster(), 2, 0, map.leader(), map.members());
+    first.membership().reception().publish(new SignedMap.Notice(next, 9, 0));
+    await("the node has it", () -> node.membership().map().equals(next));
   }
 
   @Test

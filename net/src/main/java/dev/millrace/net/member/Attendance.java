@@ -13,6 +13,7 @@ import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Registration;
 import dev.millrace.net.trust.Der;
 import dev.millrace.wire.member.Hello;
+import dev.millrace.wire.member.MapVersion;
 import dev.millrace.wire.member.NodeStart;
 import dev.millrace.wire.member.Probe;
 import dev.millrace.wire.member.Ready;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -37,6 +39,9 @@ import org.slf4j.LoggerFactory;
 
 /// A node's side of the sessions: it keeps one open with every master, and keeps its map new.
 /// Thread-safe.
+///
+/// The leader publishes the version of each new map, and the node then fetches the differences.
+/// Probes and echoes repeat the version, for a node whose subscription does not work.
 ///
 /// The leader probes each node every second. A node that misses these probes goes a *round*: it
 /// connects to the masters again, says HELLO to them, and asks them and a few other members for
@@ -75,6 +80,9 @@ final class Attendance implements Registration {
 
   private volatile long lastProbeNanos;
 
+  /// When the subscription was last heard, or made.
+  private final AtomicLong subscribedNanos;
+
   @GuardedBy("this")
   private long lastRoundNanos;
 
@@ -98,6 +106,8 @@ final class Attendance implements Registration {
     this.clock = clock;
     this.lastProbeNanos = clock.nanoTime();
     this.lastRoundNanos = lastProbeNanos;
+    // The first subscription waits for a round, so that its handshake does not slow the start.
+    this.subscribedNanos = new AtomicLong(lastProbeNanos);
   }
 
   /// Starts what is due.
@@ -215,14 +225,35 @@ final class Attendance implements Registration {
 
   /// A member says that it leads.
   void probed(Member sender, Probe probe) {
-    if (probe.map().isAfter(maps.version())) {
-      fetchMap(sender);
-    }
+    announced(sender, probe.map());
     if (maps.map().leader().equals(Optional.of(sender.id()))) {
       lastProbeNanos = clock.nanoTime();
       if (!probe.inSession()) {
         sessions.remove(sender.id());
       }
+      subscribeIfSilent(sender, probe.publisherPort());
+    }
+  }
+
+  private void subscribeIfSilent(Member leader, int publisherPort) {
+    long last = subscribedNanos.get();
+    long now = clock.nanoTime();
+    if (publisherPort > 0
+        && now - last >= ROUND_NANOS
+        && subscribedNanos.compareAndSet(last, now)) {
+      port.subscribe(
+          leader,
+          publisherPort,
+          version -> {
+            subscribedNanos.set(clock.nanoTime());
+            announced(leader, version);
+          });
+    }
+  }
+
+  private void announced(Member by, MapVersion version) {
+    if (version.isAfter(maps.version())) {
+      fetchMap(by);
     }
   }
 

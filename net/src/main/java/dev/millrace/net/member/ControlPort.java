@@ -15,6 +15,7 @@ import dev.millrace.net.pulse.Pulses;
 import dev.millrace.net.pulse.Watcher;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.member.Dialog;
+import dev.millrace.wire.member.MapVersion;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /// This node's messenger and pulses, and the members that it keeps connections to. Thread-safe.
 final class ControlPort implements Registration {
@@ -95,6 +97,17 @@ final class ControlPort implements Registration {
             peer.equals(self)
                 ? receiver.answer(self, message, within)
                 : messenger.ask(peer, message, within));
+  }
+
+  /// Listens to the versions of the map that another member publishes. Looks it up, which may
+  /// block.
+  void subscribe(Member leader, int publisherPort, Consumer<MapVersion> listener) {
+    Identity peer = Identity.of(self.cluster(), leader);
+    InetSocketAddress address = new InetSocketAddress(leader.addresses().host(), publisherPort);
+    if (!address.isUnresolved() && !peer.equals(self)) {
+      messenger.subscribe(
+          peer, address, news -> listener.accept(MapVersion.CODEC.read(news.toArray())));
+    }
   }
 
   /// Connects again at once if the connection to a member is down or silent.

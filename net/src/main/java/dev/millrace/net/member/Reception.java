@@ -8,6 +8,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
+import dev.millrace.net.Periodic;
 import dev.millrace.net.Registration;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.member.Certificates;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 public final class Reception {
   private static final Duration INTRODUCE_WITHIN = Duration.ofSeconds(8);
 
+  /// Subscribers may miss a publication, and know by the repetition that they are connected.
+  private static final Duration ANNOUNCE_EVERY = Duration.ofSeconds(1);
+
   /// Between WELCOME and READY.
   private record Offer(int generation, String host, Bytes secret) {}
 
@@ -55,9 +59,12 @@ public final class Reception {
   /// Lets a registrar decide until the registration is closed.
   public Registration lead(Registrar leader) {
     registrar.set(leader);
+    Periodic announcing = new Periodic("map-version", ANNOUNCE_EVERY, this::announce);
     return () -> {
+      announcing.close();
       if (registrar.compareAndSet(leader, null)) {
         summon(List.of());
+        port.messenger().stopPublishing();
       }
     };
   }
@@ -76,9 +83,14 @@ public final class Reception {
     return own.secrets();
   }
 
-  /// Signs a map, and makes it this node's own. Others hear of it by the next probe or echo.
+  /// Signs a map, makes it this node's own, and tells the subscribers its version.
   public void publish(SignedMap.Notice notice) {
     maps.offer(papers.authorities().sign(notice));
+    announce();
+  }
+
+  private void announce() {
+    port.messenger().publish(Bytes.copyOf(MapVersion.CODEC.write(maps.version())));
   }
 
   /// What a member said when it opened its session, if this generation of it has one.
@@ -100,7 +112,11 @@ public final class Reception {
     return port.ask(
         member,
         Probe.DIALOG,
-        new Probe(map, clock.currentMillis(), session(member).isPresent()),
+        new Probe(
+            map,
+            clock.currentMillis(),
+            session(member).isPresent(),
+            port.messenger().publisherPort()),
         within);
   }
 

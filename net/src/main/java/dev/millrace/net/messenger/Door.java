@@ -41,6 +41,7 @@ final class Door {
 
   private final Socket socket;
   private final Gate gate;
+  private final Publisher publisher;
   private final Desk desk;
   private final Members members;
   private final ClusterId cluster;
@@ -72,6 +73,7 @@ final class Door {
     this.cluster = cluster;
     this.members = members;
     this.desk = desk;
+    publisher = new Publisher(address.getAddress(), members, sockets);
     gate = new Gate(sockets, random, this::admits);
     random.nextBytes(farewell);
     socket = sockets.router(UNREAD);
@@ -88,11 +90,17 @@ final class Door {
   }
 
   int port() {
-    String endpoint = socket.getLastEndpoint();
-    return Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1));
+    return Sockets.port(socket);
   }
 
-  private boolean admits(Bytes key) {
+  Publisher publisher() {
+    return publisher;
+  }
+
+  private boolean admits(String domain, Bytes key) {
+    if (domain.equals(Publisher.DOMAIN)) {
+      return publisher.admits(key);
+    }
     if (members.withKey(key).isPresent()) {
       return guests.size() < PEERS + STRANGERS;
     }

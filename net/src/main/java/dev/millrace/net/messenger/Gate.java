@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.zeromq.ZMQ.Socket;
 import zmq.Msg;
@@ -24,14 +24,17 @@ final class Gate {
   /// Where the request id stands: version, request id, domain, address, identity, mechanism, key.
   private static final int REQUEST_ID = 1;
 
+  private static final int DOMAIN = 2;
   private static final int NAME_BYTES = 16;
 
   private final Socket socket;
   private final String secretName;
-  private final Predicate<Bytes> admits;
+  private final BiPredicate<String, Bytes> admits;
 
   /// To be made before the socket that it guards: without it JeroMQ lets everyone in.
-  Gate(Sockets sockets, SecureRandom random, Predicate<Bytes> admits) {
+  ///
+  /// @param admits asked with the ZAP domain of the socket, and the key
+  Gate(Sockets sockets, SecureRandom random, BiPredicate<String, Bytes> admits) {
     byte[] name = new byte[NAME_BYTES];
     random.nextBytes(name);
     this.secretName = Text.hex(name);
@@ -60,7 +63,7 @@ final class Gate {
         request != null;
         request = Sockets.receive(socket)) {
       Bytes key = Bytes.copyOf(request.getLast().data());
-      boolean admitted = admits.test(key);
+      boolean admitted = admits.test(new String(request.get(DOMAIN).data(), US_ASCII), key);
       Sockets.send(
           socket,
           List.of(

@@ -41,6 +41,12 @@ final class Sockets {
   /// The longest message, ZAP's, has 7.
   private static final int FRAMES = 8;
 
+  /// The longest frame from a subscriber. Its handshake needs most of it.
+  private static final int SUBSCRIBER_FRAME_BYTES = 512;
+
+  /// Publications that a subscriber may leave unread. It misses further ones.
+  private static final int UNREAD_PUBLICATIONS = 64;
+
   private static final Logger LOG = LoggerFactory.getLogger(Sockets.class);
 
   private final ZContext context = new ZContext();
@@ -57,7 +63,18 @@ final class Sockets {
 
   /// A socket for one connection to `peer`, not connected yet.
   Socket dealer(Identity peer) {
-    Socket socket = socket(SocketType.DEALER);
+    return client(SocketType.DEALER, peer);
+  }
+
+  /// A socket for all that `peer` publishes, not connected yet.
+  Socket subscriber(Identity peer) {
+    Socket socket = client(SocketType.SUB, peer);
+    socket.subscribe(ZMQ.SUBSCRIPTION_ALL);
+    return socket;
+  }
+
+  private Socket client(SocketType type, Identity peer) {
+    Socket socket = socket(type);
     socket.setSndHWM(0);
     socket.setReconnectIVL(NEVER_MILLIS);
     socket.setCurvePublicKey(self.identity().curveKey().toArray());
@@ -69,9 +86,22 @@ final class Sockets {
   ///
   /// @param unread messages that a peer may leave unread; after that sending to it fails
   Socket router(int unread) {
-    Socket socket = socket(SocketType.ROUTER);
-    socket.setSndHWM(unread);
+    Socket socket = server(SocketType.ROUTER, unread);
     socket.setRouterMandatory(true);
+    return socket;
+  }
+
+  /// A socket for all subscribers, not bound yet.
+  Socket publisher() {
+    Socket socket = server(SocketType.PUB, UNREAD_PUBLICATIONS);
+    socket.setZAPDomain(Publisher.DOMAIN);
+    socket.setMaxMsgSize(SUBSCRIBER_FRAME_BYTES);
+    return socket;
+  }
+
+  private Socket server(SocketType type, int unread) {
+    Socket socket = socket(type);
+    socket.setSndHWM(unread);
     socket.setCurveServer(true);
     socket.setBacklog(BACKLOG);
     socket.setTCPKeepAlive(1);
@@ -120,6 +150,12 @@ final class Sockets {
   /// Port 0 takes any that is free.
   static void bind(Socket socket, InetSocketAddress address) {
     socket.bind(endpoint(socket, address));
+  }
+
+  /// The port that a socket is bound to.
+  static int port(Socket socket) {
+    String endpoint = socket.getLastEndpoint();
+    return Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1));
   }
 
   private static String endpoint(Socket socket, InetSocketAddress address) {

@@ -1,5 +1,6 @@
 package dev.millrace.net.messenger;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Waits;
 import dev.millrace.net.trust.Identity;
@@ -10,7 +11,9 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +40,7 @@ public final class ZmqMessenger implements Messenger {
   private final Map<Identity, Dial> dials = new HashMap<>();
   private final Thread loop;
   private long nextSession;
+  private @Nullable Subscription subscription;
 
   /// Begins to listen.
   ///
@@ -128,6 +132,44 @@ public final class ZmqMessenger implements Messenger {
     });
   }
 
+  /// Sends news to the members that have subscribed. Any of them may miss it. Only for a process
+  /// that listens.
+  public void publish(Bytes news) {
+    Publisher publisher = publisher();
+    inbox.put(() -> publisher.publish(news));
+  }
+
+  /// Where members can subscribe; 0 while nothing is published. It changes when a subscriber is
+  /// removed.
+  public int publisherPort() {
+    return publisher().port();
+  }
+
+  /// Closes that port.
+  public void stopPublishing() {
+    inbox.put(publisher()::close);
+  }
+
+  private Publisher publisher() {
+    return Objects.requireNonNull(door, "this process does not listen").publisher();
+  }
+
+  /// Listens to what a peer publishes, and ends the last subscription. It connects only once, so a
+  /// caller that hears nothing subscribes again.
+  ///
+  /// @param address resolved
+  /// @param listener must not block
+  public void subscribe(Identity peer, InetSocketAddress address, Consumer<Bytes> listener) {
+    inbox.put(() -> {
+      Subscription next = new Subscription(sockets.subscriber(peer), listener);
+      if (subscription != null) {
+        sockets.close(subscription.socket());
+      }
+      subscription = next;
+      Sockets.connect(next.socket(), address);
+    });
+  }
+
   @Override
   public Message ask(Identity peer, Message request, Duration within) {
     Question question = new Question(request, clock.nanoTime() + within.toNanos());
@@ -177,6 +219,7 @@ public final class ZmqMessenger implements Messenger {
   private void turn() {
     inbox.run();
     boolean idle = door == null || door.receive(BATCH);
+    idle &= subscription == null || subscription.receive(BATCH);
     long now = clock.nanoTime();
     long sleep = LONGEST_SLEEP_NANOS;
     for (Dial dial : dials.values()) {

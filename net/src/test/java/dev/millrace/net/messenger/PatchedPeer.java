@@ -53,7 +53,7 @@ final class PatchedPeer implements AutoCloseable {
     return socket;
   }
 
-  /// @param properties what it says of itself, beside the type of its socket
+  /// @param properties what it says of itself; its socket is a DEALER unless they say otherwise
   void shakeHands(Cluster.Node as, Bytes serverKey, Map<String, String> properties)
       throws IOException {
     write(
@@ -91,7 +91,7 @@ final class PatchedPeer implements AutoCloseable {
             as.keys().publicKey().toArray(),
             vouchNonce,
             vouch,
-            property("Socket-Type", "DEALER"),
+            properties.containsKey("Socket-Type") ? new byte[0] : property("Socket-Type", "DEALER"),
             join(
                 properties.entrySet().stream()
                     .map(entry -> property(entry.getKey(), entry.getValue()))

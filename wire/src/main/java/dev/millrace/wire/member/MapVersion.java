@@ -1,10 +1,15 @@
 package dev.millrace.wire.member;
 
 import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.MemberProto;
 
 /// The place of a [ClusterMap] in the order of all maps of its cluster.
 public record MapVersion(long lineage, long epoch) {
+  /// As the leader publishes it.
+  public static final Codec<MapVersion> CODEC =
+      Codec.of(MemberProto.MapVersion.parser(), MapVersion::message, MapVersion::read);
+
   public static MapVersion of(ClusterMap map) {
     return new MapVersion(map.lineage(), map.epoch());
   }

@@ -9,7 +9,8 @@ import dev.millrace.wire.proto.MemberProto;
 ///
 /// @param clockMillis the leader's time since 1970
 /// @param inSession false when the leader has no session with the node, which then opens one
-public record Probe(MapVersion map, long clockMillis, boolean inSession) {
+/// @param publisherPort where the leader publishes the version of its map; 0 while it does not
+public record Probe(MapVersion map, long clockMillis, boolean inSession, int publisherPort) {
   public static final Dialog<Probe, Report> DIALOG =
       new Dialog<>(
           MessageType.PROBE,
@@ -20,12 +21,14 @@ public record Probe(MapVersion map, long clockMillis, boolean inSession) {
                       .setMap(probe.map.message())
                       .setClockMillis(probe.clockMillis)
                       .setInSession(probe.inSession)
+                      .setPublisherPort(probe.publisherPort)
                       .build(),
               message ->
                   new Probe(
                       MapVersion.read(message.getMap()),
                       message.getClockMillis(),
-                      message.getInSession())),
+                      message.getInSession(),
+                      message.getPublisherPort())),
           MessageType.DONE,
           Codec.of(
               MemberProto.Report.parser(),
