@@ -15,6 +15,7 @@ final class KeyCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
     SubWords.oneOf(arguments.word(0), "rotate");
+    boolean inCluster = session.cluster().status().isPresent();
     KeyRotation rotation = session.millrace().admin().rotateKey();
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("masterKeyNumber", rotation.masterKeyNumber());
@@ -25,5 +26,9 @@ final class KeyCommand implements Command {
             + rotation.masterKeyNumber()
             + " is in use now; it wraps "
             + Printable.count(rotation.rewrapped(), "data key"));
+    if (inCluster) {
+      session.remark(
+          "the API has a new token, and all join tokens are revoked: copy the file 'token' from a gateway's home to the machines that only run commands");
+    }
   }
 }

@@ -23,6 +23,7 @@ import dev.millrace.net.storage.ChunkRoutes;
 import dev.millrace.net.storage.ClusterStorageNodes;
 import dev.millrace.net.storage.LeaseDuty;
 import dev.millrace.net.storage.RemoteLeases;
+import dev.millrace.net.storage.TokenSecret;
 import dev.millrace.testkit.LoopbackCluster;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryChunks;
@@ -101,6 +102,11 @@ public final class ChunkCluster implements AutoCloseable {
         node.view(), node.peers(), node.links(), Optional.empty(), false);
   }
 
+  private TokenSecret secret() {
+    int masterKey = master.view().map().masterKey();
+    return new TokenSecret(SECRET, masterKey, Bytes.copyOf(new byte[] {(byte) masterKey}));
+  }
+
   /// Begins another term.
   void lead(long lineage) {
     duty.close();
@@ -108,7 +114,7 @@ public final class ChunkCluster implements AutoCloseable {
         new LeaseDuty(
             new FixedTerm(lineage, 1, catalog, 0, LOG_MILLIS),
             volumes,
-            SECRET,
+            this::secret,
             master.procedures(),
             new LaterClock());
   }

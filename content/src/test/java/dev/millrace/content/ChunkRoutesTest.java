@@ -123,6 +123,16 @@ final class ChunkRoutesTest {
   }
 
   @Test
+  void aRotationEndsAllTokensAndMembersGetNewOnes() {
+    Grant stolen = grant(Access.toAll(Operation.WRITE, VOLUME, 2));
+    assertThat(remote.stat(context, CHUNK.id())).isEmpty();
+    cluster.network.members().useKey(2);
+    assertRefused(store, stolen, "for this node");
+    remote.put(context, CHUNK);
+    assertThat(remote.stat(context, CHUNK.id())).isPresent();
+  }
+
+  @Test
   void aStorageNodeMayReadFromAnotherButNotChangeIt() {
     remote.put(context, CHUNK);
     try (ClusterStorageNodes nodes = ChunkCluster.nodesOf(cluster.stores.getLast().node())) {

@@ -1,6 +1,8 @@
 package dev.millrace.node;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.client.api.BearerToken;
+import dev.millrace.cluster.KeyRegister;
 import dev.millrace.content.SealedContentStore;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.StorageNodes;
@@ -9,6 +11,7 @@ import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.net.peer.RemoteCatalog;
 import dev.millrace.net.storage.RemoteLeases;
+import dev.millrace.net.storage.TokenSecret;
 import dev.millrace.node.cluster.ClusterKeys;
 import dev.millrace.node.home.Home;
 import dev.millrace.node.home.HomeFiles;
@@ -38,7 +41,7 @@ final class KeyHolder {
     this.tokenFile = RunningNode.tokenFile(basis.home().folder());
     this.token = BearerToken.of(keys.apiToken());
     publishToken();
-    this.shared = new ClusterKeys(keys, view, network.peers(), this::publishToken);
+    this.shared = new ClusterKeys(keys, view, network.peers(), this::publishToken, basis.clock());
     this.catalog = closing.add(new RemoteCatalog(view, network.peers(), basis.ids()));
     this.leases = new RemoteLeases(view, network.peers());
     this.content = closing.add(new SealedContentStore(catalog, nodes, leases, keys, basis.ids()));
@@ -55,7 +58,7 @@ final class KeyHolder {
   }
 
   /// Writes only what has changed, so that a node also starts on a full disk.
-  private void publishToken() {
+  private synchronized void publishToken() {
     BearerToken current = BearerToken.of(keys.apiToken());
     token = current;
     if (!Files.exists(tokenFile) || !BearerToken.read(tokenFile).shownBy(current.authorization())) {
@@ -71,8 +74,12 @@ final class KeyHolder {
     return shared;
   }
 
-  KeyRotationTask rotation(Term term) {
-    return new KeyRotationTask(term.catalog(), keys, () -> shared.rotate(term));
+  TokenSecret tokenSecret(Bytes ofMasters, int masterKey) {
+    return new TokenSecret(ofMasters, masterKey, keys.chunkTokenSalt(masterKey));
+  }
+
+  KeyRotationTask rotation(Term term, KeyRegister register) {
+    return new KeyRotationTask(term.catalog(), keys, () -> shared.rotate(register));
   }
 
   RemoteCatalog catalog() {

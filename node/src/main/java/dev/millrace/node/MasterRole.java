@@ -1,6 +1,7 @@
 package dev.millrace.node;
 
 import dev.millrace.balancer.Balancer;
+import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.raft.ReplicatedCatalog;
@@ -18,7 +19,6 @@ import dev.millrace.net.Term;
 import dev.millrace.net.member.Membership;
 import dev.millrace.net.peer.Procedures;
 import dev.millrace.net.storage.LeaseDuty;
-import dev.millrace.net.trust.PeerTrust;
 import dev.millrace.node.cluster.LeaderAdmin;
 import dev.millrace.node.config.ClusterConfig;
 import dev.millrace.node.home.HomeTime;
@@ -48,7 +48,9 @@ final class MasterRole implements AutoCloseable {
   private final PeerApi api;
   private final ReplicatedCatalog raft;
   private final Registration served;
-  private volatile @Nullable Term leading;
+
+  /// Absent while this master does not lead.
+  private volatile @Nullable KeyRotationTask rotation;
 
   /// A term whose commands are counted, so that the catalog is copied only when it has changed.
   private record CountedTerm(Term term, CountedCatalog catalog) implements Term {
@@ -91,11 +93,7 @@ final class MasterRole implements AutoCloseable {
             basis.listeners().addresses(),
             basis.config().cluster().electionTimeout(),
             membership.ownKey(),
-            new PeerTrust(
-                    membership.mastersAuthority(),
-                    basis.clock(),
-                    other -> other.isIn(membership.map()))
-                .pinnedBy(membership::map));
+            membership.mastersTrust());
     this.raft =
         ReplicatedCatalog.open(
             basis.catalog(), replication, membership, network.peers(), network.procedures());
@@ -110,8 +108,7 @@ final class MasterRole implements AutoCloseable {
       basis.ids().startAfter(raft.lastId());
       LeaderAdmin admin = keepCluster(term, duties);
       keepCatalog(term, duties);
-      leading = term;
-      duties.add(() -> leading = null);
+
       api.lead(runJobs(term, duties), admin);
       duties.add(api::follow);
       return duties::close;
@@ -128,13 +125,22 @@ final class MasterRole implements AutoCloseable {
     Procedures procedures = network.procedures();
     Clock clock = basis.clock();
     NodeKeeper nodes = duties.add(new NodeKeeper(term, membership, config.lostAfter(), clock));
-    duties.add(holder.shared().lead(term, procedures));
+    duties.add(holder.shared().lead(term, nodes, procedures));
+    rotation = holder.rotation(term, nodes);
+    duties.add(() -> rotation = null);
     var repair = new RepairSettings(config.repairAfter(), config.repairBytesPerSecond());
     VolumeKeeper volumes =
         duties.add(
             VolumeKeeper.start(
                 term, nodes, raft.voters(), network.peers(), procedures, repair, clock));
-    duties.add(new LeaseDuty(term, volumes, membership.tokenSecret(), procedures, basis.clock()));
+    Bytes secret = membership.tokenSecret();
+    duties.add(
+        new LeaseDuty(
+            term,
+            volumes,
+            () -> holder.tokenSecret(secret, nodes.keyInUse().number()),
+            procedures,
+            clock));
     MonitorDesk monitors = duties.add(new MonitorDesk(term, membership, procedures, clock));
     return new LeaderAdmin(
         term, nodes, nodes, volumes, raft.voters(), monitors, () -> List.of(KEEP_KEYS));
@@ -168,7 +174,7 @@ final class MasterRole implements AutoCloseable {
 
   /// Rotates the master key; absent when this master does not lead.
   Optional<KeyRotation> rotateKey() {
-    return Optional.ofNullable(leading).map(term -> holder.rotation(term).run());
+    return Optional.ofNullable(rotation).map(KeyRotationTask::run);
   }
 
   /// Reads and verifies this master's tables.

@@ -40,7 +40,8 @@ public final class MemoryCluster {
   private final Map<NodeId, Node> nodes = new ConcurrentHashMap<>();
   private final Set<NodeId> cutOff = ConcurrentHashMap.newKeySet();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-  private volatile ClusterMap map = new ClusterMap(ID, 1, 0, Optional.empty(), List.of());
+  private volatile int masterKey = 1;
+  private volatile ClusterMap map = new ClusterMap(ID, 1, 0, Optional.empty(), List.of(), 1);
 
   public MemoryCluster(Clock clock) {
     this.clock = clock;
@@ -77,12 +78,18 @@ public final class MemoryCluster {
     publish(Optional.of(node), map.members());
   }
 
+  /// Names another master key in the map.
+  public synchronized void useKey(int number) {
+    masterKey = number;
+    publish(map.leader(), map.members());
+  }
+
   private Stream<Member> without(NodeId node) {
     return map.members().stream().filter(member -> !member.id().equals(node));
   }
 
   private void publish(Optional<NodeId> leader, List<Member> members) {
-    map = new ClusterMap(ID, map.lineage(), map.epoch() + 1, leader, members);
+    map = new ClusterMap(ID, map.lineage(), map.epoch() + 1, leader, members, masterKey);
     listeners.forEach(Runnable::run);
   }
 

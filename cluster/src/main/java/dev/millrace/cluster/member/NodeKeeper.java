@@ -7,6 +7,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cluster.JoinTokens;
+import dev.millrace.cluster.KeyRegister;
 import dev.millrace.cluster.Roster;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand;
@@ -33,6 +34,7 @@ import dev.millrace.wire.member.Ready;
 import dev.millrace.wire.member.Registry;
 import dev.millrace.wire.member.SignedMap;
 import dev.millrace.wire.message.Beat;
+import dev.millrace.wire.seal.KeyMark;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -51,7 +53,7 @@ import org.slf4j.LoggerFactory;
 /// Each change reads the registry from the catalog, applies a pure rule to it, and writes it back
 /// if it still has that revision. The read is linearizable, so a leader that was replaced neither
 /// admits nor refuses a node.
-public final class NodeKeeper implements Roster, JoinTokens, Registration {
+public final class NodeKeeper implements Roster, JoinTokens, KeyRegister, Registration {
   private static final Duration STEP = Duration.ofMillis(100);
   private static final Duration SETTLE_EVERY = Duration.ofSeconds(1);
   private static final int TOKEN_ID_DIGITS = 12;
@@ -83,7 +85,7 @@ public final class NodeKeeper implements Roster, JoinTokens, Registration {
     this.self = membership.self();
     this.clock = clock;
     this.watch = new NodeWatch(term, self, reception, lostAfter, clock);
-    StoredRegistry stored = registryOfLineage(term, reception, clock);
+    StoredRegistry stored = registryOfLineage(term, membership, clock);
     this.registry = read(stored);
     this.revision = stored.revision();
     watch.show(registry, revision);
@@ -96,7 +98,8 @@ public final class NodeKeeper implements Roster, JoinTokens, Registration {
   }
 
   /// The registry in the catalog. The first leader of a lineage writes it.
-  private static StoredRegistry registryOfLineage(Term term, Reception reception, Clock clock) {
+  private static StoredRegistry registryOfLineage(Term term, Membership membership, Clock clock) {
+    Reception reception = membership.reception();
     SignedMap.Notice own = reception.notice();
     StoredRegistry stored = term.catalog().query(new CatalogQuery.GetRegistry());
     Registry old = read(stored);
@@ -108,11 +111,12 @@ public final class NodeKeeper implements Roster, JoinTokens, Registration {
         own.revision() > stored.revision() || !old.secrets().equals(reception.secrets());
     Registry first =
         RosterRules.beginLineage(
-            old,
-            term.lineage(),
-            mapIsNewer ? own.map().members() : old.members(),
-            reception.secrets(),
-            clock.currentMillis());
+                old,
+                term.lineage(),
+                mapIsNewer ? own.map().members() : old.members(),
+                reception.secrets(),
+                clock.currentMillis())
+            .withMasterKey(membership.newestKey(old.masterKey()));
     StoredRegistry next = write(first, Math.max(own.revision(), stored.revision()) + 1);
     term.catalog().execute(new CatalogCommand.SetRegistry(stored.revision(), next));
     return next;
@@ -254,6 +258,22 @@ public final class NodeKeeper implements Roster, JoinTokens, Registration {
   public void revoke(String id) {
     change(old -> TokenRules.revoke(old, id));
     LOG.info("event=token-revoked id={}", id);
+  }
+
+  @Override
+  public KeyMark keyInUse() {
+    return registry.masterKey();
+  }
+
+  @Override
+  public KeyMark settledKey() {
+    return change(UnaryOperator.identity()).masterKey();
+  }
+
+  @Override
+  public void useKey(KeyMark key) {
+    change(old -> TokenRules.revokeAll(old).withMasterKey(key));
+    LOG.info("event=master-key-recorded number={}", key.number());
   }
 
   @Override

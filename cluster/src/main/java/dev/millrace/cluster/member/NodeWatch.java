@@ -107,7 +107,7 @@ final class NodeWatch implements Registration {
       table.retain(ids);
       heard.keySet().retainAll(ids);
       members.forEach(this::track);
-      draw(members, revision, TokenRules.joinUntilMillis(registry));
+      draw(members, revision, TokenRules.joinUntilMillis(registry), registry.masterKey().number());
     }
     reception.publish(notice);
   }
@@ -127,13 +127,14 @@ final class NodeWatch implements Registration {
   }
 
   @GuardedBy("this")
-  private void draw(List<Member> members, long revision, long joinUntilMillis) {
+  private void draw(List<Member> members, long revision, long joinUntilMillis, int masterKey) {
     List<Member> judged = new ArrayList<>();
     for (Member member : members) {
       judged.add(member.with(table.liveness(member.id())));
     }
     ClusterMap map =
-        new ClusterMap(notice.map().cluster(), term.lineage(), ++epoch, Optional.of(self), judged);
+        new ClusterMap(
+            notice.map().cluster(), term.lineage(), ++epoch, Optional.of(self), judged, masterKey);
     notice = new SignedMap.Notice(map, revision, joinUntilMillis);
   }
 
@@ -148,7 +149,11 @@ final class NodeWatch implements Registration {
     synchronized (this) {
       changes = table.step(clock.nanoTime());
       if (!changes.isEmpty()) {
-        draw(notice.map().members(), notice.revision(), notice.joinUntilMillis());
+        draw(
+            notice.map().members(),
+            notice.revision(),
+            notice.joinUntilMillis(),
+            notice.map().masterKey());
       }
     }
     changes.forEach((node, liveness) -> {

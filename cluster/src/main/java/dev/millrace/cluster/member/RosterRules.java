@@ -44,7 +44,8 @@ final class RosterRules {
         registry.secrets(),
         rows,
         registry.tokens(),
-        keys.subList(Math.max(0, keys.size() - REMOVED_KEYS), keys.size()));
+        keys.subList(Math.max(0, keys.size() - REMOVED_KEYS), keys.size()),
+        registry.masterKey());
   }
 
   /// The first registry of a lineage: at birth, or after the catalog was restored or recovered.
@@ -63,6 +64,6 @@ final class RosterRules {
     }
     List<Row> rows =
         members.stream().map(member -> new Row(member, Bytes.EMPTY, nowMillis)).toList();
-    return new Registry(lineage, secrets, rows, List.of(), rest.removedKeys());
+    return new Registry(lineage, secrets, rows, List.of(), rest.removedKeys(), old.masterKey());
   }
 }

@@ -91,6 +91,13 @@ final class TokenRules {
     return replace(registry, new Ticket(token.info(), token.secretHash(), true));
   }
 
+  static Registry revokeAll(Registry registry) {
+    return registry.withTokens(
+        registry.tokens().stream()
+            .map(token -> new Ticket(token.info(), token.secretHash(), true))
+            .toList());
+  }
+
   /// The token that a node shows, if it allows what the node asks for. Only the holder of its
   /// secret learns anything about it.
   static Ticket check(Registry registry, Hello.Join join, long nowMillis) {

@@ -180,7 +180,7 @@ final class AdmissionTest {
     from = identity(2);
     host = "192.0.2.2";
     Member clone = admit(JOIN);
-    ClusterMap map = new ClusterMap(Lab.CLUSTER, 1, 1, Optional.empty(), registry.members());
+    ClusterMap map = new ClusterMap(Lab.CLUSTER, 1, 1, Optional.empty(), registry.members(), 1);
     assertThat(map.sharedMachine(clone).orElseThrow().what()).contains("192.0.2.1 and 192.0.2.2");
   }
 }

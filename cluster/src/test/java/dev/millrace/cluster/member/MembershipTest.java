@@ -17,20 +17,16 @@ import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.member.Enrollment;
 import dev.millrace.net.member.Entropy;
-import dev.millrace.net.member.Membership;
 import dev.millrace.net.messenger.Members;
 import dev.millrace.net.messenger.Receiver;
 import dev.millrace.net.messenger.Self;
 import dev.millrace.net.messenger.ZmqMessenger;
-import dev.millrace.net.trust.Authority;
 import dev.millrace.net.trust.Credential;
-import dev.millrace.net.trust.Der;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.net.trust.PeerTrust;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.TestKeys;
 import dev.millrace.wire.member.Certificates;
-import dev.millrace.wire.member.ClusterSecrets;
 import dev.millrace.wire.member.Hello;
 import dev.millrace.wire.member.NodeKeys;
 import dev.millrace.wire.member.NodeStart;
@@ -48,11 +44,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -143,7 +137,7 @@ final class MembershipTest {
     Node node = lab.join(first, Role.STORAGE);
     ClusterMap map = first.membership().map();
     // Probes name the keeper's map, and echoes only an epoch.
-    ClusterMap next = new ClusterMap(map.cluster(), 2, 0, map.leader(), map.members());
+    ClusterMap next = new ClusterMap(map.cluster(), 2, 0, map.leader(), map.members(), 1);
     first.membership().reception().publish(new SignedMap.Notice(next, 9, 0));
     await("the node has it", () -> node.membership().map().equals(next));
   }
@@ -164,25 +158,6 @@ final class MembershipTest {
 
     lab.shiftMillis.set(Duration.ofDays(1).toMillis()); // The port is closed to strangers by now.
     assertThatThrownBy(() -> lab.home().join(token)).hasMessageContaining("it expired at");
-  }
-
-  @Test
-  void theStolenAuthoritiesDoNotLetAnyonePassAsAMember() {
-    Membership own = first.membership();
-    ClusterSecrets stolen =
-        ClusterSecrets.sealedBy(TestKeys.ring()).read(own.reception().secrets().toArray());
-    Authority root =
-        Authority.of(
-            Der.credential(stolen.rootKey(), List.of(stolen.root())), first, new SecureRandom());
-
-    for (Node victim : List.of(first, lab.join(first, Role.GATEWAY))) {
-      assertThat(trusts(first, own.root(), victim)).isTrue();
-      victim
-          .membership()
-          .ownKey()
-          .renew(root.newCredential(Identity.of(Lab.CLUSTER, first.sees(victim))));
-      assertThat(trusts(first, own.root(), victim)).isFalse();
-    }
   }
 
   @Test

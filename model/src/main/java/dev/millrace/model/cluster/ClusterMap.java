@@ -10,8 +10,14 @@ import java.util.Optional;
 /// @param lineage grows when the catalog is restored, or recovered from one master
 /// @param epoch grows with each change within a lineage, also from one leader to the next
 /// @param leader the master that made this map; absent when none has led yet
+/// @param masterKey the number of the master key that is in use
 public record ClusterMap(
-    ClusterId cluster, long lineage, long epoch, Optional<NodeId> leader, List<Member> members) {
+    ClusterId cluster,
+    long lineage,
+    long epoch,
+    Optional<NodeId> leader,
+    List<Member> members,
+    int masterKey) {
   public ClusterMap {
     members = List.copyOf(members);
   }

@@ -80,7 +80,9 @@ public final class Enrollment {
             Standing.SERVING,
             Liveness.JOINING,
             keys.tlsPublic());
-    ClusterMap map = new ClusterMap(cluster, lineage, 0, Optional.empty(), List.of(founder));
+    ClusterMap map =
+        new ClusterMap(
+            cluster, lineage, 0, Optional.empty(), List.of(founder), masterKeys.current());
     Authorities authorities = Authorities.create(cluster, clock);
     Bytes sealed = Bytes.copyOf(ClusterSecrets.sealedBy(masterKeys).write(authorities.secrets()));
     keep(

@@ -21,6 +21,7 @@ import dev.millrace.net.pulse.Watcher;
 import dev.millrace.net.trust.Der;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.net.trust.OwnKey;
+import dev.millrace.net.trust.PeerTrust;
 import dev.millrace.wire.member.Hello;
 import dev.millrace.wire.member.NodeStart;
 import dev.millrace.wire.member.Probe;
@@ -29,6 +30,7 @@ import dev.millrace.wire.member.SignedMap;
 import dev.millrace.wire.message.Beat;
 import dev.millrace.wire.message.Condition;
 import dev.millrace.wire.message.Message;
+import dev.millrace.wire.seal.KeyMark;
 import dev.millrace.wire.seal.MasterKeys;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -222,6 +224,21 @@ public final class Membership implements ClusterView, AutoCloseable {
   /// The authority above the certificates of masters.
   public X509Certificate mastersAuthority() {
     return Der.certificate(papers.certificates().masters());
+  }
+
+  /// Judges the other end on the Raft port.
+  public PeerTrust mastersTrust() {
+    return new PeerTrust(mastersAuthority(), clock, other -> other.isIn(map())).pinnedBy(this::map);
+  }
+
+  /// The master key with which a lineage begins here: the newest one of this master that may be in
+  /// use.
+  ///
+  /// @param recorded in the catalog of the last lineage
+  public KeyMark newestKey(KeyMark recorded) {
+    MasterKeys keys = masterKeys.get();
+    keys.usePrepared(recorded);
+    return keys.mark();
   }
 
   /// The masters' secret for chunk tokens. UNAVAILABLE at other nodes.

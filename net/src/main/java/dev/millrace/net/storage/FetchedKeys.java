@@ -3,6 +3,7 @@ package dev.millrace.net.storage;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Recent;
+import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.Periodic;
 import dev.millrace.net.peer.Peers;
@@ -41,7 +42,8 @@ final class FetchedKeys implements TokenKeys, AutoCloseable {
 
   @Override
   public Optional<TokenKey> key(int number) {
-    KeyName name = new KeyName(view.map().lineage(), number);
+    ClusterMap map = view.map();
+    KeyName name = new KeyName(map.lineage(), map.masterKey(), number);
     return keys.get(name).or(() -> Optional.of(fetch(name)));
   }
 

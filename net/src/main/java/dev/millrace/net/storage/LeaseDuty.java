@@ -1,7 +1,5 @@
 package dev.millrace.net.storage;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
@@ -23,6 +21,7 @@ import dev.millrace.wire.peer.Service;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Gives out leases of volumes, tokens for chunks and the keys that check them, for one term of the
 /// leading master. Thread-safe.
@@ -38,20 +37,19 @@ public final class LeaseDuty implements Registration {
   private final long lineage;
   private final VolumeLeases leases;
   private final Procedures procedures;
-  private final TokenMint mint;
+  private final Supplier<TokenSecret> secret;
   private final Clock clock;
   private final List<Registration> served;
 
-  /// @param secret 32 random bytes that all masters know, and no other node
+  /// @param secret asked at each use, because a rotation of the master key changes it
   public LeaseDuty(
-      Term term, VolumeLeases leases, Bytes secret, Procedures procedures, Clock clock) {
+      Term term, VolumeLeases leases, Supplier<TokenSecret> secret, Procedures procedures, Clock clock) {
     this.term = term;
     this.lineage = term.lineage();
     this.leases = leases;
     this.clock = clock;
     this.procedures = procedures;
-    this.mint =
-        new TokenMint(Hmac.derive(secret, ("lineage " + lineage).getBytes(US_ASCII)), clock);
+    this.secret = secret;
     this.served =
         List.of(
             procedures.serve(TransferCalls.GRANTS, this::grants),
@@ -68,6 +66,7 @@ public final class LeaseDuty implements Registration {
     if (uses.stream().anyMatch(use -> use.access().operation() != Access.Operation.READ)) {
       procedures.admit(caller, Service.Port.DATA, TransferCalls.LEASE.path());
     }
+    TokenMint mint = secret.get().mint(lineage, clock);
     return uses.stream()
         .map(use -> mint.grant(use.node(), use.access(), caller, Grants.LIFE))
         .toList();
@@ -75,12 +74,13 @@ public final class LeaseDuty implements Registration {
 
   private Bytes key(NodeId caller, TransferCalls.KeyName name) {
     long hoursAway = Math.abs((long) name.number() - TokenMint.keyNumber(clock.currentMillis()));
-    if (name.lineage() != lineage || hoursAway > 1) {
+    TokenSecret current = secret.get();
+    if (name.lineage() != lineage || name.masterKey() != current.masterKey() || hoursAway > 1) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          "key for tokens: not of this time or lineage: wait for the next cluster map");
+          "key for tokens: not of this time, lineage or master key: wait for the next cluster map");
     }
-    return mint.key(caller, name.number()).value();
+    return current.mint(lineage, clock).key(caller, name.number()).value();
   }
 
   private LeaseAnswer lease(TransferCalls.LeaseRequest request) {

@@ -6,6 +6,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.base.Waits;
 import dev.millrace.http.client.Answer;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.Link;
@@ -42,6 +43,9 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
   /// A request is sent again at once for three reasons: an idle connection was closed, the token
   /// was refused, the node asks for TLS.
   private static final int MOST_TRIES = 4;
+
+  /// After a rotation of the master key, a node refuses new tokens until it has the next map.
+  private static final Duration NEXT_MAP = Duration.ofMillis(200);
 
   private static final byte[] NOTHING = {};
 
@@ -112,6 +116,8 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
     /// Whether the last failure is one that the next try does not meet.
     private boolean again;
 
+    private int refusals;
+
     Request(
         ChunkContext context,
         Operation operation,
@@ -130,6 +136,9 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
     /// @param target takes the body of the answer
     Statement.Told make(byte[] target) {
       for (int tries = 1; ; tries++) {
+        if (refusals > 1) {
+          Waits.pause("chunk " + id, NEXT_MAP);
+        }
         long before = Clock.system().nanoTime();
         Grant grant = grants.grant(node, operation, id, epoch);
         deadlineNanos +=
@@ -211,10 +220,16 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
           link.sendMore(body.buffer(), body.sealedBytes());
         } catch (IOException e) {
           // A node that refuses the token closes the connection without taking the body.
-          grants.refused(node, operation, id, epoch);
+          refused();
           throw e;
         }
       }
+    }
+
+    private void refused() {
+      grants.refused(node, operation, id, epoch);
+      refusals++;
+      again = true;
     }
 
     private Statement.Told believe(Answer answer, long nonce, Grant grant, byte[] target)
@@ -237,8 +252,7 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
       }
       MillraceException failure = Failure.read(Arrays.copyOf(bytes, length));
       if (answer.status() == ChunkHttp.UNAUTHORIZED) {
-        grants.refused(node, operation, id, epoch);
-        again = true;
+        refused();
       } else if (answer.status() == ChunkHttp.UPGRADE_REQUIRED) {
         links = secure.orElse(plain);
         again = secure.isPresent();

@@ -47,7 +47,7 @@ final class KnownMapTest {
 
   private static SignedMap.Notice notice(long lineage, long epoch, List<Member> members) {
     return new SignedMap.Notice(
-        new ClusterMap(CLUSTER, lineage, epoch, Optional.empty(), members), 1, 0);
+        new ClusterMap(CLUSTER, lineage, epoch, Optional.empty(), members, 1), 1, 0);
   }
 
   private SignedMap fetch(List<Bytes> own, SignedMap other) {

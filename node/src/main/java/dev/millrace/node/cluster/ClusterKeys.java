@@ -1,8 +1,12 @@
 package dev.millrace.node.cluster;
 
 import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.cluster.KeyRegister;
+import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
@@ -13,36 +17,62 @@ import dev.millrace.net.Registration;
 import dev.millrace.net.Term;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.net.peer.Procedures;
+import dev.millrace.wire.member.Registry;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
+import dev.millrace.wire.seal.KeyMark;
 import dev.millrace.wire.seal.MasterKeys;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BiConsumer;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps the master keys of a master or a gateway equal to those of the leading master.
 /// Thread-safe.
 ///
-/// A rotation has two rounds. First every holder gets the new key, and only opens with it. Then
-/// every holder seals with it. So no node meets a key that it lacks.
+/// A rotation has three steps:
 ///
-/// All masters must take part in the first round, and all gateways that are not lost. So a later
-/// leader has each key that may be in use, and a key that it lacks was never used and can be
-/// replaced. Keys are fetched and never pushed, so a deposed leader can't replace one.
+/// 1. Every holder gets the new key, or is lost. It only opens with the key.
+/// 2. The catalog records the key. A key that is not recorded was never used, and is replaced.
+/// 3. Every holder seals with it.
+///
+/// A master that missed the rotation may become the leader. It sees the record, and gets the key
+/// from another holder before it does anything. Keys are fetched and never pushed, so a deposed
+/// leader can't replace one.
 public final class ClusterKeys {
-  private static final Procedure<Done, Bytes> FETCH =
-      new Procedure<>(Service.KEYS, "fetch-keys", Codec.NOTHING, Codec.BYTES);
+  /// From the caller's current key to the leader's ring, with its prepared key.
+  private static final Procedure<KeyMark, Bytes> FETCH =
+      new Procedure<>(Service.KEYS, "fetch-keys", Registry.KEY, Codec.BYTES);
+
+  /// From the recorded key to a holder's ring, without its prepared key.
+  private static final Procedure<KeyMark, Bytes> SHARE =
+      new Procedure<>(Service.BULK_ORDERS, "share-keys", Registry.KEY, Codec.BYTES);
+
   private static final Procedure<Done, Done> REFRESH =
       new Procedure<>(Service.BULK_ORDERS, "refresh-keys", Codec.NOTHING, Codec.NOTHING);
 
+  private static final KeyMark NO_KEY = new KeyMark(0, Bytes.EMPTY);
   private static final Duration PATIENCE = Duration.ofSeconds(15);
 
-  /// A holder that missed a rotation has its key after this time.
+  /// For one of several holders, while the cluster waits for its leader.
+  private static final Duration SHARE_WITHIN = Duration.ofSeconds(3);
+
+  /// How long a rotation waits for a holder that neither answers nor is lost.
+  private static final Duration SILENT_HOLDER = Duration.ofMinutes(1);
+
+  private static final Duration PAUSE = Duration.ofMillis(250);
+
+  /// For differences that the map does not show.
   private static final Duration REFRESH_EVERY = Duration.ofSeconds(10);
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterKeys.class);
@@ -51,86 +81,200 @@ public final class ClusterKeys {
   private final ClusterView view;
   private final Peers peers;
   private final Runnable changed;
-  private final ReentrantLock rotating = new ReentrantLock();
+  private final Clock clock;
+  private final Semaphore rotating = new Semaphore(1);
 
   /// @param changed told when the keys may have changed
-  public ClusterKeys(MasterKeys keys, ClusterView view, Peers peers, Runnable changed) {
+  public ClusterKeys(
+      MasterKeys keys, ClusterView view, Peers peers, Runnable changed, Clock clock) {
     this.keys = keys;
     this.view = view;
     this.peers = peers;
     this.changed = changed;
+    this.clock = clock;
   }
 
   /// Gets the keys for a home that has none yet, and stores them in `file`.
   ///
   /// @throws MillraceException as [Peers#callLeader]
   public static MasterKeys fetch(Peers peers, Path file, SecureRandom random) {
-    return MasterKeys.receive(file, peers.callLeader(FETCH, Done.DONE, PATIENCE), random);
+    return MasterKeys.receive(file, peers.callLeader(FETCH, NO_KEY, PATIENCE), random);
   }
 
   /// Follows the leading master's keys.
   public Registration follow(Procedures procedures) {
     return Registration.of(
         procedures.serve(REFRESH, (_, _) -> refresh()),
-        new Periodic("keys", REFRESH_EVERY, this::refresh));
+        procedures.serve(
+            SHARE,
+            (_, recorded) -> {
+              use(recorded);
+              return keys.exportInUse();
+            }),
+        new Periodic("keys", REFRESH_EVERY, this::refresh),
+        new Periodic(
+            "missed-key",
+            PAUSE,
+            () -> {
+              if (view.map().masterKey() > keys.current()) {
+                refresh();
+              }
+            }));
   }
 
   /// One at a time, so that an older answer is not adopted after a newer one.
   private synchronized Done refresh() {
-    keys.adopt(peers.callLeader(FETCH, Done.DONE, PATIENCE));
-    changed.run();
+    adopt(peers.callLeader(FETCH, keys.mark(), PATIENCE));
     return Done.DONE;
   }
 
+  private void adopt(Bytes exported) {
+    keys.adopt(exported);
+    changed.run();
+  }
+
+  private void use(KeyMark recorded) {
+    if (keys.usePrepared(recorded)) {
+      changed.run();
+    }
+  }
+
   /// Gives the keys out while this master leads.
-  public Registration lead(Term term, Procedures procedures) {
+  ///
+  /// @throws MillraceException UNAVAILABLE when this master lacks the key in use, and no holder of
+  ///   it answers
+  public Registration lead(Term term, KeyRegister register, Procedures procedures) {
+    obtain(register.keyInUse());
     return procedures.serve(
         FETCH,
-        (_, _) -> {
+        (holder, itsKey) -> {
+          use(register.keyInUse());
+          if (itsKey.number() > keys.current()) {
+            // The cluster was recovered from a master that had missed a rotation.
+            alone(() -> adopt(peers.call(holder, SHARE, itsKey, PATIENCE)));
+          }
           Bytes exported = keys.export();
           term.confirm();
           return exported;
         });
   }
 
-  /// Makes a new key the current one at all holders.
-  ///
-  /// @return its number
-  /// @throws MillraceException PRECONDITION_FAILED when a holder did not get it. The key is not in
-  ///   use then
-  public int rotate(Term term) {
-    rotating.lock();
-    try {
-      keys.prepareKey();
-      distribute((holder, failure) -> {
+  private void obtain(KeyMark recorded) {
+    use(recorded);
+    Iterator<Member> others =
+        holders()
+            .sorted(Comparator.comparing(holder -> holder.liveness() != Liveness.OPEN))
+            .iterator();
+    while (keys.current() < recorded.number()) {
+      if (!others.hasNext()) {
         throw new MillraceException(
-            ErrorCode.PRECONDITION_FAILED,
-            "key rotation: node "
-                + holder.id().brief()
-                + " did not get the new key: start it or remove it, then rotate again",
-            failure);
-      });
-      term.confirm();
-      int number = keys.addKey();
-      distribute((holder, failure) ->
-          LOG.warn(
-              "event=key-not-current node={} reason=\"{}\"", holder.id(), failure.getMessage()));
-      return number;
-    } finally {
-      rotating.unlock();
+            ErrorCode.UNAVAILABLE,
+            "master key "
+                + recorded.number()
+                + ": this master missed it, and no node that has it answers: start the other masters");
+      }
+      NodeId other = others.next().id();
+      try {
+        adopt(peers.call(other, SHARE, recorded, SHARE_WITHIN));
+      } catch (MillraceException e) {
+        LOG.warn("event=keys-not-shared node={} reason=\"{}\"", other, e.getMessage());
+      }
     }
   }
 
-  private void distribute(BiConsumer<Member, MillraceException> failed) {
-    for (Member member : view.map().members()) {
-      if (member.has(Role.MASTER)
-          || (member.has(Role.GATEWAY) && member.liveness() != Liveness.LOST)) {
-        try {
-          peers.call(member.id(), REFRESH, Done.DONE, PATIENCE);
-        } catch (MillraceException e) {
-          failed.accept(member, e);
-        }
+  /// Makes a new key the current one at all holders that are not lost.
+  ///
+  /// @return its number
+  /// @throws MillraceException PRECONDITION_FAILED when one of them, or half of the masters, did
+  ///   not get it. The key is not in use then
+  public int rotate(KeyRegister register) {
+    alone(() -> {
+      KeyMark key = prepare(register);
+      Set<NodeId> reached = distribute();
+      List<Member> masters = view.map().with(Role.MASTER);
+      if (2 * masters.stream().map(Member::id).filter(reached::contains).count()
+          <= masters.size()) {
+        throw refusal("no majority of the masters got the new key: start those that are lost");
+      }
+      register.useKey(key);
+      use(key);
+      for (NodeId holder : reached) {
+        tell(holder)
+            .ifPresent(failure ->
+                LOG.warn(
+                    "event=key-not-current node={} reason=\"{}\"", holder, failure.getMessage()));
+      }
+    });
+    return keys.current();
+  }
+
+  /// Excludes [#refresh], so that a deposed leader does not replace a key that it has acknowledged
+  /// to its successor.
+  private synchronized KeyMark prepare(KeyRegister register) {
+    use(register.settledKey());
+    return keys.prepareKey();
+  }
+
+  /// Waits until each holder has the prepared key or is lost, and returns those that have it.
+  private Set<NodeId> distribute() {
+    Set<NodeId> reached = new HashSet<>(Set.of(view.self()));
+    long endNanos = clock.nanoTime() + SILENT_HOLDER.toNanos();
+    while (true) {
+      Optional<NodeId> next =
+          holders()
+              .filter(holder ->
+                  holder.liveness() == Liveness.OPEN || holder.liveness() == Liveness.SUSPECT)
+              .map(Member::id)
+              .filter(holder -> !reached.contains(holder))
+              .findFirst();
+      if (next.isEmpty()) {
+        return reached;
+      }
+      Optional<MillraceException> failure = tell(next.get());
+      if (failure.isEmpty()) {
+        reached.add(next.get());
+      } else if (failure.get().code().kind() == ErrorCode.Kind.RETRYABLE
+          && clock.nanoTime() - endNanos < 0) {
+        Waits.pause("key rotation", PAUSE);
+      } else {
+        throw refusal(
+            "node "
+                + next.get().brief()
+                + " did not get the new key ("
+                + failure.get().getMessage()
+                + "): mend it or stop it");
       }
     }
+  }
+
+  /// Has a holder fetch the keys, and returns why it did not.
+  private Optional<MillraceException> tell(NodeId holder) {
+    try {
+      peers.call(holder, REFRESH, Done.DONE, PATIENCE);
+      return Optional.empty();
+    } catch (MillraceException e) {
+      return Optional.of(e);
+    }
+  }
+
+  private Stream<Member> holders() {
+    return view.map().members().stream().filter(member -> Service.KEYS.admits(member.roles()));
+  }
+
+  /// Runs a change of the leader's ring. Two at once could give one number to two keys.
+  private void alone(Runnable change) {
+    if (!rotating.tryAcquire()) {
+      throw refusal("the keys are being changed: wait a moment");
+    }
+    try {
+      change.run();
+    } finally {
+      rotating.release();
+    }
+  }
+
+  private static MillraceException refusal(String whyAndRemedy) {
+    return new MillraceException(
+        ErrorCode.PRECONDITION_FAILED, "key rotation: " + whyAndRemedy + ", then rotate again");
   }
 }

@@ -6,20 +6,33 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.cluster.KeyRegister;
 import dev.millrace.model.WrappedKey;
+import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Role;
-import dev.millrace.net.Catalog;
 import dev.millrace.net.Registration;
 import dev.millrace.net.Term;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryCluster;
+import dev.millrace.testkit.MemoryTerm;
+import dev.millrace.wire.seal.KeyMark;
 import dev.millrace.wire.seal.MasterKeys;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ClusterKeysTest {
@@ -28,24 +41,64 @@ final class ClusterKeysTest {
   private final SecureRandom random = new SecureRandom();
   private final MemoryCluster cluster = new MemoryCluster(Clock.system());
   private final List<Registration> running = new ArrayList<>();
-  private final List<Holder> holders = new ArrayList<>();
+  private final List<Holder> holders = new CopyOnWriteArrayList<>();
   private Registration leading = () -> {};
-  private Runnable atEachChange = () -> {};
+  private volatile Runnable atEachChange = () -> {};
 
   private record Holder(MemoryCluster.Node node, Path file, MasterKeys keys, ClusterKeys shared) {}
 
-  private record EndlessTerm(long lineage, long number, Catalog catalog, long appliedIndex)
-      implements Term {
+  private final Term term = new MemoryTerm(new MemoryCatalog(Clock.system()));
+  private final Register register = new Register();
+
+  /// A rotation reads it at its start, and after each call that has failed.
+  private static final class Hourglass implements Clock {
+    private LongSupplier nanos = () -> 0;
+
     @Override
-    public long appliedMillis() {
+    public long currentMillis() {
       return 0;
     }
 
     @Override
-    public void confirm() {}
+    public long nanoTime() {
+      return nanos.getAsLong();
+    }
   }
 
-  private final Term term = new EndlessTerm(1, 1, new MemoryCatalog(Clock.system()), 0);
+  private final Hourglass clock = new Hourglass();
+
+  private final class Register implements KeyRegister {
+    private volatile KeyMark key = new KeyMark(1, Bytes.EMPTY);
+    private boolean losesReply;
+
+    @Override
+    public KeyMark keyInUse() {
+      return key;
+    }
+
+    @Override
+    public KeyMark settledKey() {
+      return key;
+    }
+
+    @Override
+    public void useKey(KeyMark next) {
+      key = next;
+      if (losesReply) {
+        leading.close();
+        throw new MillraceException(ErrorCode.TIMEOUT, "the reply is lost");
+      }
+    }
+  }
+
+  private void show(Holder holder, Liveness liveness) {
+    cluster.put(holder.node().map().member(holder.node().self()).orElseThrow().with(liveness));
+  }
+
+  private void lose(Holder holder) {
+    cluster.cut(holder.node().self());
+    show(holder, Liveness.LOST);
+  }
 
   private Holder start(Role role) {
     MemoryCluster.Node node = cluster.put(MemoryCluster.member(holders.size() + 1, role));
@@ -53,7 +106,8 @@ final class ClusterKeysTest {
     MasterKeys keys =
         holders.isEmpty() ? MasterKeys.create(file, random) : ClusterKeys.fetch(node, file, random);
     Holder holder =
-        new Holder(node, file, keys, new ClusterKeys(keys, node, node, () -> atEachChange.run()));
+        new Holder(
+            node, file, keys, new ClusterKeys(keys, node, node, () -> atEachChange.run(), clock));
     running.add(holder.shared().follow(node.procedures()));
     holders.add(holder);
     return holder;
@@ -61,7 +115,7 @@ final class ClusterKeysTest {
 
   private Holder lead(Holder master) {
     leading.close();
-    leading = master.shared().lead(term, master.node().procedures());
+    leading = master.shared().lead(term, register, master.node().procedures());
     cluster.lead(master.node().self());
     return master;
   }
@@ -90,29 +144,89 @@ final class ClusterKeysTest {
     Bytes tokenBefore = gateway.keys().apiToken();
     atEachChange = this::assertAllOpenWhatAnySeals;
 
-    assertThat(leader.shared().rotate(term)).isEqualTo(2);
+    assertThat(leader.shared().rotate(register)).isEqualTo(2);
 
     assertThat(holders).allMatch(holder -> holder.keys().current() == 2);
     assertThat(gateway.keys().apiToken())
         .isEqualTo(leader.keys().apiToken())
         .isNotEqualTo(tokenBefore);
+    assertThat(leader.keys().chunkTokenSalt(2)).isNotEqualTo(leader.keys().chunkTokenSalt(1));
   }
 
   @Test
-  void aKeyThatAMasterMissedIsNotUsedAndThatMasterCanReplaceIt() {
+  void aRotationWaitsForTheLossOfASilentMasterWhichGetsTheKeyBeforeItLeads() {
     Holder leader = lead(start(Role.MASTER));
-    start(Role.GATEWAY);
+    start(Role.MASTER);
     Holder away = start(Role.MASTER);
     cluster.cut(away.node().self());
-    assertThatThrownBy(() -> leader.shared().rotate(term))
-        .hasMessageContaining(away.node().self().brief());
+    AtomicInteger readings = new AtomicInteger();
+    clock.nanos =
+        () -> {
+          assertThat(register.key.number()).isOne();
+          if (readings.incrementAndGet() == 3) {
+            lose(away);
+          }
+          return 0;
+        };
+    assertThat(leader.shared().rotate(register)).isEqualTo(2);
+    assertThat(readings).hasValue(3);
+
+    lose(leader);
+    assertThatThrownBy(() -> lead(away)).hasMessageContaining("this master missed it");
+    cluster.heal(away.node().self());
+    assertThat(lead(away).keys().mark()).isEqualTo(leader.keys().mark());
+  }
+
+  @Test
+  void theKeyOfAFailedRotationIsNeverUsedBecauseAThiefMayHaveIt() {
+    Holder leader = lead(start(Role.MASTER));
+    Holder stolen = start(Role.GATEWAY);
+    Holder silent = start(Role.GATEWAY);
+    cluster.cut(silent.node().self());
+    AtomicLong time = new AtomicLong();
+    clock.nanos = () -> time.addAndGet(Duration.ofHours(1).toNanos());
+    assertThatThrownBy(() -> leader.shared().rotate(register))
+        .hasMessageContaining(silent.node().self().brief());
     assertThat(holders).allMatch(holder -> holder.keys().current() == 1);
 
-    lead(away);
-    cluster.heal(away.node().self());
-    atEachChange = this::assertAllOpenWhatAnySeals;
-    assertThat(away.shared().rotate(term)).isEqualTo(2);
-    assertThat(leader.keys().checkValue()).isEqualTo(away.keys().checkValue());
+    cluster.heal(silent.node().self());
+    cluster.remove(stolen.node().self());
+    assertThat(leader.shared().rotate(register)).isEqualTo(2);
+    assertThatThrownBy(() -> stolen.keys().unwrap(leader.keys().newDataKey()))
+        .hasMessageContaining("not the key that sealed");
+  }
+
+  @Test
+  void aKeyThatOnlyHalfOfTheMastersHaveIsNotUsed() {
+    Holder leader = lead(start(Role.MASTER));
+    lose(start(Role.MASTER));
+    assertThatThrownBy(() -> leader.shared().rotate(register)).hasMessageContaining("no majority");
+    assertThat(leader.keys().current()).isOne();
+  }
+
+  @Test
+  void theNextLeaderFinishesARotationThatWasRecorded() {
+    Holder leader = lead(start(Role.MASTER));
+    Holder next = start(Role.MASTER);
+    register.losesReply = true;
+    assertThatThrownBy(() -> leader.shared().rotate(register)).hasMessageContaining("is lost");
+    lose(leader);
+    assertThat(lead(next).keys().mark()).isEqualTo(register.key);
+    assertAllOpenWhatAnySeals();
+  }
+
+  @Test
+  @Timeout(value = 5, unit = TimeUnit.MINUTES)
+  void aRecoveredMasterAndAReturningGatewayGetTheKeyThatOnlyAGatewayHas() {
+    lead(start(Role.MASTER));
+    Holder gateway = start(Role.GATEWAY);
+    Holder returning = start(Role.GATEWAY);
+    gateway.keys().addKey();
+    cluster.useKey(3); // All holders ask at once.
+    while (returning.keys().current() < 2) {
+      Waits.pause("keys", Duration.ofMillis(20));
+    }
+    assertAllOpenWhatAnySeals();
   }
 
   @Test

@@ -57,7 +57,7 @@ final class GrowingHomeTest {
       cluster.awaitState(first.id(), Liveness.LOST);
       assertThat(cluster.ok("remove", id, "--lost")).contains("key rotate");
       Cli second = machines.all().get(1).cli();
-      Cluster.ends(second, 0, "key", "rotate");
+      assertThat(Cluster.ends(second, 0, "key", "rotate")).contains("the API has a new token");
       Cluster.assertStored(second, "lab/", files);
       assertThat(cluster.refused("ls")).contains("token");
 

@@ -26,8 +26,9 @@ import java.util.stream.Collectors;
 public final class TransferCalls {
   /// One of the keys of a storage node.
   ///
+  /// @param masterKey as the cluster map names it
   /// @param number hours since 1970
-  public record KeyName(long lineage, int number) {}
+  public record KeyName(long lineage, int masterKey, int number) {}
 
   /// Asks for a volume to write to.
   public record LeaseRequest(StoragePolicy policy, Set<NodeId> avoid) {}
@@ -83,9 +84,11 @@ public final class TransferCalls {
               name ->
                   TransferMessages.KeyName.newBuilder()
                       .setLineage(name.lineage())
+                      .setMasterKey(name.masterKey())
                       .setNumber(name.number())
                       .build(),
-              message -> new KeyName(message.getLineage(), message.getNumber())),
+              message ->
+                  new KeyName(message.getLineage(), message.getMasterKey(), message.getNumber())),
           Codec.BYTES);
 
   public static final Procedure<LeaseRequest, LeaseAnswer> LEASE =

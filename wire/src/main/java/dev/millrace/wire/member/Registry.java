@@ -7,6 +7,7 @@ import dev.millrace.model.cluster.TokenInfo;
 import dev.millrace.wire.catalog.NounCodec;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.proto.MemberProto;
+import dev.millrace.wire.seal.KeyMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,11 +17,20 @@ import java.util.Optional;
 /// @param lineage of the leader that wrote it
 /// @param secrets [ClusterSecrets], sealed
 /// @param removedKeys the CURVE keys of the nodes that were removed last, the oldest first
+/// @param masterKey the one that is in use
 public record Registry(
-    long lineage, Bytes secrets, List<Row> nodes, List<Ticket> tokens, List<Bytes> removedKeys) {
+    long lineage,
+    Bytes secrets,
+    List<Row> nodes,
+    List<Ticket> tokens,
+    List<Bytes> removedKeys,
+    KeyMark masterKey) {
   /// Reads no bytes as an empty registry.
   public static final Codec<Registry> CODEC =
       Codec.of(MemberProto.Registry.parser(), Registry::message, Registry::read);
+
+  public static final Codec<KeyMark> KEY =
+      Codec.of(MemberProto.KeyMark.parser(), Registry::writeKey, Registry::readKey);
 
   /// A node, and its last start that was granted.
   ///
@@ -51,11 +61,26 @@ public record Registry(
     List<Row> rows = new ArrayList<>(nodes);
     row(row.member().id())
         .ifPresentOrElse(old -> rows.set(rows.indexOf(old), row), () -> rows.add(row));
-    return new Registry(lineage, secrets, rows, tokens, removedKeys);
+    return new Registry(lineage, secrets, rows, tokens, removedKeys, masterKey);
   }
 
   public Registry withTokens(List<Ticket> other) {
-    return new Registry(lineage, secrets, nodes, other, removedKeys);
+    return new Registry(lineage, secrets, nodes, other, removedKeys, masterKey);
+  }
+
+  public Registry withMasterKey(KeyMark other) {
+    return new Registry(lineage, secrets, nodes, tokens, removedKeys, other);
+  }
+
+  private static MemberProto.KeyMark writeKey(KeyMark key) {
+    return MemberProto.KeyMark.newBuilder()
+        .setNumber(key.number())
+        .setCheck(NounCodec.write(key.check()))
+        .build();
+  }
+
+  private static KeyMark readKey(MemberProto.KeyMark message) {
+    return new KeyMark(message.getNumber(), NounCodec.read(message.getCheck()));
   }
 
   private MemberProto.Registry message() {
@@ -79,6 +104,7 @@ public record Registry(
     }
     return message
         .setLineage(lineage)
+        .setMasterKey(writeKey(masterKey))
         .setSecrets(NounCodec.write(secrets))
         .addAllRemovedKeys(MemberNouns.writeAll(removedKeys))
         .build();
@@ -106,6 +132,7 @@ public record Registry(
                     NounCodec.read(token.getSecretHash()),
                     token.getRevoked()))
             .toList(),
-        MemberNouns.readAll(message.getRemovedKeysList()));
+        MemberNouns.readAll(message.getRemovedKeysList()),
+        readKey(message.getMasterKey()));
   }
 }

@@ -106,6 +106,7 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
             .setCluster(NounCodec.write(map.cluster().value()))
             .setVersion(MapVersion.of(map).message())
             .setRevision(notice.revision())
+            .setMasterKey(map.masterKey())
             .setJoinUntilMillis(notice.joinUntilMillis());
     map.leader().ifPresent(leader -> message.setLeader(NounCodec.write(leader.value())));
     entries.forEach(entry -> message.addDigests(NounCodec.write(digest(entry))));
@@ -168,7 +169,8 @@ public record SignedMap(Bytes head, Bytes signature, List<Bytes> entries) {
             message.hasLeader()
                 ? Optional.of(new NodeId(NounCodec.read(message.getLeader())))
                 : Optional.empty(),
-            entries.stream().map(entry -> MemberNouns.MEMBER.read(entry.toArray())).toList());
+            entries.stream().map(entry -> MemberNouns.MEMBER.read(entry.toArray())).toList(),
+            message.getMasterKey());
     return Optional.of(new Notice(map, message.getRevision(), message.getJoinUntilMillis()));
   }
 }

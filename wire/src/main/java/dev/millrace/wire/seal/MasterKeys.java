@@ -112,28 +112,47 @@ public final class MasterKeys {
     return keys.lastKey();
   }
 
-  /// Makes the prepared key the current one, or a new key when none is prepared. The key is durable
-  /// on return.
+  /// Makes a new key the current one. The key is durable on return.
   ///
   /// @return its number
   /// @throws MillraceException CONFIGURATION when the ring came from the environment
   public synchronized int addKey() {
+    return add(fresh(current() + 1, random));
+  }
+
+  /// Makes the prepared key the current one, durably, if it has this mark.
+  ///
+  /// @return whether the ring has changed
+  public synchronized boolean usePrepared(KeyMark mark) {
     MasterKey prepared = next;
-    MasterKey key = prepared != null ? prepared : fresh(current() + 1, random);
+    if (prepared == null || !markOf(prepared).equals(mark)) {
+      return false;
+    }
+    add(prepared);
+    return true;
+  }
+
+  private int add(MasterKey key) {
     NavigableMap<Integer, MasterKey> more = new TreeMap<>(keys);
     more.put(key.number(), key);
     replace(more);
     return key.number();
   }
 
-  /// Makes the next key, unless there is one, and does not use it yet. So all nodes can get it
-  /// before anything is sealed with it. The key is durable on return.
+  /// Makes the next key, and does not use it yet. So all nodes can get it before anything is sealed
+  /// with it. It replaces a key that was prepared earlier, which a removed node may know. The key
+  /// is durable on return.
   ///
   /// @throws MillraceException CONFIGURATION when the ring came from the environment
-  public synchronized void prepareKey() {
-    if (next == null) {
-      prepare(fresh(current() + 1, random));
-    }
+  public synchronized KeyMark prepareKey() {
+    MasterKey key = fresh(current() + 1, random);
+    prepare(key);
+    return markOf(key);
+  }
+
+  /// As [#export], without the prepared key.
+  public Bytes exportInUse() {
+    return Bytes.copyOf(MasterKeyText.format(keys.values()).getBytes(StandardCharsets.UTF_8));
   }
 
   /// The keys and the prepared key **in the clear**, for [#adopt] at another node.
@@ -197,6 +216,24 @@ public final class MasterKeys {
   public Bytes apiToken() {
     return Bytes.copyOf(
         Primitives.derive(currentKey().raw(), "millrace api token v1").getEncoded());
+  }
+
+  /// What one key, which may be the prepared one, adds to the secret of the tokens for chunks:
+  /// HKDF-SHA256 with the info `millrace chunk tokens v1`.
+  ///
+  /// @throws MillraceException KEY_MISSING
+  public Bytes chunkTokenSalt(int number) {
+    return Bytes.copyOf(
+        Primitives.derive(find(number).raw(), "millrace chunk tokens v1").getEncoded());
+  }
+
+  /// Names the current key.
+  public KeyMark mark() {
+    return markOf(currentKey());
+  }
+
+  private static KeyMark markOf(MasterKey key) {
+    return new KeyMark(key.number(), key.check());
   }
 
   /// The check value of the current key, by which a home recognises its key file. Not secret.
@@ -269,7 +306,7 @@ public final class MasterKeys {
     return random;
   }
 
-  private MasterKey find(int number, Bytes check) {
+  private MasterKey find(int number) {
     MasterKey prepared = next; // read first: it is cleared after it has entered the ring
     MasterKey master = keys.get(number);
     if (master == null && prepared != null && prepared.number() == number) {
@@ -282,6 +319,11 @@ public final class MasterKeys {
               + number
               + ": not among the master keys: put back the key file that has it");
     }
+    return master;
+  }
+
+  private MasterKey find(int number, Bytes check) {
+    MasterKey master = find(number);
     if (!master.check().equals(check)) {
       throw new MillraceException(
           ErrorCode.KEY_WRONG,

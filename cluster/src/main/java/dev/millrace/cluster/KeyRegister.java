@@ -1,0 +1,17 @@
+package dev.millrace.cluster;
+
+import dev.millrace.wire.seal.KeyMark;
+
+/// The catalog's record of the master key that is in use, within one term. Thread-safe.
+public interface KeyRegister {
+  /// The key that the map names. Does not block.
+  KeyMark keyInUse();
+
+  /// The same, after the term was confirmed. A [#useKey] that failed earlier can't take effect any
+  /// more.
+  KeyMark settledKey();
+
+  /// Records another key. This revokes all join tokens: a holder of the old key could have made
+  /// them.
+  void useKey(KeyMark key);
+}
