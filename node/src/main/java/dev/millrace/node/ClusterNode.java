@@ -13,6 +13,7 @@ import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.member.MemberSettings;
 import dev.millrace.net.member.Membership;
+import dev.millrace.net.member.NodeFacts;
 import dev.millrace.node.cluster.GatewayMillrace;
 import dev.millrace.node.cluster.Listeners;
 import dev.millrace.node.home.GatewayList;
@@ -67,8 +68,8 @@ final class ClusterNode implements AutoCloseable {
         .membership()
         .start(
             network.procedures(),
-            () -> storage.usage(compute.slots()),
-            storage.routes()::busy,
+            new NodeFacts(
+                () -> storage.usage(compute.slots()), compute.equipment(), storage.routes()::busy),
             refused);
   }
 

@@ -39,6 +39,10 @@ final class Compute implements AutoCloseable {
     return slots;
   }
 
+  OwnEquipment equipment() {
+    return new OwnEquipment(plugins.instructions(), sandbox);
+  }
+
   Sandbox sandbox() {
     return sandbox;
   }

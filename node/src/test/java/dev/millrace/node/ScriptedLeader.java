@@ -12,6 +12,7 @@ import dev.millrace.model.Endpoint;
 import dev.millrace.model.Master;
 import dev.millrace.model.MasterId;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.cluster.MasterStatus;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.NodeStatus;
@@ -54,12 +55,19 @@ final class ScriptedLeader implements Roster, Voters, Copies {
   public List<NodeStatus> nodes() {
     var contact = new NodeStatus.Contact(Duration.ofMillis(200), true, Duration.ofMillis(2), 3);
     var disk = new DiskInfo(new DiskId(new Id128(1, 2)), "/disk", 8 << 20, 5 << 20, 1 << 20, true);
+    var equipment = new Equipment(4, 1 << 30, Map.of("sort", "ab"), Map.of("network", false));
     var usage = new NodeUsage(List.of(disk), 2, 4, 5, 2048, 6);
     return view.map().members().stream()
         .sorted(Comparator.comparing(Member::id))
         .map(member ->
             new NodeStatus(
-                member, 77, "0.3.0", formats.getOrDefault(member.id(), 6), contact, usage))
+                member,
+                77,
+                "0.3.0",
+                formats.getOrDefault(member.id(), 6),
+                contact,
+                usage,
+                equipment))
         .toList();
   }
 

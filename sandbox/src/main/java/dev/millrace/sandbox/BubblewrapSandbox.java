@@ -38,8 +38,8 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   @GuardedBy("this")
   private @Nullable SandboxedStart sandboxed;
 
-  @GuardedBy("this")
-  private @Nullable SandboxReport report;
+  /// Written under this object's lock.
+  private volatile @Nullable SandboxReport report;
 
   @GuardedBy("this")
   private long testedNanos;
@@ -79,6 +79,11 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
       LOG.warn("event=sandbox-incomplete reason=\"{}\"", made.refusal());
     }
     return made;
+  }
+
+  /// The result of the last self-test, if there was one. Does not block.
+  public Optional<SandboxReport> lastReport() {
+    return Optional.ofNullable(report);
   }
 
   @GuardedBy("this")

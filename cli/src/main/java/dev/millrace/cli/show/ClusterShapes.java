@@ -58,6 +58,10 @@ public final class ClusterShapes {
     fields.put("version", node.version());
     fields.put("format", node.format());
     fields.put("leader", leads);
+    fields.put("cores", node.equipment().cores());
+    fields.put("memory_bytes", node.equipment().memoryBytes());
+    fields.put("programs", new TreeMap<>(node.equipment().programs()));
+    fields.put("sandbox", new TreeMap<>(node.equipment().sandbox()));
     return fields;
   }
 

@@ -8,6 +8,7 @@ import dev.millrace.model.MasterId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Addresses;
 import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.MasterStatus;
 import dev.millrace.model.cluster.Member;
@@ -20,7 +21,9 @@ import dev.millrace.model.cluster.Standing;
 import dev.millrace.model.cluster.TokenInfo;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// The state of a cluster, and its tokens, as JSON.
 public final class ClusterJson {
@@ -57,7 +60,33 @@ public final class ClusterJson {
         .with("volumes", usage.volumes())
         .with("chunks", usage.chunks())
         .with("storedBytes", usage.storedBytes())
-        .with("damagedChunks", usage.damagedChunks());
+        .with("damagedChunks", usage.damagedChunks())
+        .with("equipment", of(node.equipment()));
+  }
+
+  private static JsonObject of(Equipment equipment) {
+    return new JsonObject()
+        .with("cores", equipment.cores())
+        .with("memoryBytes", equipment.memoryBytes())
+        .withTextMap("programs", equipment.programs())
+        .withObjects(
+            "sandbox",
+            List.copyOf(equipment.sandbox().entrySet()),
+            property ->
+                new JsonObject()
+                    .with("name", property.getKey())
+                    .with("holds", property.getValue()));
+  }
+
+  private static Equipment equipment(JsonObject json) {
+    return new Equipment(
+        json.integer("cores"),
+        json.number("memoryBytes"),
+        json.textMap("programs"),
+        json.objects("sandbox", property -> property).stream()
+            .collect(
+                Collectors.toMap(
+                    property -> property.text("name"), property -> property.flag("holds"))));
   }
 
   private static NodeStatus node(JsonObject json) {
@@ -77,7 +106,8 @@ public final class ClusterJson {
             json.number("volumes"),
             json.number("chunks"),
             json.number("storedBytes"),
-            json.number("damagedChunks")));
+            json.number("damagedChunks")),
+        equipment(json.object("equipment")));
   }
 
   private static JsonObject of(Member member) {

@@ -5,6 +5,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.NodeStatus;
@@ -246,8 +247,15 @@ final class NodeWatch implements Registration {
             table.age(member.id()), !table.answersOnly(member.id()), node.roundTrip, node.busy);
     Ready ready = node.ready;
     return ready == null
-        ? new NodeStatus(member, 0, "", 0, contact, node.usage)
-        : new NodeStatus(member, ready.pid(), ready.version(), ready.format(), contact, node.usage);
+        ? new NodeStatus(member, 0, "", 0, contact, node.usage, Equipment.UNKNOWN)
+        : new NodeStatus(
+            member,
+            ready.pid(),
+            ready.version(),
+            ready.format(),
+            contact,
+            node.usage,
+            ready.equipment());
   }
 
   /// How far the clock of a node was ahead of this one at its last answer.

@@ -1,5 +1,6 @@
 package dev.millrace.cluster.member;
 
+import dev.millrace.testkit.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Clock;
@@ -11,6 +12,7 @@ import dev.millrace.model.DiskId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Addresses;
+import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.model.cluster.NodeUsage;
@@ -20,6 +22,7 @@ import dev.millrace.net.Term;
 import dev.millrace.net.member.Enrollment;
 import dev.millrace.net.member.MemberSettings;
 import dev.millrace.net.member.Membership;
+import dev.millrace.net.member.NodeFacts;
 import dev.millrace.net.peer.Procedures;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.TestKeys;
@@ -48,12 +51,14 @@ import org.jspecify.annotations.Nullable;
 final class Lab implements AutoCloseable {
   static final Duration LONG = Duration.ofSeconds(90);
   static final ClusterId CLUSTER = new ClusterId(new Id128(7, 7));
+  static final Equipment EQUIPMENT =
+      new Equipment(4, 1 << 30, Map.of("sort", "ab"), Map.of("network", false));
   static final NodeUsage USAGE =
       new NodeUsage(
           List.of(new DiskInfo(new DiskId(new Id128(1, 2)), "disk", 9, 8, 7, true)), 2, 3, 4, 5, 6);
 
-  /// Not the usual loopback address, whose free ports the outgoing connections of other tests take.
-  private static final String HOST = "127.0.0.77";
+  
+  private static final String HOST = "127.0.0.1";
 
   final AtomicLong shiftMillis = new AtomicLong();
   MemoryCatalog catalog = new MemoryCatalog(Clock.system());
@@ -62,7 +67,7 @@ final class Lab implements AutoCloseable {
 
   private final Path folder;
   private final List<Node> nodes = new ArrayList<>();
-  private final Set<Integer> ports = new HashSet<>();
+  
   private long termCount;
 
   private record FixedTerm(long lineage, long number, Catalog catalog, long appliedIndex)
@@ -100,15 +105,7 @@ final class Lab implements AutoCloseable {
   }
 
   Addresses freeAddresses() {
-    while (true) {
-      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.ofLiteral(HOST))) {
-        if (ports.add(socket.getLocalPort())) {
-          return new Addresses(HOST, socket.getLocalPort(), ports.size(), 0, 0);
-        }
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
+    return new Addresses(HOST, FreePorts.next(), FreePorts.next(), 0, 0);
   }
 
   static void await(String what, BooleanSupplier condition) {
@@ -129,7 +126,7 @@ final class Lab implements AutoCloseable {
     final NodeId id;
     final Path home = folder.resolve("home" + nodes.size());
     final AtomicLong aheadMillis = new AtomicLong();
-    final AtomicLong aheadNanos = new AtomicLong();
+    
     final BlockingQueue<MillraceException> refusals = new LinkedBlockingQueue<>();
     Addresses addresses = freeAddresses();
     Map<String, String> labels = Map.of();
@@ -153,7 +150,8 @@ final class Lab implements AutoCloseable {
     Node start() {
       membership = Membership.open(settings(), TestKeys::ring, this);
       procedures = new Procedures(membership);
-      membership.start(procedures, () -> USAGE, () -> 3, refusals::add);
+      membership.start(
+          procedures, new NodeFacts(() -> USAGE, () -> EQUIPMENT, () -> 3), refusals::add);
       return this;
     }
 
@@ -228,7 +226,7 @@ final class Lab implements AutoCloseable {
 
     @Override
     public long nanoTime() {
-      return Clock.system().nanoTime() + aheadNanos.get();
+      return Clock.system().nanoTime();
     }
   }
 }

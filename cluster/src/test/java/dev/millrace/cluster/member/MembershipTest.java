@@ -122,10 +122,11 @@ final class MembershipTest {
     assertThat(first.status(node))
         .extracting(
             NodeStatus::usage,
+            NodeStatus::equipment,
             NodeStatus::version,
             NodeStatus::format,
             status -> status.contact().busy())
-        .containsExactly(Lab.USAGE, "1.2.3", 6, 3);
+        .containsExactly(Lab.USAGE, Lab.EQUIPMENT, "1.2.3", 6, 3);
     assertThat(trusts(first, first.membership().root(), node)).isTrue();
     assertThat(trusts(first, first.membership().mastersAuthority(), node)).isFalse();
     assertThat(holdsSecrets(node)).isFalse();
@@ -360,7 +361,7 @@ final class MembershipTest {
             node.addresses,
             Map.of(),
             new Hello.Return(new NodeStart(1, Entropy.secret(), false), 1));
-    Ready ready = new Ready(Entropy.secret(), 9, 1, "", 6, Lab.USAGE);
+    Ready ready = new Ready(Entropy.secret(), 9, 1, "", 6, Lab.USAGE, Lab.EQUIPMENT);
     AnswersProbes receiver = new AnswersProbes();
     try (ZmqMessenger messenger =
         new ZmqMessenger(self, Optional.empty(), receiver, receiver, node)) {

@@ -23,6 +23,7 @@ import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.NodeStatus;
@@ -258,7 +259,8 @@ final class World implements Roster {
   public List<NodeStatus> nodes() {
     NodeStatus.Contact contact = new NodeStatus.Contact(Duration.ZERO, true, Duration.ZERO, 0);
     return members.values().stream()
-        .map(member -> new NodeStatus(member, 0, "", 0, contact, NodeUsage.UNKNOWN))
+        .map(member ->
+            new NodeStatus(member, 0, "", 0, contact, NodeUsage.UNKNOWN, Equipment.UNKNOWN))
         .toList();
   }
 

@@ -9,7 +9,13 @@ import java.time.Duration;
 /// @param format the highest feature format that it knows; 0 when not known
 /// @param usage its last report, a few seconds old at most while it is open
 public record NodeStatus(
-    Member member, long pid, String version, int format, Contact contact, NodeUsage usage) {
+    Member member,
+    long pid,
+    String version,
+    int format,
+    Contact contact,
+    NodeUsage usage,
+    Equipment equipment) {
   /// The last sign of life.
   ///
   /// @param age counted from the start of this leader's term at most

@@ -7,8 +7,8 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.cluster.Member;
-import dev.millrace.model.cluster.NodeUsage;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Registration;
 import dev.millrace.net.trust.Der;
@@ -32,7 +32,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,13 +61,14 @@ final class Attendance implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(Attendance.class);
 
   /// @param generation of the master
-  private record Session(int generation, long openedNanos) {}
+  /// @param equipment as it was reported
+  private record Session(int generation, long openedNanos, Equipment equipment) {}
 
   private final MemberSettings settings;
   private final Papers papers;
   private final KnownMap maps;
   private final ControlPort port;
-  private final Supplier<NodeUsage> usage;
+  private final NodeFacts facts;
   private final Consumer<MillraceException> refused;
   private final Clock clock;
   private final Errands handshakes = new Errands("session");
@@ -94,14 +94,14 @@ final class Attendance implements Registration {
       Papers papers,
       KnownMap maps,
       ControlPort port,
-      Supplier<NodeUsage> usage,
+      NodeFacts facts,
       Consumer<MillraceException> refused,
       Clock clock) {
     this.settings = settings;
     this.papers = papers;
     this.maps = maps;
     this.port = port;
-    this.usage = usage;
+    this.facts = facts;
     this.refused = refused;
     this.clock = clock;
     this.lastProbeNanos = clock.nanoTime();
@@ -136,6 +136,7 @@ final class Attendance implements Registration {
     Session session = sessions.get(master.id());
     return session != null
         && session.generation() >= master.generation()
+        && session.equipment().equals(facts.equipment().get())
         && clock.nanoTime() - session.openedNanos() < SESSION_LIFE_NANOS;
   }
 
@@ -186,7 +187,8 @@ final class Attendance implements Registration {
             ProcessHandle.current().pid(),
             settings.version(),
             settings.format(),
-            usage.get());
+            facts.usage().get(),
+            facts.equipment().get());
     Ready.Open open = port.ask(master, Ready.DIALOG, ready, ASK_WITHIN);
     // The master's own start may have changed its address in the map meanwhile.
     String host = maps.map().member(master.id()).orElse(master).addresses().host();
@@ -195,7 +197,7 @@ final class Attendance implements Registration {
             master.id(),
             new InetSocketAddress(host, open.udpPort()),
             PulseKey.derive(welcome.secret(), salt, settings.node(), welcome.generation()));
-    sessions.put(master.id(), new Session(open.generation(), clock.nanoTime()));
+    sessions.put(master.id(), new Session(open.generation(), clock.nanoTime(), ready.equipment()));
     if (lastEchoNanos.put(master.id(), clock.nanoTime()) == null) {
       LOG.info("event=session-opened master={} generation={}", master.id(), welcome.generation());
     }

@@ -105,21 +105,16 @@ public final class Membership implements ClusterView, AutoCloseable {
   /// Binds the control port and the port for pulses, and begins to open sessions. Call it once.
   ///
   /// @param procedures answers the calls that come to the control port
-  /// @param measure asked now, and then every second
-  /// @param busy the number of requests under way; must not block
   /// @param refused told once, on a thread of its own, when the cluster refuses this node for good
   /// @throws MillraceException CONFIGURATION when the control port can't be bound
-  public void start(
-      Procedures procedures,
-      Supplier<NodeUsage> measure,
-      IntSupplier busy,
-      Consumer<MillraceException> refused) {
+  public void start(Procedures procedures, NodeFacts facts, Consumer<MillraceException> refused) {
     Check.that(running == null, "started twice");
-    usage = measure.get();
-    Incoming incoming = new Incoming(procedures, busy);
+    usage = facts.usage().get();
+    NodeFacts measured = new NodeFacts(() -> usage, facts.equipment(), facts.busy());
+    Incoming incoming = new Incoming(procedures, facts.busy());
     ControlPort port = new ControlPort(settings, papers, incoming, incoming, incoming, clock);
     Attendance attendance =
-        new Attendance(settings, papers, maps, port, () -> usage, this::refuse, clock);
+        new Attendance(settings, papers, maps, port, measured, this::refuse, clock);
     running = new Running(port, new Reception(papers, maps, port, clock), attendance);
     var _ = refusal.thenAcceptAsync(refused, Thread.ofVirtual().name("millrace-refused")::start);
     parts.set(
@@ -127,7 +122,7 @@ public final class Membership implements ClusterView, AutoCloseable {
             port,
             attendance,
             maps.onChange(this::mapChanged),
-            new Periodic("usage", MEASURE_EVERY, () -> usage = measure.get()),
+            new Periodic("usage", MEASURE_EVERY, () -> usage = facts.usage().get()),
             new Periodic("master-certificate", STEP.multipliedBy(2), this::certifyIfMaster),
             new Periodic(
                 "sessions",

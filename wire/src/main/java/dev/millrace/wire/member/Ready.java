@@ -2,6 +2,7 @@ package dev.millrace.wire.member;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
+import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.cluster.NodeUsage;
 import dev.millrace.wire.catalog.NounCodec;
 import dev.millrace.wire.message.MessageType;
@@ -15,7 +16,13 @@ import dev.millrace.wire.proto.MemberProto;
 /// @param version of Millrace
 /// @param format the highest feature format that it knows
 public record Ready(
-    Bytes salt, int udpPort, long pid, String version, int format, NodeUsage usage) {
+    Bytes salt,
+    int udpPort,
+    long pid,
+    String version,
+    int format,
+    NodeUsage usage,
+    Equipment equipment) {
   public static final Dialog<Ready, Open> DIALOG =
       new Dialog<>(
           MessageType.READY,
@@ -29,6 +36,10 @@ public record Ready(
                       .setVersion(ready.version)
                       .setFormat(ready.format)
                       .setUsage(MemberNouns.write(ready.usage))
+                      .setCores(ready.equipment.cores())
+                      .setMemoryBytes(ready.equipment.memoryBytes())
+                      .putAllPrograms(ready.equipment.programs())
+                      .putAllSandbox(ready.equipment.sandbox())
                       .build(),
               message ->
                   new Ready(
@@ -37,7 +48,12 @@ public record Ready(
                       message.getPid(),
                       message.getVersion(),
                       message.getFormat(),
-                      MemberNouns.read(message.getUsage()))),
+                      MemberNouns.read(message.getUsage()),
+                      new Equipment(
+                          message.getCores(),
+                          message.getMemoryBytes(),
+                          message.getProgramsMap(),
+                          message.getSandboxMap()))),
           MessageType.OPEN,
           Codec.of(
               MemberProto.Open.parser(),

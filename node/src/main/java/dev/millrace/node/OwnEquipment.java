@@ -1,0 +1,66 @@
+package dev.millrace.node;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.model.Program;
+import dev.millrace.model.cluster.Equipment;
+import dev.millrace.program.Instruction;
+import dev.millrace.program.Instructions;
+import dev.millrace.sandbox.BubblewrapSandbox;
+import dev.millrace.wire.task.ResultKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// What this node tells the masters that it can compute with. Thread-safe; does not block.
+///
+/// It does not test the sandbox, which takes a second and changes the machine. The first program
+/// does that, or `millrace doctor`.
+final class OwnEquipment implements Supplier<Equipment> {
+  private static final Path MEMORY = Path.of("/proc/meminfo");
+  private static final Pattern TOTAL = Pattern.compile("MemTotal: +(\\d+) kB");
+
+  private final int cores = Runtime.getRuntime().availableProcessors();
+  private final long memoryBytes = memoryBytes();
+  private final Map<String, String> programs;
+  private final BubblewrapSandbox sandbox;
+
+  OwnEquipment(Instructions instructions, BubblewrapSandbox sandbox) {
+    this.programs =
+        instructions.all().stream()
+            .limit(Equipment.PROGRAMS)
+            .collect(Collectors.toUnmodifiableMap(one -> one.info().name(), OwnEquipment::digest));
+    this.sandbox = sandbox;
+  }
+
+  /// The one that jobs and their results name.
+  private static String digest(Instruction instruction) {
+    Program program = new Program.Instruction(instruction.info().name(), List.of());
+    return ResultKey.program(program, _ -> instruction.semantics()).toString();
+  }
+
+  private static long memoryBytes() {
+    try {
+      Matcher total = TOTAL.matcher(Files.readString(MEMORY));
+      return total.find() ? Long.parseLong(total.group(1)) * ByteUnits.KIB : 0;
+    } catch (IOException _) {
+      return 0;
+    }
+  }
+
+  @Override
+  public Equipment get() {
+    Map<String, Boolean> holds = new HashMap<>();
+    sandbox
+        .lastReport()
+        .ifPresent(report ->
+            report.properties().forEach(property -> holds.put(property.name(), property.holds())));
+    return new Equipment(cores, memoryBytes, programs, holds);
+  }
+}
