@@ -67,7 +67,8 @@ final class RenewalTest {
         .get(store)
         .node()
         .peers()
-        .callLeader(TransferCalls.KEY, new TransferCalls.KeyName(1, hour), Duration.ofMinutes(1));
+        .callLeader(
+            TransferCalls.KEY, new TransferCalls.KeyName(1, 1, hour), Duration.ofMinutes(1));
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.millrace.cluster.member;
 
-import dev.millrace.testkit.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Clock;
@@ -24,17 +23,14 @@ import dev.millrace.net.member.MemberSettings;
 import dev.millrace.net.member.Membership;
 import dev.millrace.net.member.NodeFacts;
 import dev.millrace.net.peer.Procedures;
+import dev.millrace.testkit.FreePorts;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.TestKeys;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -57,7 +53,6 @@ final class Lab implements AutoCloseable {
       new NodeUsage(
           List.of(new DiskInfo(new DiskId(new Id128(1, 2)), "disk", 9, 8, 7, true)), 2, 3, 4, 5, 6);
 
-  
   private static final String HOST = "127.0.0.1";
 
   final AtomicLong shiftMillis = new AtomicLong();
@@ -67,7 +62,7 @@ final class Lab implements AutoCloseable {
 
   private final Path folder;
   private final List<Node> nodes = new ArrayList<>();
-  
+
   private long termCount;
 
   private record FixedTerm(long lineage, long number, Catalog catalog, long appliedIndex)
@@ -126,7 +121,7 @@ final class Lab implements AutoCloseable {
     final NodeId id;
     final Path home = folder.resolve("home" + nodes.size());
     final AtomicLong aheadMillis = new AtomicLong();
-    
+
     final BlockingQueue<MillraceException> refusals = new LinkedBlockingQueue<>();
     Addresses addresses = freeAddresses();
     Map<String, String> labels = Map.of();

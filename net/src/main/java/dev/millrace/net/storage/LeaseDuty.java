@@ -43,7 +43,11 @@ public final class LeaseDuty implements Registration {
 
   /// @param secret asked at each use, because a rotation of the master key changes it
   public LeaseDuty(
-      Term term, VolumeLeases leases, Supplier<TokenSecret> secret, Procedures procedures, Clock clock) {
+      Term term,
+      VolumeLeases leases,
+      Supplier<TokenSecret> secret,
+      Procedures procedures,
+      Clock clock) {
     this.term = term;
     this.lineage = term.lineage();
     this.leases = leases;

@@ -63,9 +63,10 @@ final class AttendanceTest implements Clock, Members, Receiver, Watcher {
   private volatile Equipment equipment = Equipment.UNKNOWN;
 
   AttendanceTest(@TempDir Path folder) {
-    
+
     Enrollment.found(
-        settings(folder, 7300), CLUSTER,
+        settings(folder, 7300),
+        CLUSTER,
         1,
         Set.of(Role.MASTER),
         MasterKeys.create(folder.resolve("keys"), new SecureRandom()),
@@ -74,17 +75,18 @@ final class AttendanceTest implements Clock, Members, Receiver, Watcher {
     maps = new KnownMap(folder);
     var led = new ClusterMap(CLUSTER, 1, 1, Optional.of(NODE), maps.map().members(), 1);
     maps.offer(authorities.sign(new SignedMap.Notice(led, 1, 0)));
-    
-port = new ControlPort(settings(folder, 0), papers, this, this, this, Clock.system());
+
+    port = new ControlPort(settings(folder, 0), papers, this, this, this, Clock.system());
     var facts = new NodeFacts(() -> NodeUsage.UNKNOWN, () -> equipment, () -> 0);
     attendance = new Attendance(settings(folder, 7300), papers, maps, port, facts, _ -> {}, this);
   }
 
   private static MemberSettings settings(Path folder, int controlPort) {
-return new MemberSettings(folder, NODE, HOST, new Addresses(HOST, controlPort, 7301, 0, 0), Map.of(), "", 6);
-}
+    return new MemberSettings(
+        folder, NODE, HOST, new Addresses(HOST, controlPort, 7301, 0, 0), Map.of(), "", 6);
+  }
 
-@BeforeEach
+  @BeforeEach
   void openTheFirstSession() throws InterruptedException {
     attendance.step();
     handshakes.take().join();
