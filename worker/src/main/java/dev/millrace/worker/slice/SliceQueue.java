@@ -173,15 +173,21 @@ final class SliceQueue {
   }
 
   private boolean mustYield(Entry entry, long now) {
+    return claimants(entry, now) > 0;
+  }
+
+  /// The number of waiting pipelines to which this one has to give way.
+  private int claimants(Entry entry, long now) {
+    int count = 0;
     boolean over = now - entry.quantumEndNanos() >= 0;
     for (Entry other : entries) {
       if (other.state == State.WAITING
           && (over || cannotWaitFor(entry, other))
           && order.compare(other, entry) < 0) {
-        return true;
+        count++;
       }
     }
-    return false;
+    return count;
   }
 
   private static boolean cannotWaitFor(Entry running, Entry other) {
@@ -236,17 +242,17 @@ final class SliceQueue {
     accounts.close(entry.account);
   }
 
-  /// Takes the slots of those that should have given way long ago, as many as are wanted.
+  /// Takes the slots of those that should have given way long ago, as many as are claimed. A
+  /// further one would go to a pipeline whose turn it is not, for a whole quantum.
   ///
   /// @return whether there was one: then [#grant] has something to give
   boolean revokeLate(long now) {
     settle(now);
     int revoked = 0;
     for (Entry entry : entries) {
-      if (revoked < waiting
-          && entry.state == State.RUNNING
+      if (entry.state == State.RUNNING
           && now - entry.lookNanos >= LATE_NANOS
-          && mustYield(entry, now)) {
+          && revoked < claimants(entry, now)) {
         move(entry, State.LATE, now);
         revoked++;
       }

@@ -114,6 +114,15 @@ final class SliceSimulation {
     return heldNanos.getOrDefault(job(job), 0L);
   }
 
+  /// The processor time of the job's pipelines that have not ended.
+  long computedNanos(long job) {
+    return (long)
+        here.stream()
+            .filter(work -> work.job.equals(job(job)))
+            .mapToDouble(work -> work.done)
+            .sum();
+  }
+
   /// For how long slots were held by jobs of this level.
   long levelNanos(int level) {
     return levelNanos[level];
