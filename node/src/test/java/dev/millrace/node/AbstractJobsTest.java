@@ -87,6 +87,7 @@ abstract class AbstractJobsTest {
             jobs.submit(request("compress", List.of("--format", format), packed, input)).job().id();
         byte[] answer = output(compress);
         assertThat(get(files, BUCKET, packed)).isEqualTo(answer);
+        assertThat(jobs.progress(compress).outputBytes()).isEqualTo(answer.length);
         JobId decompress = jobs.submit(request("decompress", List.of(), null, packed)).job().id();
         assertThat(output(decompress)).isEqualTo(get(files, BUCKET, input));
       }
@@ -181,25 +182,18 @@ abstract class AbstractJobsTest {
   void theAnswerComesWhileLaterPiecesStillRun() {
     JobId id = jobs.submit(request("compress", List.of("--level", "17"), null, "text")).job().id();
     List<JobState> atFirstByte = new ArrayList<>();
-    ByteArrayOutputStream answer = new ByteArrayOutputStream();
-    jobs.output(
-        id,
+    OutputStream reader =
         new OutputStream() {
           @Override
           public void write(int value) {
-            write(new byte[] {(byte) value}, 0, 1);
-          }
-
-          @Override
-          public void write(byte[] bytes, int offset, int length) {
             if (atFirstByte.isEmpty()) {
               atFirstByte.add(jobs.progress(id).job().state());
+              jobs.cancel(id); // The rest would take long.
             }
-            answer.write(bytes, offset, length);
           }
-        });
+        };
+    assertThat(failureOf(() -> jobs.output(id, reader)).code()).isEqualTo(ErrorCode.CANCELLED);
     assertThat(atFirstByte).containsExactly(JobState.RUNNING);
-    assertThat(answer.size()).isEqualTo((int) jobs.progress(id).outputBytes());
   }
 
   @Test

@@ -285,7 +285,7 @@ final class FullDiskTest {
     Path back = temp.resolve("back");
     Cli.Result got = cli.run("get", name, "-o", back.toString());
     assertThat(got.status()).as(got.err()).isZero();
-    assertThat(back).hasSameBinaryContentAs(file);
+    assertThat(Files.mismatch(back, file)).as("first difference").isEqualTo(-1);
   }
 
   private Path file(String name, int sizeBytes) throws Exception {

@@ -9,9 +9,11 @@ import dev.millrace.system.process.UpNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,13 +35,24 @@ final class InterruptTest {
     RUN
   }
 
+  @TempDir static Path inputs;
   @TempDir Path temp;
+
+  @BeforeAll
+  static void writeInputs() throws IOException {
+    byte[] bytes = new byte[LARGE_BYTES];
+    new SplittableRandom(1).nextBytes(bytes);
+    // Otherwise the system writes it later, and delays the syncs of a command that has to stop.
+    Path large = Files.write(inputs.resolve("large"), bytes);
+    LoopDisk.run("sync", large.toString());
+    Files.write(inputs.resolve("small"), Arrays.copyOf(bytes, SOME_BYTES));
+  }
 
   @ParameterizedTest
   @EnumSource
   void aSignalEndsACommandInTimeAndLeavesNothing(Work work) throws Exception {
     Cli cli = Cli.of(temp.resolve("home"), temp);
-    Path large = prepare(cli);
+    Path large = prepare(cli, work);
     Path answers = Files.createDirectories(temp.resolve("answers"));
     for (String signal : new String[] {"INT", "TERM"}) {
       Growth growth = watch(cli, work, answers);
@@ -64,7 +77,7 @@ final class InterruptTest {
   @EnumSource
   void aCommandThatWasKilledIsRepeated(Work work) throws Exception {
     Cli cli = Cli.of(temp.resolve("home"), temp);
-    Path large = prepare(cli);
+    Path large = prepare(cli, work);
     Path answers = Files.createDirectories(temp.resolve("answers"));
     Growth growth = watch(cli, work, answers);
     Process command = begin(cli, work, large, answers);
@@ -110,12 +123,11 @@ final class InterruptTest {
     }
   }
 
-  private Path prepare(Cli cli) throws Exception {
-    byte[] bytes = new byte[LARGE_BYTES];
-    new SplittableRandom(1).nextBytes(bytes);
-    Path large = Files.write(temp.resolve("large"), bytes);
+  private static Path prepare(Cli cli, Work work) throws Exception {
+    Path large = inputs.resolve("large");
+    Path before = work == Work.PUT ? inputs.resolve("small") : large;
     assertThat(cli.run("mb", "lab").status()).isZero();
-    assertThat(cli.run("put", large.toString(), "lab/before").status()).isZero();
+    assertThat(cli.run("put", before.toString(), "lab/before").status()).isZero();
     return large;
   }
 
@@ -143,7 +155,7 @@ final class InterruptTest {
   }
 
   /// The folder that grows while the command works.
-  private static Growth watch(Cli cli, Work work, Path answers) throws IOException {
+  private static Growth watch(Cli cli, Work work, Path answers) {
     return Growth.of(work == Work.GET ? answers : cli.home().resolve("disk"));
   }
 
@@ -152,7 +164,10 @@ final class InterruptTest {
     assertThat(again.status()).as(again.err()).isZero();
     switch (work) {
       case PUT -> assertThat(cli.run("ls", "lab").out()).contains("answer");
-      case GET -> assertThat(answers.resolve("answer")).hasSameBinaryContentAs(large);
+      case GET ->
+          assertThat(Files.mismatch(answers.resolve("answer"), large))
+              .as("first difference")
+              .isEqualTo(-1);
       case RUN -> LoopDisk.run("zstd", "-q", "-t", answers.resolve("answer").toString());
     }
   }
