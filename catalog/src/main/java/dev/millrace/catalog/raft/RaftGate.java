@@ -1,14 +1,17 @@
 package dev.millrace.catalog.raft;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.model.MasterId;
 import dev.millrace.net.trust.Identity;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.ratis.proto.RaftProtos;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -26,10 +29,18 @@ final class RaftGate implements ServerInterceptor {
   private final String self;
   private final Predicate<Identity> admitted;
 
+  @GuardedBy("this")
+  private RaftServer.@Nullable Division raft;
+
   /// @param admitted asked at each message, so that a removed node loses its open connections
   RaftGate(MasterId self, Predicate<Identity> admitted) {
     this.self = self.toString();
     this.admitted = admitted;
+  }
+
+  /// Lets checkpoints in from now on. To be called when Ratis has started.
+  synchronized void started(RaftServer.Division division) {
+    raft = division;
   }
 
   @Override
@@ -50,9 +61,7 @@ final class RaftGate implements ServerInterceptor {
         if (refused) {
           return;
         }
-        if (allows(caller.get(), message)) {
-          super.onMessage(message);
-        } else {
+        if (!allows(caller.get(), message) || !deliver(message, super::onMessage)) {
           refused = true;
           refuse(call);
         }
@@ -65,6 +74,34 @@ final class RaftGate implements ServerInterceptor {
         }
       }
     };
+  }
+
+  @SuppressWarnings("unchecked") // a piece is replaced by a piece
+  private <Q> boolean deliver(Q message, Consumer<Q> ratis) {
+    if (message instanceof RaftProtos.InstallSnapshotRequestProto piece) {
+      return deliverPiece(piece, checked -> ratis.accept((Q) checked));
+    }
+    ratis.accept(message);
+    return true;
+  }
+
+  /// Each piece of a checkpoint names its sender's voters. Ratis adopts them and writes them to
+  /// their file without a lock, even when it refuses the piece. A transfer that was given up may
+  /// still arrive beside the next one, or after it. So pieces pass one at a time, and late ones
+  /// lose their voters.
+  private synchronized boolean deliverPiece(
+      RaftProtos.InstallSnapshotRequestProto piece,
+      Consumer<RaftProtos.InstallSnapshotRequestProto> ratis) {
+    if (raft == null) {
+      return false;
+    }
+    boolean late =
+        piece.getLeaderTerm() < raft.getInfo().getCurrentTerm()
+            || piece.getSnapshotChunk().getTermIndex().getIndex()
+                <= raft.getRaftLog().getLastCommittedIndex();
+    ratis.accept(
+        late ? piece.toBuilder().clearLastRaftConfigurationLogEntryProto().build() : piece);
+    return true;
   }
 
   private static Optional<Identity> caller(@Nullable SSLSession session) {

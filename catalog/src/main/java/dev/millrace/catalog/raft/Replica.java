@@ -80,6 +80,7 @@ final class Replica implements AutoCloseable {
     }
     raft = division.raft();
     info = raft.getInfo();
+    gate.started(raft);
     division
         .checkpoints()
         .pinAbove(() ->

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.catalog.raft.TestMasters.Node;
+import dev.millrace.model.Master;
 import dev.millrace.model.MasterId;
 import dev.millrace.net.trust.Authority;
 import dev.millrace.net.trust.OwnKey;
@@ -21,14 +22,18 @@ import org.apache.ratis.proto.RaftProtos;
 import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What the Raft port lets in.
 final class RaftPortTest {
@@ -67,6 +72,35 @@ final class RaftPortTest {
 
     caller.cut(); // no longer admitted, on a connection that is open
     assertDenied(() -> askForVote(master, callerName, server.name()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-1, 1000, NOT_LEADER", "5, 0, ALREADY_INSTALLED"})
+  void aLatePieceOfACheckpointDoesNotBringBackItsVoters(
+      int termsAhead, long index, RaftProtos.InstallSnapshotResult result) throws IOException {
+    Electorate voters = server.replica().electorate();
+    var piece =
+        RaftProtos.InstallSnapshotRequestProto.newBuilder()
+            .setServerRequest(header(callerName, server.name()))
+            .setLeaderTerm(server.replica().term() + termsAhead);
+    piece.getSnapshotChunkBuilder().setRequestId("late").getTermIndexBuilder().setIndex(index);
+    piece
+        .getLastRaftConfigurationLogEntryProtoBuilder()
+        .getConfigurationEntryBuilder()
+        .addPeers(
+            GrpcQuorum.peer(
+                    new Master(callerName, caller.addresses.raft(), caller.addresses.data()))
+                .getRaftPeerProto());
+
+    var reply =
+        ClientCalls.blockingUnaryCall(
+            connect(masters.authority)
+                .newCall(
+                    RaftServerProtocolServiceGrpc.getInstallSnapshotMethod(), CallOptions.DEFAULT),
+            piece.build());
+
+    assertThat(reply.getResult()).isEqualTo(result);
+    assertThat(server.replica().electorate()).isEqualTo(voters);
   }
 
   @Test
@@ -117,27 +151,29 @@ final class RaftPortTest {
 
   /// The term in the answer.
   private long askForVote(ManagedChannel channel, MasterId from, MasterId to) {
-    var header =
-        RaftProtos.RaftRpcRequestProto.newBuilder()
-            .setRequestorId(RaftPeerId.valueOf(from.toString()).toByteString())
-            .setReplyId(RaftPeerId.valueOf(to.toString()).toByteString())
-            .setRaftGroupId(
-                RaftProtos.RaftGroupIdProto.newBuilder()
-                    .setId(
-                        server
-                            .replica()
-                            .catalog()
-                            .division()
-                            .raft()
-                            .getMemberId()
-                            .getGroupId()
-                            .toByteString()));
     return RaftServerProtocolServiceGrpc.newBlockingStub(channel)
         .requestVote(
             RaftProtos.RequestVoteRequestProto.newBuilder()
-                .setServerRequest(header)
+                .setServerRequest(header(from, to))
                 .setPreVote(true)
                 .build())
         .getTerm();
+  }
+
+  private RaftProtos.RaftRpcRequestProto.Builder header(MasterId from, MasterId to) {
+    return RaftProtos.RaftRpcRequestProto.newBuilder()
+        .setRequestorId(RaftPeerId.valueOf(from.toString()).toByteString())
+        .setReplyId(RaftPeerId.valueOf(to.toString()).toByteString())
+        .setRaftGroupId(
+            RaftProtos.RaftGroupIdProto.newBuilder()
+                .setId(
+                    server
+                        .replica()
+                        .catalog()
+                        .division()
+                        .raft()
+                        .getMemberId()
+                        .getGroupId()
+                        .toByteString()));
   }
 }

@@ -36,9 +36,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
     context.getLogger("dev.millrace").setLevel(Level.INFO);
     context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
-    // Two of its threads may write the file of voters at once, and one then reports a failure. The
-    // catalog relies on a copy of its own.
-    context.getLogger("org.apache.ratis.server.storage.RaftStorage").setLevel(Level.OFF);
+
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
