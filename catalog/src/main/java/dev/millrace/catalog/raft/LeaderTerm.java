@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -143,7 +144,7 @@ final class LeaderTerm implements Term, CatalogMaster {
   /// @throws MillraceException NOT_LEADER, UNAVAILABLE
   void confirmBy(Electorate voters, Predicate<MasterId> counted) {
     requireLasting();
-    Set<MasterId> agreeing = poll(voters, counted, _ -> true);
+    Set<MasterId> agreeing = poll(voters, counted, this::follows);
     requireLasting();
     if (!voters.isMajority(agreeing)) {
       throw Colleagues.unavailable(
@@ -157,16 +158,18 @@ final class LeaderTerm implements Term, CatalogMaster {
     }
   }
 
-  /// Whether a majority has room on its disks without this master.
+  /// Whether a majority has room on its disks without this master. Their terms do not matter: one
+  /// of them may be taking over just now.
   boolean othersHaveRoom() {
     Electorate voters = replica.electorate();
     return voters.isMajority(
-        poll(voters, voter -> !voter.equals(replica.self().id()), State::hasRoom));
+        poll(voters, voter -> !voter.equals(replica.self().id()), (_, state) -> state.hasRoom()));
   }
 
-  /// The voters that are in this term. Returns as soon as they are a majority.
+  /// This master and the voters whose states meet a condition. Returns as soon as they are a
+  /// majority.
   private Set<MasterId> poll(
-      Electorate voters, Predicate<MasterId> counted, Predicate<State> condition) {
+      Electorate voters, Predicate<MasterId> counted, BiPredicate<MasterId, State> condition) {
     Set<MasterId> agreeing = new HashSet<>();
     Set<MasterId> all = voters.ids();
     BlockingQueue<Optional<MasterId>> answers = new ArrayBlockingQueue<>(all.size());
@@ -185,10 +188,7 @@ final class LeaderTerm implements Term, CatalogMaster {
                 .exceptionally(_ -> Optional.empty())
                 .thenAccept(answer ->
                     answers.add(
-                        answer
-                            .filter(state -> follows(voter, state))
-                            .filter(condition)
-                            .map(_ -> voter)));
+                        answer.filter(state -> condition.test(voter, state)).map(_ -> voter)));
       }
     }
     try {
