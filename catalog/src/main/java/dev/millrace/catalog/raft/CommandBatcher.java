@@ -84,6 +84,7 @@ final class CommandBatcher {
   /// @param atMost how long to wait
   /// @param term as [PendingEntry#term]
   Object execute(CommandId id, CatalogCommand<?> command, Duration atMost, long term) {
+    requireInForce(command);
     byte[] encoded = EntryCodec.encode(id, command);
     if (encoded.length > RaftSettings.ENTRY_MAX_BYTES) {
       throw new MillraceException(
@@ -110,6 +111,18 @@ final class CommandBatcher {
     } catch (MillraceException e) {
       withdraw(pending, e);
       throw e;
+    }
+  }
+
+  private void requireInForce(CatalogCommand<?> command) {
+    if (format < EntryCodec.FORMAT && format < EntryCodec.formatOf(command)) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "catalog: this change needs format "
+              + EntryCodec.formatOf(command)
+              + ", and the cluster writes format "
+              + format
+              + ": upgrade all nodes, then run 'millrace upgrade finish'");
     }
   }
 

@@ -5,6 +5,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -60,7 +61,7 @@ public final class CatalogCore {
     }
     Overlay overlay = new Overlay(tables);
     long timeMillis = time(entry, overlay);
-    if (entry.format() >= EntryCodec.FORMAT_IDS
+    if (entry.format() >= FeatureFormat.IDS
         && entry.format() > new Rows(overlay).last(Rows.Counter.FORMAT)) {
       overlay.put(Table.META, Rows.Counter.FORMAT.key(), Keys.number(entry.format()));
     }
@@ -83,7 +84,7 @@ public final class CatalogCore {
 
   /// When an entry is executed.
   private static long time(EntryCodec.Entry entry, Overlay overlay) {
-    if (entry.format() < EntryCodec.FORMAT_TIME) {
+    if (entry.format() < FeatureFormat.TIME) {
       return entry.timeMillis();
     }
     long timeMillis = Math.max(lastMillis(overlay), entry.timeMillis());

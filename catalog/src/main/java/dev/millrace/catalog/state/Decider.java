@@ -20,6 +20,7 @@ import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.Precondition;
+import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.ListingRow;
 import java.util.HashSet;
 import java.util.List;
@@ -325,7 +326,7 @@ final class Decider {
             create.policy(),
             create.members(),
             Volume.State.OPEN,
-            format >= EntryCodec.FORMAT_IDS ? 1 : 0);
+            format >= FeatureFormat.IDS ? 1 : 0);
     records.add(new CatalogRecord.VolumeSet(volume));
     return volume;
   }

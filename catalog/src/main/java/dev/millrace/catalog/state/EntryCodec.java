@@ -9,6 +9,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
+import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.CommandCodec;
 import dev.millrace.wire.catalog.NounCodec;
 import dev.millrace.wire.proto.Command;
@@ -20,29 +21,44 @@ import java.util.List;
 
 /// What one log entry carries: commands that are executed in order at one time.
 public final class EntryCodec {
-  /// From this format on versions are noted for the job that made them.
-  static final int FORMAT_DESCENDANTS = 1;
-
-  /// From this format on answers that are files are recorded.
-  static final int FORMAT_FILES = 2;
-
-  /// From this format on versions have what they were as files.
-  static final int FORMAT_ATTRIBUTES = 3;
-
-  /// From this format on the time at which an entry is executed never goes back.
-  static final int FORMAT_TIME = 4;
-
-  /// From this format on commands have ids, and volumes have epochs.
-  static final int FORMAT_IDS = 5;
-
-  /// From this format on there are the commands of a cluster.
-  static final int FORMAT_CLUSTER = 6;
-
-  /// The newest format; older ones are read and executed as they were. A cluster writes the one
-  /// that is in force there, see [CatalogCore#format].
-  public static final int FORMAT = FORMAT_CLUSTER;
+  /// The newest format. A cluster writes the one that is in force there, see [CatalogCore#format].
+  public static final int FORMAT = FeatureFormat.newest();
 
   private EntryCodec() {}
+
+  /// The format that must be in force before a cluster's log takes a command. A master that does
+  /// not know the command would stop at it. No cluster has a format before [FeatureFormat#IDS].
+  public static int formatOf(CatalogCommand<?> command) {
+    return switch (command) {
+      case CatalogCommand.CreateBucket _,
+          CatalogCommand.DeleteBucket _,
+          CatalogCommand.CommitVersion _,
+          CatalogCommand.AddDeleteMarker _,
+          CatalogCommand.DestroyVersion _,
+          CatalogCommand.CopyVersion _,
+          CatalogCommand.CreateVolume _,
+          CatalogCommand.SealVolume _,
+          CatalogCommand.ForgetChunks _,
+          CatalogCommand.CondemnChunks _,
+          CatalogCommand.RewrapKeys _,
+          CatalogCommand.AcceptJob _,
+          CatalogCommand.ReuseResult _,
+          CatalogCommand.RecordTasks _,
+          CatalogCommand.PublishJob _,
+          CatalogCommand.PublishFiles _,
+          CatalogCommand.EndJob _,
+          CatalogCommand.RetryJob _,
+          CatalogCommand.ForgetJob _,
+          CatalogCommand.ImportVersion _,
+          CatalogCommand.Touch _ ->
+          FeatureFormat.IDS;
+      case CatalogCommand.SetLease _,
+          CatalogCommand.SetBucketPolicy _,
+          CatalogCommand.ChangeVolume _,
+          CatalogCommand.SetRegistry _ ->
+          FeatureFormat.CLUSTER;
+    };
+  }
 
   /// A command as it stands in an entry, made by its caller's own thread.
   public static byte[] encode(CommandId id, CatalogCommand<?> command) {

@@ -22,6 +22,7 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -39,7 +40,7 @@ final class JobDecider {
   /// @param format of the log entry
   JobDecider(
       Decider versions, Rows rows, long timeMillis, int format, List<CatalogRecord> records) {
-    this.recordFiles = format >= EntryCodec.FORMAT_FILES;
+    this.recordFiles = format >= FeatureFormat.FILES;
     this.versions = versions;
     this.rows = rows;
     this.timeMillis = timeMillis;

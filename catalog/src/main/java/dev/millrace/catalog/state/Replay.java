@@ -18,6 +18,7 @@ import dev.millrace.model.Provenance;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.ListingRow;
 import dev.millrace.wire.catalog.ProvenanceCodec;
 import dev.millrace.wire.catalog.RowCodec;
@@ -47,8 +48,8 @@ final class Replay {
   Replay(Overlay tables, int format) {
     this.tables = tables;
     this.rows = new Rows(tables);
-    this.noteDescendants = format >= EntryCodec.FORMAT_DESCENDANTS;
-    this.notePardons = format >= EntryCodec.FORMAT_CLUSTER;
+    this.noteDescendants = format >= FeatureFormat.DESCENDANTS;
+    this.notePardons = format >= FeatureFormat.CLUSTER;
   }
 
   void replay(CatalogRecord fact) {

@@ -13,15 +13,25 @@ import dev.millrace.catalog.state.EntryCodec;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.MasterId;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Term;
 import dev.millrace.net.Voters;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.ratis.client.impl.ClientProtoUtils;
+import org.apache.ratis.proto.RaftProtos;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,14 +68,14 @@ final class ReplicatedCatalogTest {
   }
 
   @Test
-  void aLeaderThatIsCutOffAnswersNothingThoughRatisStillTakesItForTheLeader() {
+  void aLeaderThatIsCutOffAnswersNothingWhereRatisWouldGiveAStaleAnswer() {
     masters.electionTimeout = LONG;
     Node old = masters.found(3);
     Term term = old.terms.getLast();
     List<Node> others = masters.followers();
     assertThat(old.buckets()).contains("files");
 
-    old.cut();
+    await(() -> cutAfterAReadByRatis(old));
     masters.electionTimeout = Duration.ofMillis(400);
     others.forEach(Node::stop);
     others.forEach(Node::start);
@@ -73,6 +83,7 @@ final class ReplicatedCatalogTest {
     masters.client.execute(bucket("newer"));
 
     assertThat(old.replica().leadingTerm()).hasValue(term.number());
+    assertThat(bucketsByRatis(old)).contains("files").doesNotContain("newer");
     assertFails(ErrorCode.UNAVAILABLE, others.getFirst().id.brief(), old::buckets);
     masters.cluster.heal(old.id); // now the others answer its questions, with a higher term
     assertFails(ErrorCode.UNAVAILABLE, "no majority", old::buckets);
@@ -82,6 +93,70 @@ final class ReplicatedCatalogTest {
     await(() -> assertThat(old.endedTerms).containsExactly(term));
     assertFails(
         ErrorCode.NOT_LEADER, "does not lead", () -> term.catalog().execute(bucket("late")));
+  }
+
+  /// Ratis asks the followers only at the first read after a commit.
+  private static void cutAfterAReadByRatis(Node leader) {
+    leader.heal();
+    long index = readIndexByRatis(leader);
+    leader.cut();
+    assertThat(leader.replica().catalog().division().raft().getRaftLog().getNextIndex())
+        .isEqualTo(index + 1);
+  }
+
+  /// The two steps of a read that Ratis calls linearizable.
+  private static List<String> bucketsByRatis(Node leader) {
+    return leader
+        .replica()
+        .queryAt(readIndexByRatis(leader), new CatalogQuery.ListBuckets())
+        .entries()
+        .stream()
+        .map(bucket -> bucket.name().toString())
+        .toList();
+  }
+
+  private static long readIndexByRatis(Node leader) {
+    RaftServer.Division raft = leader.replica().catalog().division().raft();
+    var read =
+        ClientProtoUtils.toRaftClientRequestProto(
+            RaftClientRequest.newBuilder()
+                .setClientId(ClientId.randomId())
+                .setServerId(raft.getId())
+                .setGroupId(raft.getMemberId().getGroupId())
+                .setType(RaftClientRequest.readRequestType())
+                .build());
+    var request =
+        RaftProtos.ReadIndexRequestProto.newBuilder()
+            .setServerRequest(
+                read.getRpcRequest().toBuilder().setRequestorId(raft.getId().toByteString()))
+            .setClientRequest(read)
+            .build();
+    try {
+      var reply =
+          Colleagues.await("a read by Ratis", raft.getRaftServer().readIndexAsync(request), LONG);
+      assertThat(reply.getServerReply().getSuccess()).isTrue();
+      return reply.getReadIndex();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Test
+  void anIdleLeaderAddsAnEntryForAFollowerThatStaysBack() {
+    masters.electionTimeout = LONG; // so long the follower counts as one that answers
+    Node leader = masters.found(3);
+    Node follower = masters.followers().getFirst();
+    follower.cut();
+    masters.client.execute(bucket("missed"));
+
+    await(() ->
+        assertThat(lastEntry(leader).commands())
+            .contains(new CatalogCommand.Touch(Optional.of("lagging follower"))));
+
+    follower.heal();
+    await(() ->
+        assertThat(leader.catalog().voters().list())
+            .allMatch(voter -> voter.missingEntries() == 0));
   }
 
   @Test
@@ -181,22 +256,25 @@ final class ReplicatedCatalogTest {
     masters.client.execute(bucket("before"));
     Voters voters = first.catalog().voters();
     assertThat(voters.format()).isEqualTo(older);
-    assertThat(formatOfLastEntry(first)).isEqualTo(older);
+    assertThat(lastEntry(first).format()).isEqualTo(older);
 
     assertFails(ErrorCode.PRECONDITION_FAILED, "upgrade it", () -> voters.raiseFormat(older + 2));
+    var newer = new CatalogCommand.SetBucketPolicy(TestMasters.BUCKET, StoragePolicy.AUTO, true);
+    assertFails(
+        ErrorCode.PRECONDITION_FAILED, "upgrade finish", () -> masters.client.execute(newer));
     voters.raiseFormat(older + 1);
     voters.raiseFormat(older);
     first.stop();
     first.start();
-    masters.client.execute(bucket("after"));
-    assertThat(formatOfLastEntry(first)).isEqualTo(older + 1);
+    masters.client.execute(newer);
+    assertThat(lastEntry(first).format()).isEqualTo(older + 1);
   }
 
-  private static int formatOfLastEntry(Node node) {
+  private static EntryCodec.Entry lastEntry(Node node) {
     var since =
         (CatalogBackup.Since.Entries)
             node.catalog().entriesSince(node.replica().appliedIndex() - 1, 1);
-    return EntryCodec.read(since.entries().getLast().body().toArray()).format();
+    return EntryCodec.read(since.entries().getLast().body().toArray());
   }
 
   private void fill(Node node) {

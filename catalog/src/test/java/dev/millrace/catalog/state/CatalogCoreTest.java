@@ -32,6 +32,7 @@ import dev.millrace.model.catalog.Precondition;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.Seeds;
 import dev.millrace.testkit.SettableClock;
+import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.NounCodec;
 import dev.millrace.wire.proto.Command;
 import dev.millrace.wire.proto.LogEntry;
@@ -96,7 +97,7 @@ final class CatalogCoreTest {
               clock,
               List.of(new CatalogCommand.CreateBucket(new BucketName("at" + clock), policy)),
               List.of(),
-              EntryCodec.FORMAT_FILES));
+              FeatureFormat.FILES));
     }
     assertThat(created("at200")).isEqualTo(200);
     assertThat(CatalogCore.lastMillis(tables)).isZero();

@@ -22,6 +22,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
+import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.CommandCodec;
 import dev.millrace.wire.catalog.RowCodec;
 import dev.millrace.wire.proto.JobRow;
@@ -317,7 +318,7 @@ final class ResultsTest extends AbstractResultsTest {
     List<CatalogCommand<?>> commands = List.of(files(id, "out/", 2));
     core.apply(
         new Applied(1, index++),
-        new EntryCodec.Entry(index, commands, List.of(), EntryCodec.FORMAT_DESCENDANTS));
+        new EntryCodec.Entry(index, commands, List.of(), FeatureFormat.DESCENDANTS));
     assertThat(under(BUCKET, "out/")).hasSize(2);
     assertNoResult();
   }

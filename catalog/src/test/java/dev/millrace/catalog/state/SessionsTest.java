@@ -26,6 +26,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.testkit.Seeds;
+import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -196,7 +197,7 @@ final class SessionsTest {
                     new CatalogCommand.CreateBucket(
                         new BucketName("old"), new StoragePolicy.Replicated(1))),
                 List.of(),
-                EntryCodec.FORMAT_TIME));
+                FeatureFormat.TIME));
     assertThat(core.apply(new Applied(1, index++), entry).getFirst())
         .isInstanceOf(Outcome.Executed.class);
     assertThat(core.apply(new Applied(1, index++), entry).getFirst())

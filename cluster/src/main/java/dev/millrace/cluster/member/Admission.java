@@ -33,7 +33,8 @@ import java.util.regex.Pattern;
 /// @param from its key is proven
 /// @param running those of its [#rivals] that have just answered a probe
 /// @param nowMillis the leader's time when the HELLO came
-record Admission(Identity from, Hello hello, Set<NodeId> running, long nowMillis) {
+/// @param format the feature format in force
+record Admission(Identity from, Hello hello, Set<NodeId> running, long nowMillis, int format) {
   /// The largest difference between the clocks of a starting node and of the leader.
   static final Duration CLOCKS_DIFFER = Duration.ofSeconds(30);
 
@@ -164,6 +165,7 @@ record Admission(Identity from, Hello hello, Set<NodeId> running, long nowMillis
   }
 
   private Registry enter(Registry registry, Row row) {
+    checkFormat();
     Registry next = registry.with(row);
     if (isStarting(hello)) {
       checkClock();
@@ -173,6 +175,15 @@ record Admission(Identity from, Hello hello, Set<NodeId> running, long nowMillis
       checkSize(row.member(), next.members());
     }
     return next;
+  }
+
+  private void checkFormat() {
+    if (hello.format() < format) {
+      throw refusal(
+          ErrorCode.UNSUPPORTED,
+          "it knows formats up to %d, and the cluster writes format %d: start it with the version of the other nodes"
+              .formatted(hello.format(), format));
+    }
   }
 
   private void checkClock() {

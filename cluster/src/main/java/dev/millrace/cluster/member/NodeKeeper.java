@@ -41,6 +41,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -60,6 +61,7 @@ public final class NodeKeeper implements Roster, JoinTokens, KeyRegister, Regist
   private static final Logger LOG = LoggerFactory.getLogger(NodeKeeper.class);
 
   private final Term term;
+  private final IntSupplier format;
   private final NodeId self;
   private final Clock clock;
   private final NodeWatch watch;
@@ -77,11 +79,14 @@ public final class NodeKeeper implements Roster, JoinTokens, KeyRegister, Regist
 
   /// Publishes the first map of the term, and begins.
   ///
+  /// @param format gives the feature format in force
   /// @param membership has been started
   /// @throws MillraceException what the catalog throws
-  public NodeKeeper(Term term, Membership membership, Duration lostAfter, Clock clock) {
+  public NodeKeeper(
+      Term term, IntSupplier format, Membership membership, Duration lostAfter, Clock clock) {
     Reception reception = membership.reception();
     this.term = term;
+    this.format = format;
     this.self = membership.self();
     this.clock = clock;
     this.watch = new NodeWatch(term, self, reception, lostAfter, clock);
@@ -293,7 +298,7 @@ public final class NodeKeeper implements Roster, JoinTokens, KeyRegister, Regist
               .collect(Collectors.toSet());
       try {
         Member member =
-            change(new Admission(node, hello, running, now)::decide)
+            change(new Admission(node, hello, running, now, format.getAsInt())::decide)
                 .row(node.node())
                 .orElseThrow()
                 .member();

@@ -42,6 +42,7 @@ final class AdmissionTest {
   private String host = "192.0.2.1";
   private Map<String, String> labels = Map.of();
   private int version = Call.VERSION;
+  private int formatInForce = 6;
   private long now;
   private long aheadMillis;
 
@@ -58,12 +59,13 @@ final class AdmissionTest {
         new Hello(
             version,
             version,
+            7,
             now + aheadMillis,
             Bytes.EMPTY,
             new Addresses(host, 7300, 7301, 0, 0),
             labels,
             claim);
-    registry = new Admission(from, hello, Set.of(), now).decide(registry);
+    registry = new Admission(from, hello, Set.of(), now, formatInForce).decide(registry);
     assertThat(Registry.CODEC.read(Registry.CODEC.write(registry))).isEqualTo(registry);
     return registry.row(from.node()).orElseThrow().member();
   }
@@ -97,6 +99,18 @@ final class AdmissionTest {
     assertRefused(new Hello.Join("u", SECRET, Set.of()), "does not know it");
     assertThatThrownBy(() -> TokenRules.revoke(registry, "u"))
         .hasMessageContaining("no such token");
+  }
+
+  @Test
+  void aNodeMustKnowTheFormatInForce() {
+    admit(JOIN);
+    formatInForce = 7;
+    admit(start(1));
+
+    formatInForce = 8;
+    assertRefused(start(2), "formats up to 7, and the cluster writes format 8");
+    from = identity(2);
+    assertRefused(JOIN, "formats up to 7");
   }
 
   @Test

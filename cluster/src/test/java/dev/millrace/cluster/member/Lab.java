@@ -161,7 +161,11 @@ final class Lab implements AutoCloseable {
       nodes.forEach(Node::follow);
       keeper =
           new NodeKeeper(
-              new FixedTerm(lineage, ++termCount, catalog, 0), membership(), lostAfter, this);
+              new FixedTerm(lineage, ++termCount, catalog, 0),
+              () -> 6,
+              membership(),
+              lostAfter,
+              this);
       return this;
     }
 

@@ -356,6 +356,7 @@ final class MembershipTest {
         new Hello(
             Call.VERSION,
             Call.VERSION + 1,
+            6,
             node.currentMillis(),
             keys.tlsPublic(),
             node.addresses,

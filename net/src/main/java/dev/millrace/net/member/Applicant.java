@@ -110,6 +110,7 @@ final class Applicant implements AutoCloseable {
         new Hello(
             Call.VERSION,
             Call.VERSION,
+            settings.format(),
             clock.currentMillis(),
             keys.tlsPublic(),
             settings.addresses(),

@@ -209,6 +209,7 @@ final class Attendance implements Registration {
         new Hello(
             Call.VERSION,
             Call.VERSION,
+            settings.format(),
             clock.currentMillis(),
             papers.keys().tlsPublic(),
             settings.addresses(),

@@ -197,6 +197,15 @@ public final class LeaderAdmin implements ClusterAdmin {
               "start it with the new version, or remove it");
         }
       }
+      for (NodeStatus node : nodes) {
+        // It may be starting with another version than the one that it has reported.
+        if (node.member().liveness() != Liveness.OPEN) {
+          throw refusal(
+              node.member().id(),
+              "it is " + node.member().liveness(),
+              "try again when it is open, or remove it");
+        }
+      }
       voters.raiseFormat(newest);
     });
     return voters.format();

@@ -15,11 +15,13 @@ import java.util.Set;
 /// The first thing that a node says to a master.
 ///
 /// @param lowestVersion of the protocol, that the node speaks
+/// @param format the highest feature format that it knows
 /// @param clockMillis the node's time since 1970
 /// @param tlsKey the public key to be certified, in the DER of X.509
 public record Hello(
     int lowestVersion,
     int highestVersion,
+    int format,
     long clockMillis,
     Bytes tlsKey,
     Addresses addresses,
@@ -112,6 +114,7 @@ public record Hello(
     return message
         .setLowestVersion(lowestVersion)
         .setHighestVersion(highestVersion)
+        .setFormat(format)
         .setClockMillis(clockMillis)
         .setTlsKey(NounCodec.write(tlsKey))
         .setAddresses(MemberNouns.write(addresses))
@@ -132,6 +135,7 @@ public record Hello(
     return new Hello(
         message.getLowestVersion(),
         message.getHighestVersion(),
+        message.getFormat(),
         message.getClockMillis(),
         NounCodec.read(message.getTlsKey()),
         MemberNouns.read(message.getAddresses()),

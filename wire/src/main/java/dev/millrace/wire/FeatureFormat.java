@@ -1,0 +1,34 @@
+package dev.millrace.wire;
+
+/// The one number that says what a cluster may write. Each log entry names one, and the highest so
+/// far is in force. Only `millrace upgrade finish` raises it.
+///
+/// A new command, or a new layout of anything on a disk, needs a new number, and may be written
+/// only when that number is in force. `FeatureFormatTest` has the layouts of each number.
+public final class FeatureFormat {
+
+  /// From this format on versions are noted for the job that made them.
+  public static final int DESCENDANTS = 1;
+
+  /// From this format on answers that are files are recorded.
+  public static final int FILES = 2;
+
+  /// From this format on versions have what they were as files.
+  public static final int ATTRIBUTES = 3;
+
+  /// From this format on the time at which an entry is executed never goes back.
+  public static final int TIME = 4;
+
+  /// From this format on commands have ids, and volumes have epochs.
+  public static final int IDS = 5;
+
+  /// From this format on there are the commands of a cluster.
+  public static final int CLUSTER = 6;
+
+  private FeatureFormat() {}
+
+  /// The highest that this version knows. Older ones are read and executed as they were.
+  public static int newest() {
+    return CLUSTER;
+  }
+}
