@@ -99,6 +99,16 @@ final class Cluster implements AutoCloseable {
         status -> node(status, node).member().liveness() == wanted);
   }
 
+  /// A copy that was under way may lack the last change, so this waits for two.
+  void awaitCopyOfCatalog() throws Exception {
+    for (String bucket : List.of("first", "second")) {
+      String before = ok("ls", "-r", ".catalog");
+      ok("mb", bucket);
+      Await.until(
+          "a copy of the catalog", () -> ok("ls", "-r", ".catalog"), now -> !now.equals(before));
+    }
+  }
+
   NodeStatus leader() throws Exception {
     ClusterStatus status =
         await("a leader", any -> any.masters().stream().anyMatch(MasterStatus::leads));

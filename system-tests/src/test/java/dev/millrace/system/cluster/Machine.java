@@ -61,6 +61,12 @@ final class Machine implements AutoCloseable {
     wrapper.addAll(List.of("env", "LD_PRELOAD=" + library));
   }
 
+  /// Replaces the further options of the JVM in all later processes.
+  void useJavaOptions(String options) {
+    wrapper.addAll(
+        List.of("env", "MILLRACE_JAVA_OPTS=-Xmx192m -XX:TieredStopAtLevel=1 " + options));
+  }
+
   /// Runs `millrace up`, unless it runs. Does not wait.
   void start(String... options) throws IOException {
     if (node == null || !node.runs()) {

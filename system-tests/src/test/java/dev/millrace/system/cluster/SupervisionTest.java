@@ -53,7 +53,7 @@ final class SupervisionTest {
       assertThat(cluster.refused("local", "2")).contains("runs on it already");
       cluster.ok("mb", "lab");
       cluster.ok("put", files + "/", "lab/");
-      awaitCopyOfCatalog(cluster);
+      cluster.awaitCopyOfCatalog();
       siblingsRestartEachOther(cluster);
       theOnlyMasterIsRestartedByItsNewMonitor(cluster);
       gatewaysFollowDemand(cluster);
@@ -145,18 +145,6 @@ final class SupervisionTest {
     assertThat(cluster.refused("health"))
         .containsPattern("crash loop: 6 in \\d min: last line .*nonsense");
     Files.delete(settings);
-  }
-
-  /// A copy that was under way may lack the last change, so this waits for two.
-  private static void awaitCopyOfCatalog(Cluster cluster) throws Exception {
-    for (String bucket : List.of("first", "second")) {
-      String before = cluster.ok("ls", "-r", ".catalog");
-      cluster.ok("mb", bucket);
-      Await.until(
-          "a copy of the catalog",
-          () -> cluster.ok("ls", "-r", ".catalog"),
-          now -> !now.equals(before));
-    }
   }
 
   private void theCatalogIsRestoredFromTheOtherNode() throws Exception {

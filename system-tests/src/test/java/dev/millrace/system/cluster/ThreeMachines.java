@@ -93,9 +93,10 @@ final class ThreeMachines implements AutoCloseable {
             status ->
                 status.masters().stream().allMatch(MasterStatus::answers)
                     && status.nodes().stream()
-                        .allMatch(node ->
-                            pids.contains(node.pid())
-                                && node.member().liveness() == Liveness.OPEN));
+                        .filter(node -> node.member().liveness() == Liveness.OPEN)
+                        .map(node -> node.pid())
+                        .toList()
+                        .containsAll(pids));
   }
 
   Machine leader() throws Exception {
