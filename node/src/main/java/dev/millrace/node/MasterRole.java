@@ -124,7 +124,9 @@ final class MasterRole implements AutoCloseable {
     Membership membership = network.membership();
     Procedures procedures = network.procedures();
     Clock clock = basis.clock();
-    NodeKeeper nodes = duties.add(new NodeKeeper(term, raft.voters()::format, membership, config.lostAfter(), clock));
+    NodeKeeper nodes =
+        duties.add(
+            new NodeKeeper(term, raft.voters()::format, membership, config.lostAfter(), clock));
     duties.add(holder.shared().lead(term, nodes, procedures));
     rotation = holder.rotation(term, nodes);
     duties.add(() -> rotation = null);
