@@ -3,6 +3,7 @@ package dev.millrace.net.peer;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Member;
@@ -90,7 +91,7 @@ public final class LeaderSearch {
           failures.merge(master, e, (before, last) -> cutShort ? before : last);
         }
       }
-      rest();
+      Waits.pause("cluster", PAUSE);
     }
     throw new MillraceException(
         inDoubt ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE, explain(failures));
@@ -131,16 +132,5 @@ public final class LeaderSearch {
     return Stream.concat(first.stream(), map.with(Role.MASTER).stream().map(Member::id))
         .distinct()
         .toList();
-  }
-
-  private static void rest() {
-    try {
-      // Nothing tells when a leader is elected.
-      Thread.sleep(PAUSE);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new MillraceException(
-          ErrorCode.INTERRUPTED, "cluster: interrupted while waiting for a leader: try again", e);
-    }
   }
 }
