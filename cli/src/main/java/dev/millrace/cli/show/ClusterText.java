@@ -52,7 +52,7 @@ public final class ClusterText {
         : String.format(Locale.ROOT, "%.1f s", age.toMillis() / 1000.0);
   }
 
-  /// One row for each voter, and for each node that is about to become one.
+  /// One row for each voter, and for each master without a vote.
   public static Table masters(ClusterStatus status) {
     Table table = new Table("NODE", "STATE", "MACHINE", "ADDRESS", ">INCARNATION", ">LAG");
     for (Member member : status.members()) {
@@ -67,7 +67,8 @@ public final class ClusterText {
             master.id().incarnation(),
             seat.missingEntries());
       } else if (member.has(Role.MASTER)) {
-        table.row(member.id().brief(), "joining", member.machine(), UNKNOWN, UNKNOWN, UNKNOWN);
+        String state = member.liveness() == Liveness.OPEN ? "joining" : member.state();
+        table.row(member.id().brief(), state, member.machine(), UNKNOWN, UNKNOWN, UNKNOWN);
       }
     }
     return table;

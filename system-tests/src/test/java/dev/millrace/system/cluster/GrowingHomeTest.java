@@ -95,6 +95,8 @@ final class GrowingHomeTest {
     last.start();
     last.node().awaitOutput("listens on");
     Cluster.assertStored(last.cli(), "lab/", work.resolve("files"));
+    assertThat(Cluster.ends(last.cli(), 0, "masters"))
+        .containsPattern(dead.id().brief() + " +(suspect|lost)");
   }
 
   private void jobsRunThroughAnyGateway(ThreeMachines machines) throws Exception {
