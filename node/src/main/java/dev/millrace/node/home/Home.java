@@ -183,7 +183,8 @@ public final class Home implements AutoCloseable {
   }
 
   /// Refuses to use a cluster's home by itself. That would delete its record of voters, and the
-  /// chunks of other nodes' writers.
+  /// chunks of other nodes' writers. Also refuses to make a store in a home that has tried to join,
+  /// because it could not join any more.
   ///
   /// @throws MillraceException HOME_VERSION
   public void requireAlone() {
@@ -194,6 +195,14 @@ public final class Home implements AutoCloseable {
               + folder
               + ": it is a part of a cluster, and can't be opened by itself:"
               + " start its node with 'millrace up'");
+    }
+    if (Files.exists(cluster()) && !Files.exists(catalog()) && !Files.exists(firstDisk())) {
+      throw new MillraceException(
+          ErrorCode.HOME_VERSION,
+          "home "
+              + folder
+              + ": it began to enter a cluster: repeat 'millrace up' with --join or --cluster,"
+              + " or remove its folder 'cluster' to use it by itself");
     }
   }
 
