@@ -9,6 +9,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.Waits;
+import dev.millrace.http.ErrorStatus;
 import dev.millrace.http.Response;
 import dev.millrace.http.client.Answer;
 import dev.millrace.http.client.Call;
@@ -206,6 +207,14 @@ final class ChunkRoutesTest {
     byte[] body = put.body().toArray();
     body[body.length - 1] ^= 1;
     assertThat(send(put.head(), body).failed()).isTrue();
+    assertThat(store.chunks().all()).isEmpty();
+    assertThat(store.pool().lentBytes()).isZero();
+  }
+
+  @Test
+  void aBodyThatStallsIsGivenUpWithItsMemory() throws IOException {
+    Captured put = capture();
+    assertThat(send(put.head(), new byte[1]).status()).isEqualTo(ErrorStatus.of(ErrorCode.TIMEOUT));
     assertThat(store.chunks().all()).isEmpty();
     assertThat(store.pool().lentBytes()).isZero();
   }

@@ -10,11 +10,13 @@ import dev.millrace.http.Response;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.Link;
 import dev.millrace.http.client.Links;
+import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.peer.LeaderSearch;
 import dev.millrace.testkit.LoopbackCluster.Node;
 import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.peer.ControlCall;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
 import java.io.IOException;
@@ -77,6 +79,21 @@ final class DataPortTest {
         assertThat(post(links, "/api/v1/nodes"))
             .isEqualTo(Service.API.admits(Set.of(role)) ? 204 : 403);
         assertThat(post(links, "/calls/unknown/echo")).isEqualTo(403);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theSameTableHoldsForTheControlPort(Role role) {
+    NodeId caller = cluster.members().put(MemoryCluster.member(10, role)).self();
+    for (Service service : Service.values()) {
+      var call = new ControlCall(echo(service).path(), WORD).message();
+      if (service.port() == Service.Port.CONTROL && service.admits(Set.of(role))) {
+        assertThat(server.procedures().answer(caller, call).body()).isEqualTo(WORD);
+      } else {
+        assertThat(failure(() -> server.procedures().answer(caller, call)).code())
+            .isEqualTo(ErrorCode.ACCESS_DENIED);
       }
     }
   }

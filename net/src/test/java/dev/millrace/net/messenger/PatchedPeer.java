@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -32,6 +33,7 @@ final class PatchedPeer implements AutoCloseable {
   private final DataInputStream in;
   private final CurvePair shortTerm = CurvePair.create();
   private byte[] serverShortTerm = new byte[0];
+  private final ByteArrayOutputStream sent = new ByteArrayOutputStream();
   private long nonce = 1;
 
   /// Connects, up to the greeting.
@@ -47,6 +49,23 @@ final class PatchedPeer implements AutoCloseable {
     greeting.put("CURVE".getBytes(US_ASCII));
     out.write(greeting.array());
     in.readNBytes(64);
+  }
+
+  /// What an eavesdropper has seen since the greeting, or since the last call.
+  byte[] captured() {
+    byte[] bytes = sent.toByteArray();
+    sent.reset();
+    return bytes;
+  }
+
+  /// Sends bytes as they are, and waits until the other end has closed the connection.
+  void replay(byte[] bytes) throws IOException {
+    try {
+      out.write(bytes);
+      in.transferTo(OutputStream.nullOutputStream());
+    } catch (SocketException _) {
+      // It was closed with bytes unread.
+    }
   }
 
   Socket socket() {
@@ -138,7 +157,9 @@ final class PatchedPeer implements AutoCloseable {
   private void write(int flags, byte[] frame) throws IOException {
     boolean large = frame.length > 255;
     byte[] length = large ? number(frame.length) : new byte[] {(byte) frame.length};
-    out.write(join(new byte[] {(byte) (flags | (large ? LARGE : 0))}, length, frame));
+    byte[] bytes = join(new byte[] {(byte) (flags | (large ? LARGE : 0))}, length, frame);
+    sent.writeBytes(bytes);
+    out.write(bytes);
   }
 
   private byte[] read() throws IOException {

@@ -17,6 +17,7 @@ import dev.millrace.wire.message.Call;
 import dev.millrace.wire.message.Message;
 import dev.millrace.wire.message.MessageCodec;
 import dev.millrace.wire.message.MessageType;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -143,6 +144,26 @@ final class ZmqMessengerTest {
     assertThat(heard).containsExactly(node.identity().node() + " good");
     assertThat(listening.dropped(Dropped.UNREADABLE)).isEqualTo(1);
     assertThat(listening.dropped(Dropped.REPEATED)).isEqualTo(1);
+  }
+
+  @Test
+  void aCapturedHelloWorksNeitherOnItsConnectionNorOnAnother() throws Exception {
+    Message hello = Message.of(MessageType.HELLO, message("token").body());
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    try (PatchedPeer peer = new PatchedPeer(loopback(port))) {
+      peer.shakeHands(node, master.keys().publicKey(), Map.of());
+      all.writeBytes(peer.captured());
+      peer.send(frames(node.identity().node(), 1, hello));
+      byte[] captured = peer.captured();
+      all.writeBytes(captured);
+      peer.receive();
+      peer.replay(captured);
+    }
+    try (PatchedPeer thief = new PatchedPeer(loopback(port))) {
+      thief.replay(all.toByteArray());
+    }
+    assertThat(heard).containsExactly(node.identity().node() + " token");
+    assertThat(all.toString(UTF_8)).doesNotContain("token");
   }
 
   @Test
