@@ -11,6 +11,9 @@ import java.util.Set;
 final class UpCommand implements Command {
   private static final int LAST_PORT = 65_535;
 
+  /// Labels are parts of failure domains, and stand in tables and in the commands of monitors.
+  private static final String LABEL_WORD = "[\\p{L}\\p{N}][\\p{L}\\p{N}._-]{0,62}";
+
   @Override
   public void define(Syntax syntax) {
     syntax
@@ -47,7 +50,21 @@ final class UpCommand implements Command {
           "--cluster and --join exclude each other: use --cluster on the first machine only");
     }
     Set<Role> roles = arguments.value("--roles").map(Role::parseAll).orElse(Set.of());
-    return new NodeAccess.Enlistment(found, token, roles, pairs(arguments, "--label", "label"));
+    return new NodeAccess.Enlistment(found, token, roles, labels(arguments));
+  }
+
+  private static Map<String, String> labels(Arguments arguments) {
+    Map<String, String> labels = pairs(arguments, "--label", "label");
+    labels.forEach((key, value) -> {
+      if (!key.matches(LABEL_WORD) || !value.matches(LABEL_WORD)) {
+        throw new UsageException(
+            "label '"
+                + Text.printable(key + "=" + value)
+                + "': not a plain name and value: write each with 1 to 63 letters, digits, '.', '_'"
+                + " and '-', a letter or a digit first");
+      }
+    });
+    return labels;
   }
 
   static Map<String, String> pairs(Arguments arguments, String option, String noun) {
