@@ -1,15 +1,20 @@
 package dev.millrace.cli;
 
+import dev.millrace.base.Limits;
 import dev.millrace.cli.show.ClusterShapes;
 import dev.millrace.cli.show.ClusterText;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.StandardOutput;
+import dev.millrace.model.Bucket;
 import dev.millrace.model.DiskInfo;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Redundancy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +38,14 @@ final class HealthCommand implements Command {
     }
     Optional<Redundancy> ledger = cluster.map(ClusterStatus::redundancy);
     if (session.json()) {
-      JsonOut.object(session.out(), ClusterShapes.health(healthy, ledger, problems));
+      var fields =
+          ClusterShapes.health(healthy, ledger.orElseGet(() -> countOneMachine(session)), problems);
+      if (cluster.isEmpty()
+          && session.millrace().admin().nodes().stream()
+              .anyMatch(node -> node.damagedChunks() > 0)) {
+        fields.put("lost", null); // Which versions have the damaged chunks is not known.
+      }
+      JsonOut.object(session.out(), fields);
       return;
     }
     StandardOutput out = session.out();
@@ -51,7 +63,24 @@ final class HealthCommand implements Command {
     out.line(healthy ? "healthy" : "not healthy");
   }
 
-  /// A home by itself keeps no ledger.
+  /// A home by itself keeps no ledger, so this lists its versions. It repairs nothing.
+  private static Redundancy countOneMachine(Session session) {
+    var files = session.millrace().files();
+    long versions = 0;
+    for (Bucket bucket : files.buckets()) {
+      Optional<ListRequest.Cursor> after = Optional.empty();
+      do {
+        session.stop().check();
+        ListPage page =
+            files.list(new ListRequest(bucket.name(), "", "", true, after, Limits.PAGE_ENTRIES));
+        versions += page.entries().stream().filter(entry -> !entry.deleteMarker()).count();
+        after = page.next();
+      } while (after.isPresent());
+    }
+    return new Redundancy(
+        versions, 0, 0, 0, false, 0, new Redundancy.Repairing(0, 0, 0, Duration.ZERO));
+  }
+
   private static List<Problem> ofOneMachine(Session session) {
     List<Problem> problems = new ArrayList<>();
     for (NodeInfo node : session.millrace().admin().nodes()) {

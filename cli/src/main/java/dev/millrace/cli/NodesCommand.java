@@ -4,7 +4,6 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.cli.show.ClusterShapes;
 import dev.millrace.cli.show.ClusterText;
 import dev.millrace.cli.show.JsonOut;
-import dev.millrace.cli.show.Shapes;
 import dev.millrace.cli.show.Table;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeInfo;
@@ -42,7 +41,7 @@ final class NodesCommand implements Command {
     List<NodeInfo> nodes = session.millrace().admin().nodes();
     if (session.json()) {
       try (JsonOut out = JsonOut.array(session.out())) {
-        nodes.forEach(node -> out.element(Shapes.node(node)));
+        nodes.forEach(node -> out.element(ClusterShapes.alone(node, VersionCommand.version())));
       }
       return;
     }

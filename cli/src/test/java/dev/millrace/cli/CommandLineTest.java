@@ -181,6 +181,19 @@ final class CommandLineTest {
   }
 
   @Test
+  void theHealthOfOneMachineHasTheFieldsOfACluster() {
+    shell.store("lab", "a", "1");
+    shell.store("lab", "a", "2");
+    shell.run("rm", "lab/a");
+    assertThat(shell.run("health", "--json").json().toString())
+        .contains(
+            "\"versions\":2,\"lost\":0,\"at_risk\":0,\"below_target\":0,\"counting\":false",
+            "\"volumes\":0,\"bytes\":0,\"eta_s\":0");
+    shell.millrace.damaged.add("chunk 1 in v1 at 4096");
+    assertThat(shell.run("health", "--json").json().get("lost").isNull()).isTrue();
+  }
+
+  @Test
   void makesListsAndRemovesBuckets() {
     assertThat(shell.run("mb", "one", "--policy", "replicated(2)").err())
         .contains("1 machine", "--force");
@@ -308,6 +321,11 @@ final class CommandLineTest {
     JsonNode node = shell.run("nodes", "--json").json().get(0);
     assertThat(node.get("pid").asLong()).isEqualTo(42);
     assertThat(node.get("roles")).hasSize(2);
+    String promised =
+        "id roles state machine labels pid host control data api generation pulse_age_ms rtt_ms"
+            + " stored_bytes free_bytes busy volumes damaged version leader";
+    assertThat(promised.split(" ", -1)).allMatch(node::has);
+    assertThat(node.get("volumes").asLong()).isOne();
     assertThat(shell.run("disks", "add", "more").out()).contains(folder.resolve("more").toString());
     assertThat(shell.run("disks", "--json").json()).hasSize(2);
   }
@@ -379,6 +397,18 @@ final class CommandLineTest {
     assertThat(shell.run("key", "rotate").out())
         .isEqualTo("master key 2 is in use now; it wraps 17 data keys\n");
     assertThat(shell.run("key", "rotate", "--json").json().get("rewrapped").asLong()).isEqualTo(17);
+  }
+
+  @Test
+  void refusesOddLabels() {
+    for (String label :
+        List.of("machine=", "rack=a/b", "a b=c", "machine=-x", "zone=a\n", "a=" + "b".repeat(64))) {
+      assertThat(shell.run("up", "--cluster", "--label", label).err())
+          .as(label)
+          .contains("not a plain name");
+    }
+    assertThat(shell.serverCalls).isEmpty();
+    assertThat(shell.run("up", "--cluster", "--label", "zone=Köln-1.a_b").status()).isZero();
   }
 
   @Test

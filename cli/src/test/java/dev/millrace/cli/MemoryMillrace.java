@@ -137,6 +137,7 @@ final class MemoryMillrace implements Millrace {
                 "127.0.0.1:9001",
                 disks,
                 2,
+                1,
                 7,
                 123,
                 damaged.size()));

@@ -3,6 +3,9 @@ package dev.millrace.gateway;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin;
+import dev.millrace.client.Admin.Checkup;
+import dev.millrace.client.Admin.Finding;
+import dev.millrace.client.Admin.KeyRotation;
 import dev.millrace.model.DiskId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
@@ -30,6 +33,7 @@ final class FakeAdmin implements Admin {
             "127.0.0.1:1",
             disks,
             2,
+            5,
             Long.MAX_VALUE,
             1L << 60,
             3));

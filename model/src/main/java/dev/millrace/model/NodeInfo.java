@@ -15,6 +15,7 @@ public record NodeInfo(
     String address,
     List<DiskInfo> disks,
     int slots,
+    long volumes,
     long chunks,
     long storedBytes,
     long damagedChunks) {

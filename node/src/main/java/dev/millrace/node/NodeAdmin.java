@@ -1,6 +1,9 @@
 package dev.millrace.node;
 
 import dev.millrace.client.Admin;
+import dev.millrace.client.Admin.Checkup;
+import dev.millrace.client.Admin.Finding;
+import dev.millrace.client.Admin.KeyRotation;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.NodeInfo;
@@ -53,6 +56,7 @@ final class NodeAdmin implements Admin {
             address,
             usage.disks(),
             slots,
+            usage.volumes(),
             usage.chunks(),
             usage.liveBytes(),
             usage.damagedChunks()));

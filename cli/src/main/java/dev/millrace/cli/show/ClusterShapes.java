@@ -13,13 +13,35 @@ import dev.millrace.model.cluster.TokenInfo;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a cluster as JSON objects. As in [Shapes], fields can be added but not renamed.
 public final class ClusterShapes {
   private ClusterShapes() {}
+
+  /// The node of a home by itself, with the fields that scripts know from a cluster.
+  public static Map<String, @Nullable Object> alone(NodeInfo node, String version) {
+    Map<String, @Nullable Object> fields = Shapes.node(node);
+    fields.put("machine", node.host());
+    fields.put("labels", Map.of());
+    fields.put("control", null);
+    fields.put("data", null);
+    fields.put("api", node.address().startsWith("http") ? node.address() : null);
+    List.of("generation", "pulse_age_ms", "rtt_ms", "busy").forEach(name -> fields.put(name, 0));
+    putUsage(
+        fields,
+        new NodeUsage(
+            node.disks(),
+            node.slots(),
+            node.volumes(),
+            node.chunks(),
+            node.storedBytes(),
+            node.damagedChunks()));
+    fields.put("version", version);
+    fields.put("leader", true);
+    return fields;
+  }
 
   /// A member. It also has the fields of a node on one machine.
   public static Map<String, @Nullable Object> node(NodeStatus node, boolean leads) {
@@ -38,6 +60,7 @@ public final class ClusterShapes {
                 api == null ? "" : api,
                 usage.disks(),
                 usage.slots(),
+                usage.volumes(),
                 usage.chunks(),
                 usage.storedBytes(),
                 usage.damagedChunks()));
@@ -50,11 +73,8 @@ public final class ClusterShapes {
     fields.put("pulse", node.contact().byPulse() ? "udp" : "tcp");
     fields.put("pulse_age_ms", node.contact().age().toMillis());
     fields.put("rtt_ms", node.contact().roundTrip().toMillis());
-    fields.put("stored_bytes", usage.storedBytes());
-    fields.put("free_bytes", usage.freeBytes());
     fields.put("busy", node.contact().busy());
-    fields.put("volumes", usage.volumes());
-    fields.put("damaged", usage.damagedChunks());
+    putUsage(fields, usage);
     fields.put("version", node.version());
     fields.put("format", node.format());
     fields.put("leader", leads);
@@ -63,6 +83,13 @@ public final class ClusterShapes {
     fields.put("programs", new TreeMap<>(node.equipment().programs()));
     fields.put("sandbox", new TreeMap<>(node.equipment().sandbox()));
     return fields;
+  }
+
+  private static void putUsage(Map<String, @Nullable Object> fields, NodeUsage usage) {
+    fields.put("stored_bytes", usage.storedBytes());
+    fields.put("free_bytes", usage.freeBytes());
+    fields.put("volumes", usage.volumes());
+    fields.put("damaged", usage.damagedChunks());
   }
 
   public static Map<String, Object> master(MasterStatus seat) {
@@ -77,22 +104,17 @@ public final class ClusterShapes {
   }
 
   /// The answer of `millrace health`.
-  ///
-  /// @param counted absent on one machine
   public static Map<String, @Nullable Object> health(
-      boolean healthy, Optional<Redundancy> counted, List<Problem> problems) {
+      boolean healthy, Redundancy ledger, List<Problem> problems) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("healthy", healthy);
-    counted.ifPresent(ledger -> {
-      fields.put("versions", ledger.versions());
-      fields.put("lost", ledger.lost());
-      fields.put("at_risk", ledger.atRisk());
-      fields.put("below_target", ledger.belowTarget());
-      fields.put("counting", ledger.counting());
-      fields.put(
-          "counted", ledger.countedMillis() == 0 ? null : Shapes.time(ledger.countedMillis()));
-      fields.put("repairing", repairing(ledger.repairing()));
-    });
+    fields.put("versions", ledger.versions());
+    fields.put("lost", ledger.lost());
+    fields.put("at_risk", ledger.atRisk());
+    fields.put("below_target", ledger.belowTarget());
+    fields.put("counting", ledger.counting());
+    fields.put("counted", ledger.countedMillis() == 0 ? null : Shapes.time(ledger.countedMillis()));
+    fields.put("repairing", repairing(ledger.repairing()));
     fields.put("problems", problems.stream().map(ClusterShapes::problem).toList());
     return fields;
   }

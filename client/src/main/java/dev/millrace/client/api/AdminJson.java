@@ -26,6 +26,7 @@ public final class AdminJson {
         .with("address", node.address())
         .withObjects("disks", node.disks(), AdminJson::of)
         .with("slots", node.slots())
+        .with("volumes", node.volumes())
         .with("chunks", node.chunks())
         .with("storedBytes", node.storedBytes())
         .with("damagedChunks", node.damagedChunks());
@@ -41,6 +42,7 @@ public final class AdminJson {
         json.text("address"),
         json.objects("disks", AdminJson::disk),
         json.integer("slots"),
+        json.optionalNumber("volumes").orElse(0L), // An older node does not tell.
         json.number("chunks"),
         json.number("storedBytes"),
         json.number("damagedChunks"));
