@@ -47,7 +47,7 @@ final class DisksCommand implements Command {
     List<String> paths =
         words.stream().skip(1).map(word -> text(session.path(word).normalize())).toList();
     List<DiskInfo> added = new ArrayList<>();
-    session.each(paths, path -> added.add(session.millrace().admin().addDisk(path)));
+    session.each(paths, path -> added.add(session.atOwnNode(node -> node.addDisk(path))));
     show(added, session);
   }
 

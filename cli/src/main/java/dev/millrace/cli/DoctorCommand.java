@@ -4,6 +4,7 @@ import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Shapes;
 import dev.millrace.cli.show.Table;
+import dev.millrace.client.Admin;
 import dev.millrace.client.Admin.Checkup;
 import dev.millrace.client.Admin.Finding;
 import java.util.LinkedHashMap;
@@ -18,7 +19,7 @@ final class DoctorCommand implements Command {
 
   @Override
   public void run(Arguments arguments, Session session) {
-    Checkup checkup = session.millrace().admin().doctor();
+    Checkup checkup = session.atOwnNode(Admin::doctor);
     if (!checkup.complete()) {
       session.status(CommandLine.FAILED);
     }

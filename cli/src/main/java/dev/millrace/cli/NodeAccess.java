@@ -1,6 +1,7 @@
 package dev.millrace.cli;
 
 import dev.millrace.cli.local.Stop;
+import dev.millrace.client.Admin;
 import dev.millrace.client.Millrace;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.cluster.Role;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// Gives the command line access to a node. All failures are `MillraceException`.
 public interface NodeAccess {
@@ -19,6 +21,13 @@ public interface NodeAccess {
   /// is closed. Creates the home when it is missing. HOME_IN_USE, HOME_VERSION, KEY_MISSING,
   /// KEY_WRONG.
   Millrace open(Path home, Waiting waiting);
+
+  /// Makes a call about the disks or the sandbox of a cluster's node, which may have no API.
+  ///
+  /// @return empty when the home is not that of such a node. No call was made then
+  default <T> Optional<T> atMember(Path home, Function<Admin, T> call) {
+    return Optional.empty();
+  }
 
   /// Runs nodes as processes of their own.
   Supervision supervision();

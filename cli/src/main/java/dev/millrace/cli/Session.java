@@ -12,6 +12,7 @@ import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Progress;
 import dev.millrace.cli.show.StandardOutput;
 import dev.millrace.cli.show.TextOnly;
+import dev.millrace.client.Admin;
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.NoCluster;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The state of one call of a command: its output, its node (which is opened at the first use),
@@ -122,6 +124,11 @@ final class Session implements AutoCloseable {
       millrace = access.open(home(), waiting());
     }
     return millrace;
+  }
+
+  /// Makes a call that is about the node of this home alone.
+  <T> T atOwnNode(Function<Admin, T> call) {
+    return access.atMember(home(), call).orElseGet(() -> call.apply(millrace().admin()));
   }
 
   ClusterAdmin cluster() {

@@ -12,7 +12,12 @@ import java.util.Set;
 
 /// What the owner of a home can do.
 final class AdminRoutes {
-  static final String SCRUB = ApiNames.ROOT + "/scrub";
+  private static final String SCRUB = ApiNames.ROOT + "/scrub";
+  private static final String DISKS = ApiNames.ROOT + "/disks";
+  private static final String DOCTOR = ApiNames.ROOT + "/doctor";
+
+  /// The paths that every node of a cluster answers for itself.
+  static final Set<String> OF_ONE_NODE = Set.of(SCRUB, DISKS, DOCTOR);
 
   private final Admin admin;
 
@@ -23,11 +28,11 @@ final class AdminRoutes {
   List<Route> routes() {
     return List.of(
         Route.of("GET", ApiNames.ROOT + "/nodes", this::nodes),
-        Route.of("POST", ApiNames.ROOT + "/disks", this::addDisk),
+        Route.of("POST", DISKS, this::addDisk),
         Route.of("POST", ApiNames.ROOT + "/keys/rotate", this::rotateKey),
         Route.of("POST", SCRUB, this::scrub),
         Route.of("POST", SCRUB + "/all", this::scrubAll),
-        Route.of("GET", ApiNames.ROOT + "/doctor", this::doctor));
+        Route.of("GET", DOCTOR, this::doctor));
   }
 
   private void nodes(Exchange exchange, Map<String, String> path) {

@@ -16,9 +16,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The part of the API that gateways pass on to other members. Every node scrubs its own disks. The
-/// rest is answered by the leading master, and is NOT_LEADER elsewhere. The port that serves this
-/// has authenticated the caller. Thread-safe.
+/// The part of the API that gateways pass on to other members. Every node answers for its own disks
+/// and sandbox. The rest is answered by the leading master, and is NOT_LEADER elsewhere. The port
+/// that serves this has authenticated the caller. Thread-safe.
 public final class PeerApi implements HttpHandler {
   private final Admin own;
   private final HttpHandler ownRoutes;
@@ -49,7 +49,7 @@ public final class PeerApi implements HttpHandler {
 
   @Override
   public void handle(Exchange exchange) {
-    HttpHandler handler = exchange.path().equals(AdminRoutes.SCRUB) ? ownRoutes : leading;
+    HttpHandler handler = AdminRoutes.OF_ONE_NODE.contains(exchange.path()) ? ownRoutes : leading;
     try {
       if (handler == null) {
         // A caller that is still sending its body would see a broken connection, not the refusal.

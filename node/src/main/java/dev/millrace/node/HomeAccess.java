@@ -7,13 +7,19 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.raft.CatalogFolder;
 import dev.millrace.cli.NodeAccess;
+import dev.millrace.cli.NodeAccess.CatalogReport;
+import dev.millrace.cli.NodeAccess.Enlistment;
+import dev.millrace.cli.NodeAccess.UpRequest;
+import dev.millrace.cli.NodeAccess.Waiting;
 import dev.millrace.cli.Supervision;
 import dev.millrace.cli.Terminal;
+import dev.millrace.client.Admin;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.NoCluster;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.model.InstructionInfo;
+import dev.millrace.net.member.Enrollment;
 import dev.millrace.node.EmbeddedNode.Resume;
 import dev.millrace.node.HomeEntry.Found;
 import dev.millrace.node.home.GatewayList;
@@ -30,6 +36,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// Connects to the node of a home. When the home is free, it opens the node in this process.
 /// Otherwise it uses the running node.
@@ -61,6 +68,13 @@ final class HomeAccess implements NodeAccess {
               Optional.of(RunningNode.socket(home)),
               BearerToken.read(RunningNode.tokenFile(home)));
     };
+  }
+
+  @Override
+  public <T> Optional<T> atMember(Path home, Function<Admin, T> call) {
+    return Files.exists(home.resolve(GatewayList.NAME)) && Enrollment.isMember(Home.cluster(home))
+        ? Optional.of(OwnDataPort.call(home, clock, call))
+        : Optional.empty();
   }
 
   @Override

@@ -88,7 +88,7 @@ final class AnyGateway implements Dispatch {
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.PRECONDITION_FAILED,
-                "home: this command is about one node, and no gateway runs here: run it on that node's machine, with that node's home"));
+                "home: this command is about one node, and none runs here: run it on that node's machine, with that node's home"));
   }
 
   @Override

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 
 /// Makes calls in the name of a member from another process, with the certificate and the map in
 /// its folder. The member may run or not. Thread-safe.
@@ -87,6 +88,11 @@ public final class StandIn implements ClusterView, Peers, AutoCloseable {
         () -> {
           throw new IllegalStateException("bug: a stand-in has no control port");
         });
+  }
+
+  /// For connections to the data port of one member.
+  public SSLContext context(NodeId node) {
+    return links.context(node);
   }
 
   private static Credential credential(Path folder) {

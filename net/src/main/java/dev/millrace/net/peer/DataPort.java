@@ -25,7 +25,7 @@ import javax.net.ssl.SSLContext;
 /// |---|---|---|
 /// | `/chunks/…` | the holder of a token | the storage role |
 /// | `/calls/SERVICE/NAME` | a member that the [Service] admits | [Procedures] |
-/// | `/api/…` | a member that [Service#API] admits | the node's API |
+/// | `/api/…` | a member that [Service#API] admits, and this node itself | the node's API |
 ///
 /// A member is known by its certificate. It is looked up in the map at each request, so a removed
 /// node is also refused on a connection that it already has.
@@ -100,7 +100,9 @@ public final class DataPort implements AutoCloseable {
     }
     NodeId caller = member(exchange);
     if (path.startsWith("/api/")) {
-      procedures.admit(caller, Service.Port.DATA, "api/");
+      if (!caller.equals(view.self())) {
+        procedures.admit(caller, Service.Port.DATA, "api/");
+      }
       api.handle(exchange);
     } else if (path.startsWith(CALLS) && exchange.method().equals("POST")) {
       String procedure = path.substring(CALLS.length());

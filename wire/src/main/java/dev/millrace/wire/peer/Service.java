@@ -20,7 +20,8 @@ public enum Service {
   ORDERS(Port.CONTROL, false),
   /// Calls of the leading master to a node that are too large or too long for [#ORDERS].
   BULK_ORDERS(Port.DATA, false),
-  /// Requests to the API that a gateway passes on to the node that can answer them.
+  /// Requests to the API that a gateway passes on to the node that can answer them. A node also
+  /// takes them under its own certificate, from the commands on its home.
   API(Port.DATA, false);
 
   /// What carries the calls of a service.

@@ -1,0 +1,35 @@
+package dev.millrace.node;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Admin;
+import dev.millrace.client.remote.MemberApis;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.net.member.StandIn;
+import dev.millrace.node.home.Home;
+import java.nio.file.Path;
+import java.util.function.Function;
+
+/// Reaches the node of a home at its data port, with its own certificate. So the owner of a node
+/// without an API can administer it, and needs no token.
+final class OwnDataPort {
+  private OwnDataPort() {}
+
+  /// @throws MillraceException UNAVAILABLE when the node does not run
+  static <T> T call(Path home, Clock clock, Function<Admin, T> call) {
+    try (StandIn node = new StandIn(Home.cluster(home), clock);
+        MemberApis apis = new MemberApis(node::context)) {
+      Member member =
+          node.map()
+              .member(node.self())
+              .orElseThrow(() ->
+                  new MillraceException(
+                      ErrorCode.ACCESS_DENIED,
+                      "home "
+                          + home
+                          + ": its node was removed from the cluster: join with an empty home"));
+      return call.apply(apis.admin(member));
+    }
+  }
+}
