@@ -18,7 +18,6 @@ final class FetchedKeys implements TokenKeys, AutoCloseable {
   /// Those of the last hour, this one and the next, and one to be replaced.
   private static final int KEPT = 4;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
   private static final Duration LOOK_AHEAD_EVERY = Duration.ofSeconds(30);
 
   private final ClusterView view;
@@ -49,7 +48,7 @@ final class FetchedKeys implements TokenKeys, AutoCloseable {
 
   private TokenKey fetch(KeyName name) {
     try {
-      TokenKey key = new TokenKey(peers.callLeader(TransferCalls.KEY, name, PATIENCE));
+      TokenKey key = new TokenKey(peers.callLeader(TransferCalls.KEY, name, LeaseDuty.PATIENCE));
       keys.put(name, key);
       return key;
     } catch (MillraceException e) {
