@@ -242,7 +242,7 @@ public final class ClusterKeys {
                 + next.get().brief()
                 + " did not get the new key ("
                 + failure.get().getMessage()
-                + "): mend it or stop it");
+                + "): correct that or stop the node");
       }
     }
   }
