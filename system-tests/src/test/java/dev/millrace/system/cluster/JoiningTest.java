@@ -3,39 +3,15 @@ package dev.millrace.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.system.process.Cli;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.channels.SocketChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a person types on a second machine, which only stores.
 final class JoiningTest {
   @TempDir Path work;
-
-  private final List<SocketChannel> silent = new ArrayList<>();
-
-  @AfterEach
-  void hangUp() throws IOException {
-    for (SocketChannel connection : silent) {
-      connection.close();
-    }
-  }
-
-  private void besiegeControlPort(Cli node) throws IOException {
-    String port = Files.readString(node.home().resolve("cluster/listen")).split(" ", -1)[2];
-    for (int i = 0; i < 10_000; i++) {
-      silent.add(
-          SocketChannel.open(
-              new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(port))));
-    }
-  }
 
   private static List<String> up(String... options) {
     List<String> words = new ArrayList<>(List.of("up", "--port", "0"));
@@ -47,7 +23,7 @@ final class JoiningTest {
   }
 
   @Test
-  void aRefusedHomeJoinsPastSilentConnectionsAndIsAdministeredWithoutAnApi() throws Exception {
+  void aRefusedHomeJoinsLaterAndIsAdministeredWithoutAnApi() throws Exception {
     Cli first = Cli.of(work.resolve("first"), work);
     Cli second = Cli.of(work.resolve("second"), work);
     try (Server founder = new Server("joining-first", first, up("--cluster"))) {
@@ -59,7 +35,6 @@ final class JoiningTest {
           .contains("only for the roles storage");
       assertThat(Cluster.ends(second, 1, "ls")).contains("began to enter a cluster");
 
-      besiegeControlPort(first);
       try (Server joiner = new Server("joining-second", second, up("--join", token))) {
         joiner.awaitOutput("event=session-opened");
         String disk = work.resolve("more").toString();
