@@ -32,6 +32,11 @@ final class RaftGate implements ServerInterceptor {
   @GuardedBy("this")
   private RaftServer.@Nullable Division raft;
 
+  /// The transfer that began last. Ratis counts the pieces of all transfers as one, and the files
+  /// of earlier ones are deleted, so only this one can become a whole checkpoint.
+  @GuardedBy("this")
+  private String transfer = "";
+
   /// @param admitted asked at each message, so that a removed node loses its open connections
   RaftGate(MasterId self, Predicate<Identity> admitted) {
     this.self = self.toString();
@@ -92,7 +97,10 @@ final class RaftGate implements ServerInterceptor {
   private synchronized boolean deliverPiece(
       RaftProtos.InstallSnapshotRequestProto piece,
       Consumer<RaftProtos.InstallSnapshotRequestProto> ratis) {
-    if (raft == null) {
+    if (piece.getSnapshotChunk().getRequestIndex() == 0) {
+      transfer = piece.getSnapshotChunk().getRequestId();
+    }
+    if (raft == null || !transfer.equals(piece.getSnapshotChunk().getRequestId())) {
       return false;
     }
     boolean late =

@@ -104,6 +104,27 @@ final class RaftPortTest {
   }
 
   @Test
+  void aTransferEndsWhenTheNextOneBegins() throws IOException {
+    ManagedChannel master = connect(masters.authority);
+    sendPiece(master, "first", 0);
+    sendPiece(master, "second", 0);
+
+    assertDenied(() -> sendPiece(master, "first", 1));
+    sendPiece(master, "second", 1);
+  }
+
+  private void sendPiece(ManagedChannel channel, String transfer, int number) {
+    var piece =
+        RaftProtos.InstallSnapshotRequestProto.newBuilder()
+            .setServerRequest(header(callerName, server.name()));
+    piece.getSnapshotChunkBuilder().setRequestId(transfer).setRequestIndex(number);
+    ClientCalls.blockingUnaryCall(
+        channel.newCall(
+            RaftServerProtocolServiceGrpc.getInstallSnapshotMethod(), CallOptions.DEFAULT),
+        piece.build());
+  }
+
+  @Test
   void aRenewedCertificateIsShownWithoutARestart() throws IOException {
     askForVote(connect(masters.authority), callerName, server.name());
     server.key.renew(masters.root.newCredential(server.identity)); // one that the caller refuses
