@@ -1,5 +1,6 @@
 package dev.millrace.net.messenger;
 
+//imports
 import java.time.Duration;
 
 /// When a node connects to another, asks it for a sign of life, and gives a connection up. Knows
@@ -70,9 +71,7 @@ final class Patience {
     state = new State.Down(now, 0);
   }
 
-  boolean isDown() {
-    return state instanceof State.Down;
-  }
+  
 
   boolean isOpen() {
     return state instanceof State.Open;
