@@ -1,5 +1,6 @@
 package dev.millrace.system.cluster;
 
+//imports
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Limits;
@@ -94,8 +95,7 @@ final class FiveNodesTest {
         load.awaitProgress();
         NodeId id = Homes.id(home(number));
         local.killChild(Cluster.node(before, id).pid());
-        cluster.await(
-            "suspect", status -> Cluster.node(status, id).member().liveness() != Liveness.OPEN);
+        awaitSuspect(cluster, id);
         Homes.delete(home(number).resolve("disk"));
       }
       ClusterStatus counted =
@@ -116,7 +116,11 @@ final class FiveNodesTest {
     }
   }
 
-  private Server join(Cluster cluster) throws Exception {
+  private static void awaitSuspect(Cluster cluster, NodeId id) throws Exception {
+cluster.await("suspect", status -> Cluster.node(status, id).member().liveness() != Liveness.OPEN);
+}
+
+private Server join(Cluster cluster) throws Exception {
     List<String> words = new ArrayList<>(List.of("up", "--port", "0", "--label", "machine=sixth"));
     words.addAll(List.of("--join", cluster.ok("token").strip()));
     for (String port : List.of("control", "data", "raft")) {
@@ -165,12 +169,14 @@ final class FiveNodesTest {
         .allMatch(line -> line.endsWith(" 0 damaged"));
   }
 
-  private Set<Path> segments(int number) throws IOException {
-    try (Stream<Path> all = Files.walk(home(number).resolve("disk"))) {
-      return all.filter(path -> path.toString().endsWith(".seg"))
-          .map(home(number)::relativize)
-          .collect(Collectors.toSet());
-    }
+  /// The node runs, so files may vanish meanwhile. `Files.walk` would fail then.
+private Set<Path> segments(int number) {
+    return children(home(number).resolve("disk/volumes")).flatMap(FiveNodesTest::children)
+      .filter(path -> path.toString().endsWith(".seg")).map(home(number)::relativize).collect(Collectors.toSet());
+  }
+
+  private static Stream<Path> children(Path folder) {
+    return Stream.ofNullable(folder.toFile().list()).flatMap(Stream::of).map(folder::resolve);
   }
 
   private void theSixthDiesAgainAndAgain(Server sixth, Cluster cluster) throws Exception {
@@ -180,6 +186,7 @@ final class FiveNodesTest {
       for (int round = 0;
           round < Integer.getInteger("millrace.cluster.storage-kills", 0);
           round++) {
+ awaitSuspect(cluster, Homes.id(home(6)));
         load.awaitProgress();
         try (Server again = new Server("sixth", Cli.of(home(6), work), List.of("up"))) {
           again.awaitOutput("listens on");
