@@ -259,8 +259,11 @@ final class CatalogStateMachine extends BaseStateMachine {
       if (own != null) {
         onDurable.accept(own);
       }
-      EntryCodec.Entry entry = own == null ? EntryCodec.read(body.toByteArray()) : own.entry();
-      List<CatalogCore.Outcome> outcomes = core.apply(at, entry);
+      List<CatalogCore.Outcome> outcomes = List.of();
+      // At a start, Ratis repeats all entries since the checkpoint. The tables have most of them.
+      if (at.index() > tables.applied().index()) {
+        outcomes = core.apply(at, own == null ? EntryCodec.read(body.toByteArray()) : own.entry());
+      }
       bytesSinceCheckpoint.addAndGet(body.size());
       updateLastAppliedTermIndex(at.term(), at.index());
       progressed();

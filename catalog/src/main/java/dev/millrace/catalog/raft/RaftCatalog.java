@@ -6,6 +6,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogBackup;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.Lineage;
+import dev.millrace.catalog.rocks.RocksTables;
 import dev.millrace.catalog.state.CatalogCore;
 import dev.millrace.catalog.state.CatalogView;
 import dev.millrace.catalog.state.Queries;
@@ -51,6 +52,10 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   private static final Logger LOG = LoggerFactory.getLogger(RaftCatalog.class);
   private static final long HOUSEKEEPING_MILLIS = 500;
 
+  /// A master writes its tables to files after so many entries. After a kill it executes the later
+  /// ones again, and can't lead before that is done.
+  static final int FLUSH_ENTRIES = 500;
+
   private sealed interface State {
     record Running(RaftDivision division) implements State {}
 
@@ -82,6 +87,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
   private volatile State state;
 
   private long lastCheckpointNanos;
+  private long flushedIndex;
 
   /// Opens the catalog in the configuration's folder, or makes a new one there, and waits until it
   /// answers.
@@ -310,6 +316,7 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
         if (inCluster()) {
           // A follower is not asked before an entry comes, so it makes room for deletes in advance.
           space.makeRoomToStart();
+          flushWhenDue(running.division().machine().tables());
         }
         if (executedBytes.get() > 0 || inCluster()) {
           space.restoreReserve();
@@ -317,6 +324,14 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
       }
       case State.Down down -> recover(down);
       case State.Closed closed -> {}
+    }
+  }
+
+  private void flushWhenDue(RocksTables tables) {
+    long index = tables.applied().index();
+    if (index - flushedIndex >= FLUSH_ENTRIES && space.hasRoom()) {
+      flushedIndex = index;
+      tables.flush();
     }
   }
 

@@ -7,6 +7,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.state.CatalogTables;
+import dev.millrace.catalog.state.CatalogTables.Applied;
 import dev.millrace.catalog.state.CatalogView;
 import dev.millrace.catalog.state.Overlay;
 import dev.millrace.catalog.state.Table;
@@ -352,14 +353,20 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     return applied;
   }
 
-  /// Writes all that is in memory to files.
+  /// Writes all that is in memory to files. Thread-safe.
+  ///
+  /// @throws MillraceException UNAVAILABLE when closed
   public void flush() {
+    lifetime.readLock().lock();
     try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
+      requireOpen();
       List<ColumnFamilyHandle> all = new ArrayList<>(families.values());
       all.add(defaultFamily);
       db.flush(options, all);
     } catch (RocksDBException e) {
       throw RocksErrors.of(folder, e);
+    } finally {
+      lifetime.readLock().unlock();
     }
   }
 

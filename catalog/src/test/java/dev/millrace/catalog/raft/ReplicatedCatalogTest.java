@@ -4,11 +4,13 @@ import static dev.millrace.catalog.raft.TestMasters.assertFails;
 import static dev.millrace.catalog.raft.TestMasters.await;
 import static dev.millrace.catalog.raft.TestMasters.bucket;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.catalog.CatalogBackup;
 import dev.millrace.catalog.raft.TestMasters.Node;
+import dev.millrace.catalog.rocks.RocksTables;
 import dev.millrace.catalog.state.EntryCodec;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
@@ -22,6 +24,7 @@ import dev.millrace.net.Term;
 import dev.millrace.net.Voters;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -65,6 +68,26 @@ final class ReplicatedCatalogTest {
     masters.awaitAgreement();
     assertThat(TestMasters.eventually(command)).isEqualTo(made);
     assertThat(all).map(Node::name).isEqualTo(names);
+  }
+
+  @Test
+  void theTablesReachTheDiskLongBeforeTheNextCheckpoint(@TempDir Path copies) {
+    Node only = masters.found(1);
+    for (int i = 0; i < RaftCatalog.FLUSH_ENTRIES; i++) {
+      masters.client.execute(bucket("bucket-" + i));
+    }
+
+    await(() ->
+        assertThatCode(
+                () -> {
+                  Path crashed = Files.createTempDirectory(copies, "db");
+                  CatalogFolders.copy(only.path("db"), crashed);
+                  try (RocksTables tables = new RocksTables(crashed)) {
+                    assertThat(tables.applied().index())
+                        .isGreaterThanOrEqualTo(RaftCatalog.FLUSH_ENTRIES);
+                  }
+                })
+            .doesNotThrowAnyException());
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.millrace.net.messenger;
 
-//imports
 import java.time.Duration;
 
 /// When a node connects to another, asks it for a sign of life, and gives a connection up. Knows
@@ -70,8 +69,6 @@ final class Patience {
   Patience(long now) {
     state = new State.Down(now, 0);
   }
-
-  
 
   boolean isOpen() {
     return state instanceof State.Open;

@@ -1,6 +1,5 @@
 package dev.millrace.system.cluster;
 
-//imports
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Limits;
@@ -117,10 +116,11 @@ final class FiveNodesTest {
   }
 
   private static void awaitSuspect(Cluster cluster, NodeId id) throws Exception {
-cluster.await("suspect", status -> Cluster.node(status, id).member().liveness() != Liveness.OPEN);
-}
+    cluster.await(
+        "suspect", status -> Cluster.node(status, id).member().liveness() != Liveness.OPEN);
+  }
 
-private Server join(Cluster cluster) throws Exception {
+  private Server join(Cluster cluster) throws Exception {
     List<String> words = new ArrayList<>(List.of("up", "--port", "0", "--label", "machine=sixth"));
     words.addAll(List.of("--join", cluster.ok("token").strip()));
     for (String port : List.of("control", "data", "raft")) {
@@ -170,9 +170,12 @@ private Server join(Cluster cluster) throws Exception {
   }
 
   /// The node runs, so files may vanish meanwhile. `Files.walk` would fail then.
-private Set<Path> segments(int number) {
-    return children(home(number).resolve("disk/volumes")).flatMap(FiveNodesTest::children)
-      .filter(path -> path.toString().endsWith(".seg")).map(home(number)::relativize).collect(Collectors.toSet());
+  private Set<Path> segments(int number) {
+    return children(home(number).resolve("disk/volumes"))
+        .flatMap(FiveNodesTest::children)
+        .filter(path -> path.toString().endsWith(".seg"))
+        .map(home(number)::relativize)
+        .collect(Collectors.toSet());
   }
 
   private static Stream<Path> children(Path folder) {
@@ -186,7 +189,7 @@ private Set<Path> segments(int number) {
       for (int round = 0;
           round < Integer.getInteger("millrace.cluster.storage-kills", 0);
           round++) {
- awaitSuspect(cluster, Homes.id(home(6)));
+        awaitSuspect(cluster, Homes.id(home(6)));
         load.awaitProgress();
         try (Server again = new Server("sixth", Cli.of(home(6), work), List.of("up"))) {
           again.awaitOutput("listens on");
