@@ -19,6 +19,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.Sha256;
+import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
@@ -172,7 +173,10 @@ public final class RandomNouns {
   }
 
   public Manifest manifest() {
-    return new Manifest(some(4, () -> new Extent(chunk(), 1 + random.nextInt(Limits.CHUNK_BYTES))));
+    return new Manifest(
+        some(4, () -> new Extent(chunk(), 1 + random.nextInt(Limits.CHUNK_BYTES))),
+        maybe(() -> new Shortfall(1 + random.nextInt(2), 3, text())),
+        random.longs(random.nextInt(2), 0, Long.MAX_VALUE).findFirst());
   }
 
   public FileAttributes file() {
