@@ -15,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +24,20 @@ import org.jspecify.annotations.Nullable;
 /// writes such a file holds a lock on it, which the system releases when the process ends. So a
 /// file without a lock comes from a killed process.
 public final class PartFiles {
-  private static final int NAME_BYTES = 8;
+
   private static final String GLOB = ".millrace-*.part";
   private static final Pattern NAME = Pattern.compile("\\.millrace-[0-9a-f]{16}\\.part");
   private static final Set<StandardOpenOption> NEW =
       Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
   private static final FileAttribute<?> OWNER_ONLY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-  private static final SecureRandom RANDOM = new SecureRandom();
+
+  /// How the names of this process begin. It must not test the locks of its own files: closing any
+  /// descriptor of a file releases them, and Java refuses two locks on one file.
+  private static final String OWN =
+      ".millrace-" + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
+
+  private static final AtomicInteger NUMBERS = new AtomicInteger(new SecureRandom().nextInt());
 
   private PartFiles() {}
 
@@ -62,9 +69,7 @@ public final class PartFiles {
   }
 
   static String name() {
-    byte[] random = new byte[NAME_BYTES];
-    RANDOM.nextBytes(random);
-    return ".millrace-" + HexFormat.of().formatHex(random) + ".part";
+    return OWN + HexFormat.of().toHexDigits(NUMBERS.getAndIncrement()) + ".part";
   }
 
   // Without locks in the file system nothing is deleted, so this counts as a lock.
@@ -82,7 +87,8 @@ public final class PartFiles {
   static void clean(Path folder) {
     try (DirectoryStream<Path> parts = Files.newDirectoryStream(folder, GLOB)) {
       for (Path part : parts) {
-        if (isPart(String.valueOf(part.getFileName()))) {
+        String name = String.valueOf(part.getFileName());
+        if (isPart(name) && !name.startsWith(OWN)) {
           cleanOne(part);
         }
       }
@@ -98,7 +104,7 @@ public final class PartFiles {
         Files.deleteIfExists(part);
       }
     } catch (IOException | OverlappingFileLockException e) {
-      // The file belongs to this process, or to another user.
+      // The file belongs to another user, or another thread is deleting it.
     }
   }
 }
