@@ -9,9 +9,15 @@ import dev.millrace.net.Term;
 public final class MemoryTerm implements Term {
   private final MemoryCatalog catalog;
   private volatile boolean over;
+  private volatile long lineage = 1;
 
   public MemoryTerm(MemoryCatalog catalog) {
     this.catalog = catalog;
+  }
+
+  /// Makes it a term of a cluster that was recovered.
+  public void recover() {
+    lineage = 2;
   }
 
   /// Lets [#confirm] fail from now on.
@@ -21,7 +27,7 @@ public final class MemoryTerm implements Term {
 
   @Override
   public long lineage() {
-    return 1;
+    return lineage;
   }
 
   @Override

@@ -149,9 +149,13 @@ public final class ClusterKeys {
         FETCH,
         (holder, itsKey) -> {
           use(register.keyInUse());
-          if (itsKey.number() > keys.current()) {
+          if (itsKey.number() > keys.current() && term.lineage() > 1) {
             // The cluster was recovered from a master that had missed a rotation.
-            alone(() -> adopt(peers.call(holder, SHARE, itsKey, PATIENCE)));
+            alone(() -> {
+              keys.adoptSuccessors(peers.call(holder, SHARE, itsKey, PATIENCE));
+              changed.run();
+              register.useKey(keys.mark());
+            });
           }
           Bytes exported = keys.export();
           term.confirm();

@@ -1,5 +1,6 @@
 package dev.millrace.node.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,7 +15,6 @@ import dev.millrace.model.WrappedKey;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Registration;
-import dev.millrace.net.Term;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryCluster;
 import dev.millrace.testkit.MemoryTerm;
@@ -47,7 +47,7 @@ final class ClusterKeysTest {
 
   private record Holder(MemoryCluster.Node node, Path file, MasterKeys keys, ClusterKeys shared) {}
 
-  private final Term term = new MemoryTerm(new MemoryCatalog(Clock.system()));
+  private final MemoryTerm term = new MemoryTerm(new MemoryCatalog(Clock.system()));
   private final Register register = new Register();
 
   /// A rotation reads it at its start, and after each call that has failed.
@@ -218,15 +218,26 @@ final class ClusterKeysTest {
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
   void aRecoveredMasterAndAReturningGatewayGetTheKeyThatOnlyAGatewayHas() {
+    term.recover();
     lead(start(Role.MASTER));
     Holder gateway = start(Role.GATEWAY);
     Holder returning = start(Role.GATEWAY);
     gateway.keys().addKey();
     cluster.useKey(3); // All holders ask at once.
-    while (returning.keys().current() < 2) {
+    while (returning.keys().current() < 2 || register.key.number() < 2) {
       Waits.pause("keys", Duration.ofMillis(20));
     }
     assertAllOpenWhatAnySeals();
+  }
+
+  @Test
+  void aKeyAfterAGapIsNotTakenFromAGateway() {
+    MasterKeys keys = start(Role.MASTER).keys();
+    String line = new String(keys.exportInUse().toArray(), UTF_8).lines().toList().getLast();
+    Bytes planted = Bytes.copyOf(line.replaceFirst("1", "2147483647").getBytes(UTF_8));
+
+    assertThatThrownBy(() -> keys.adoptSuccessors(planted)).hasMessageContaining("does not follow");
+    assertThat(keys.current()).isOne();
   }
 
   @Test

@@ -164,6 +164,23 @@ public final class MasterKeys {
     return Bytes.copyOf(text.getBytes(StandardCharsets.UTF_8));
   }
 
+  /// As [#adopt], from a node that is trusted less: its newer keys must follow this ring's without
+  /// a gap. A very high number would make further rotations impossible.
+  ///
+  /// @throws MillraceException KEY_WRONG
+  public synchronized void adoptSuccessors(Bytes exportedInUse) {
+    String text = new String(exportedInUse.toArray(), StandardCharsets.UTF_8);
+    var newer = MasterKeyText.parse(text, "master keys of another node").tailMap(current(), false);
+    if (!newer.isEmpty() && newer.lastKey() - current() != newer.size()) {
+      throw new MillraceException(
+          ErrorCode.KEY_WRONG,
+          "master key "
+              + newer.lastKey()
+              + ": it does not follow the cluster's: copy the key file of a master to this home");
+    }
+    adopt(exportedInUse);
+  }
+
   /// Adds the keys of another node, and takes its prepared key in place of this ring's. No key that
   /// is in use is dropped. The keys are durable on return.
   ///
