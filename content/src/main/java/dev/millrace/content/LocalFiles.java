@@ -50,12 +50,14 @@ public final class LocalFiles implements Files {
   private final ContentStore content;
   private final VolumeLeases leases;
   private final IdSource ids;
+  private final VersionCopies copies;
 
   public LocalFiles(Catalog catalog, ContentStore content, VolumeLeases leases, IdSource ids) {
     this.catalog = catalog;
     this.content = content;
     this.leases = leases;
     this.ids = ids;
+    this.copies = new VersionCopies(catalog, content, leases, ids);
   }
 
   @Override
@@ -303,7 +305,6 @@ public final class LocalFiles implements Files {
   @Override
   public ObjectInfo copy(
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
-    return ObjectInfo.of(
-        new VersionCopies(catalog, content, leases, ids).copy(find(source), bucket, key, file));
+    return ObjectInfo.of(copies.copy(find(source), bucket, key, file));
   }
 }

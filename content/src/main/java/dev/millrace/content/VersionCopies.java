@@ -22,6 +22,7 @@ import dev.millrace.net.Catalog;
 import dev.millrace.net.VolumeLeases;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,10 @@ import org.slf4j.LoggerFactory;
 final class VersionCopies {
   private static final Logger LOG = LoggerFactory.getLogger(VersionCopies.class);
 
+  /// A transfer waits for a reader's buffer while it holds a writer's. Many at once could hold all.
+  private static final int TRANSFERS = 2;
+
+  private final Semaphore transfers = new Semaphore(TRANSFERS, true);
   private final Catalog catalog;
   private final ContentStore content;
   private final VolumeLeases leases;
@@ -101,6 +106,7 @@ final class VersionCopies {
   private Content transfer(Stored source, WriteOrder order) {
     ContentReader reader = content.open(source);
     ContentWriter writer = content.write(order);
+    transfers.acquireUninterruptibly();
     try {
       byte[] block = new byte[Limits.FRAME_BYTES];
       for (long at = 0; at < source.sizeBytes(); at += block.length) {
@@ -110,6 +116,7 @@ final class VersionCopies {
       }
       return writer.finish(true).content();
     } finally {
+      transfers.release();
       writer.abort();
     }
   }

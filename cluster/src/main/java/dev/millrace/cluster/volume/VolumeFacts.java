@@ -83,7 +83,7 @@ record VolumeFacts(Volume row, Optional<Count> count, Demand demand) {
     for (Site member : sites.members(row)) {
       if (member.lost() || member.presence() == Site.Presence.AWAY) {
         reason = member.obstacle();
-      } else if (lacking(member) == 0) {
+      } else if (lacking(member) <= nowhere()) {
         good.add(member);
       }
     }
