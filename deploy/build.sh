@@ -150,6 +150,7 @@ train_cluster() {
   if [ ! -e "$cluster_aot" ]; then
     echo "Preparing quick starts for clusters …" >&2
     training=$built/training.$$
+    rm -rf "$built"/training.[0-9]*
     mkdir -p "$training"
     training_sample 400 > "$training/sample"
     (
