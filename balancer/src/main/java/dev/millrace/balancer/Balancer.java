@@ -10,6 +10,7 @@ import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
+import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.content.ContentStore;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.Job;
@@ -76,8 +77,8 @@ public final class Balancer implements Jobs, AutoCloseable {
     this.programs = programs;
     this.ids = ids;
     this.admission = new JobAdmission(catalog, programs);
-    this.reuse = new Reuse(catalog);
-    this.partial = new PartialReuse(catalog);
+    this.reuse = new Reuse(catalog, store);
+    this.partial = new PartialReuse(catalog, store);
     this.origins = new Origins(catalog);
     this.node = worker.node();
     this.live = new LiveJobs(catalog, store, worker, ids, clock);

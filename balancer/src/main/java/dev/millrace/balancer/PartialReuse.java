@@ -4,6 +4,8 @@ import dev.millrace.balancer.JobAdmission.Admitted;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.content.ContentStore;
+import dev.millrace.model.Bucket;
 import dev.millrace.model.Content;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobSpec;
@@ -26,9 +28,11 @@ import java.util.function.Function;
 /// Finds an earlier job from whose answer a job can take parts over. Thread-safe.
 final class PartialReuse {
   private final Catalog catalog;
+  private final ContentStore store;
 
-  PartialReuse(Catalog catalog) {
+  PartialReuse(Catalog catalog, ContentStore store) {
     this.catalog = catalog;
+    this.store = store;
   }
 
   /// What is taken over.
@@ -66,12 +70,17 @@ final class PartialReuse {
               job.layout(),
               job.call(),
               cut);
-      if (taken.inputBytes() > most) {
+      if (taken.inputBytes() > most && hasAllCopies(job, earlier)) {
         most = taken.inputBytes();
         best = Optional.of(found(job, earlier, taken));
       }
     }
     return best;
+  }
+
+  private boolean hasAllCopies(Admitted job, Kin earlier) {
+    Bucket target = catalog.query(new CatalogQuery.GetBucket(job.spec().outputBucket()));
+    return store.hasAllCopies(earlier.answer().stored().content(), target.policy());
   }
 
   /// What a job was, with its inputs; absent when it was removed.

@@ -2,6 +2,8 @@ package dev.millrace.balancer;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.content.ContentStore;
+import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
@@ -9,6 +11,7 @@ import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobVersions;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.RecordedResult;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogCommand.ReuseResult;
@@ -18,29 +21,59 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Answers a job from the recorded result of an earlier one. It costs a look-up and one entry of
-/// the catalog's log, however many inputs there are. Thread-safe.
+/// Answers a job from the recorded result of an earlier one. It costs a few look-ups and one entry
+/// of the catalog's log, however many inputs there are. Thread-safe.
 final class Reuse {
   private static final Logger LOG = LoggerFactory.getLogger(Reuse.class);
   private static final int ATTEMPTS = 4;
 
   private final Catalog catalog;
+  private final ContentStore store;
 
-  Reuse(Catalog catalog) {
+  Reuse(Catalog catalog, ContentStore store) {
     this.catalog = catalog;
+    this.store = store;
   }
 
   /// The job `id`, which has succeeded; absent when it has to be run.
   ///
   /// @param bucket with `key`, where the answer is published again
   Optional<JobProgress> answer(JobId id, Sha256 result, BucketName bucket, ObjectKey key) {
-    if (catalog.query(new CatalogQuery.FindResult(result)).isEmpty()) {
+    if (catalog
+        .query(new CatalogQuery.FindResult(result))
+        .filter(found -> suits(found, bucket))
+        .isEmpty()) {
       return Optional.empty();
     }
     Optional<Job> job = execute(new ReuseResult(result, id, JobVersions.answer(id), bucket, key));
     job.ifPresent(given ->
         LOG.info("event=job-reused job={} from={}", given.id(), given.reusedFrom().orElseThrow()));
     return job.map(given -> JobViews.recorded(given, sizeBytes(given)));
+  }
+
+  /// An answer with too few copies for its new bucket is computed again. Many files are not counted
+  /// one by one: they must have been written under the same policy, and a missing copy must be
+  /// allowed.
+  private boolean suits(RecordedResult recorded, BucketName bucket) {
+    Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
+    try {
+      return switch (recorded.answer()) {
+        case RecordedResult.One(ObjectRef ref) ->
+            catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
+                && store.hasAllCopies(version.stored().content(), target.policy());
+        case RecordedResult.Many _ -> {
+          BucketName first =
+              catalog.query(new CatalogQuery.GetJob(recorded.job())).spec().outputBucket();
+          yield !target.fullWrites()
+              && catalog.query(new CatalogQuery.GetBucket(first)).policy().equals(target.policy());
+        }
+      };
+    } catch (MillraceException e) {
+      if (e.code().kind() != ErrorCode.Kind.USER) {
+        throw e;
+      }
+      return false; // It was removed since.
+    }
   }
 
   /// Executed again it gives the same job, so a lost reply is no harm.

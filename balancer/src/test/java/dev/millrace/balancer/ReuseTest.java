@@ -98,6 +98,17 @@ final class ReuseTest {
   }
 
   @Test
+  void anAnswerWithTooFewCopiesIsWrittenAgain() {
+    JobRequest request = JobHouse.request("grep one", house.put("in", "one two three\n"));
+    run(request);
+    int chunks = house.store.chunks().size();
+    house.store.loseCopies();
+
+    assertComputed(run(request));
+    assertThat(house.store.chunks()).hasSizeGreaterThan(chunks);
+  }
+
+  @Test
   void itCostsNoLookAtTheInputs() {
     List<ObjectRef> inputs = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
@@ -109,7 +120,7 @@ final class ReuseTest {
     int commands = house.catalog.executed().size();
     JobProgress again = house.jobs().submit(request);
     assertThat(again.job().reusedFrom()).isPresent();
-    assertThat(house.catalog.asked().size() - before).isLessThan(5);
+    assertThat(house.catalog.asked().size() - before).isLessThan(7);
     assertThat(house.catalog.executed()).hasSize(commands + 1);
     assertThat(house.catalog.query(new CatalogQuery.GetJob(again.job().id())).spec().inputs())
         .isEmpty();

@@ -1,6 +1,7 @@
 package dev.millrace.content;
 
 import dev.millrace.model.Content;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
@@ -20,6 +21,11 @@ public interface ContentStore {
 
   /// Begins to write one piece of a version.
   ContentWriter write(WriteOrder order);
+
+  /// Whether content has all the copies that a policy asks for. Only a cluster counts copies.
+  default boolean hasAllCopies(Content content, StoragePolicy policy) {
+    return true;
+  }
 
   /// Frees content that no command will name, because its commit was refused. Must not be called
   /// while the outcome of the commit is unknown. What can't be freed now is swept later.

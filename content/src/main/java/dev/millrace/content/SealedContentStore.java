@@ -5,6 +5,8 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.model.Content;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
@@ -116,6 +118,12 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
         order.md5(),
         keys.unwrap(order.dataKey()),
         new ChunksUnderWay(places(order), members));
+  }
+
+  @Override
+  public boolean hasAllCopies(Content content, StoragePolicy policy) {
+    return !(content instanceof Content.Chunked(Manifest manifest))
+        || placing.leases().shortfall(policy, VersionCopies.volumes(manifest)).isEmpty();
   }
 
   ChunkPlaces places(WriteOrder order) {

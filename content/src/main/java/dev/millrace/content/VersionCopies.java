@@ -71,7 +71,7 @@ final class VersionCopies {
     return copy;
   }
 
-  private static Set<VolumeId> volumes(Manifest manifest) {
+  static Set<VolumeId> volumes(Manifest manifest) {
     return manifest.extents().stream()
         .map(extent -> extent.chunk().volume())
         .collect(Collectors.toSet());

@@ -11,10 +11,12 @@ import dev.millrace.base.Text;
 import dev.millrace.content.ContentReader;
 import dev.millrace.content.ContentStore;
 import dev.millrace.content.ContentWriter;
+import dev.millrace.content.ContentWriter.Written;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
 import dev.millrace.model.Extent;
 import dev.millrace.model.Manifest;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
@@ -36,6 +38,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Content in memory, not sealed: what is read must be asked for with the key it was written with.
 /// Thread-safe. Reads can be told to fail.
 public final class MemoryContentStore implements ContentStore {
+  private volatile boolean allCopies = true;
+
   private static final class Chunk {
     private final WrappedKey key;
     private final byte[] bytes;
@@ -64,6 +68,16 @@ public final class MemoryContentStore implements ContentStore {
   /// Chunks that are there.
   public List<ChunkId> chunks() {
     return chunks.keySet().stream().sorted().toList();
+  }
+
+  /// From now on all content has too few copies.
+  public void loseCopies() {
+    allCopies = false;
+  }
+
+  @Override
+  public boolean hasAllCopies(Content content, StoragePolicy policy) {
+    return allCopies;
   }
 
   @Override
