@@ -93,7 +93,17 @@ public final class LoopDisk implements AutoCloseable {
     long free = Files.getFileStore(folder).getUsableSpace();
     long taken = free - Math.max(leftBytes, FOR_THE_FILE_SYSTEM_BYTES);
     if (taken > 0) {
-      run("fallocate", "-l", Long.toString(taken), filler().toString());
+      try {
+        run("fallocate", "-l", Long.toString(taken), filler().toString());
+      } catch (IOException e) {
+        Files.deleteIfExists(filler());
+        if (Files.getFileStore(folder).getUsableSpace() >= free) {
+          throw e;
+        }
+        // A running node has taken space meanwhile, for example for its reserve.
+        fill(leftBytes);
+        return;
+      }
     }
     if (leftBytes == 0) {
       takeTheRest();
