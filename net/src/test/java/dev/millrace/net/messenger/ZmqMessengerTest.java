@@ -1,6 +1,5 @@
 package dev.millrace.net.messenger;
 
-//imports
 import static dev.millrace.net.messenger.Cluster.LONG;
 import static dev.millrace.net.messenger.Cluster.loopback;
 import static dev.millrace.net.messenger.Cluster.message;
@@ -312,8 +311,12 @@ final class ZmqMessengerTest {
   /// Another process holds them, because both ends together would use up the limit of open files.
   @Test
   void tenThousandSilentConnectionsAtOnceDoNotKeepAGoodOneOut() throws Exception {
-    String script = "ulimit -n 10100 && for _ in {1..10000}; do exec {fd}<>/dev/tcp/127.0.0.1/$0 || exit; done; echo held; read";
-    Process holder = new ProcessBuilder("bash", "-c", script, Integer.toString(port)).redirectErrorStream(true).start();
+    String script =
+        "ulimit -n 10100 && for _ in {1..10000}; do exec {fd}<>/dev/tcp/127.0.0.1/$0 || exit; done; echo held; read";
+    Process holder =
+        new ProcessBuilder("bash", "-c", script, Integer.toString(port))
+            .redirectErrorStream(true)
+            .start();
     try {
       assertThat(holder.inputReader().readLine()).isEqualTo("held");
       askUntilConnected(cluster.connected(node, 0, master, port));
