@@ -80,7 +80,7 @@ public final class Balancer implements Jobs, AutoCloseable {
     this.reuse = new Reuse(catalog, store);
     this.partial = new PartialReuse(catalog, store);
     this.origins = new Origins(catalog);
-    this.node = worker.node();
+    this.node = worker.offer().node();
     this.live = new LiveJobs(catalog, store, worker, ids, clock);
   }
 

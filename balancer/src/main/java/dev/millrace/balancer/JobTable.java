@@ -132,7 +132,7 @@ final class JobTable {
       }
       LiveJob live = next.get();
       Piece piece = live.run.next(now).orElseThrow();
-      TaskOrder order = live.order(new AttemptId(++lastAttempt), piece);
+      TaskOrder order = live.order(new AttemptId(0, ++lastAttempt), piece);
       orders.add(order);
       attempts.put(order.attempt(), new Attempt(live, piece, order.tried().number()));
       takenPlaces++;

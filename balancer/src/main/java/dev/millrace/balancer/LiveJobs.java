@@ -14,6 +14,7 @@ import dev.millrace.model.JobProgress;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
+import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Worker;
 import dev.millrace.program.InputLayout;
@@ -52,7 +53,8 @@ final class LiveJobs implements AutoCloseable {
     this.store = store;
     this.worker = worker;
     this.clock = clock;
-    this.table = new JobTable(worker.node(), worker.slots(), worker.places(), clock.nanoTime());
+    WorkerOffer offer = worker.offer();
+    this.table = new JobTable(offer.node(), offer.slots(), offer.places(), clock.nanoTime());
     worker.reportTo(this::report);
   }
 

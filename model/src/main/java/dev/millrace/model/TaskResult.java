@@ -10,6 +10,7 @@ import java.util.Map;
 /// @param output its sealed part of the stage's output; without extents when it wrote nothing
 /// @param counters the figures that the program returned, by name
 /// @param state a value for the step that combines the results, for example the state of a digest
+/// @param slot of its worker in which it computed last, from 1; 0 when that is not known
 public record TaskResult(
     TaskId id,
     long inputOffset,
@@ -18,7 +19,21 @@ public record TaskResult(
     Map<String, Long> counters,
     Bytes state,
     NodeId node,
-    long elapsedMillis) {
+    long elapsedMillis,
+    int slot) {
+  /// A result whose slot is not known.
+  public TaskResult(
+      TaskId id,
+      long inputOffset,
+      long inputBytes,
+      Manifest output,
+      Map<String, Long> counters,
+      Bytes state,
+      NodeId node,
+      long elapsedMillis) {
+    this(id, inputOffset, inputBytes, output, counters, state, node, elapsedMillis, 0);
+  }
+
   public TaskResult {
     counters = Map.copyOf(counters);
   }

@@ -1,29 +1,25 @@
 package dev.millrace.net;
 
-import dev.millrace.model.NodeId;
+import dev.millrace.model.JobId;
 import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
+import dev.millrace.model.task.WorkerOffer;
 import java.util.List;
 import java.util.function.Consumer;
 
 /// Runs tasks, wherever it is. Orders, reports and states are values: the worker makes of the
-/// program that an order names what there is to do. Thread-safe; no call waits for a task.
+/// program that an order names what there is to do. Thread-safe; no call waits for a task, and a
+/// call waits for the network only where that is said.
 ///
 /// An attempt that was taken ends with one report, [TaskReport.Finished] or [TaskReport.Failed].
+/// The worker keeps a result until it is released, so that another balancer can adopt it.
 public interface Worker extends AutoCloseable {
-  /// The node whose slots these are.
-  NodeId node();
-
-  /// How many tasks compute at once.
-  int slots();
-
-  /// How many tasks may have begun and not left their slot; those beyond [#slots] take turns with
-  /// the others, by their jobs' priorities and by what their jobs have used. More wait for a place,
-  /// in the order in which they were taken.
-  int places();
+  /// What it can take now. Tasks beyond its places wait, in the order in which they were taken.
+  WorkerOffer offer();
 
   /// Names who is told of all attempts from now on, in place of the one before. Reports come from
   /// the worker's threads, those of one attempt in order.
@@ -38,6 +34,20 @@ public interface Worker extends AutoCloseable {
 
   /// The attempts that are under way.
   List<TaskStatus> status();
+
+  /// Forgets results and leaves their chunks alone, because they are recorded or may be.
+  void release(List<AttemptId> attempts);
+
+  /// Forgets results and frees their chunks. An attempt that is under way is cancelled, and what it
+  /// may still finish is freed too. The results must never have been sent to the catalog.
+  void discard(List<AttemptId> attempts);
+
+  /// Cancels the attempts of a job that has ended, and forgets its results and its keys.
+  void endJob(JobId job);
+
+  /// The results that it keeps, and the attempts under way that were not cancelled. An attempt can
+  /// be listed with its result and be reported as well.
+  List<HeldAttempt> held();
 
   /// Cancels what runs and waits for it to stop.
   @Override

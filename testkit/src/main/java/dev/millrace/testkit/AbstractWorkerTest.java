@@ -52,6 +52,9 @@ import org.junit.jupiter.api.Timeout;
 /// What every [Worker] does, wherever it runs. Its programs are shell commands, which each has.
 @Timeout(60)
 public abstract class AbstractWorkerTest {
+  /// Of the balancer that the test stands for.
+  protected static final long EPOCH = 7;
+
   private static final WrappedKey KEY = new WrappedKey(1, Bytes.EMPTY);
   private static final BucketName BUCKET = new BucketName("inputs");
   private static final JobId JOB = new JobId(new Id128(3, 4));
@@ -121,7 +124,7 @@ public abstract class AbstractWorkerTest {
   private TaskOrder order(JobProgram job, TaskId task, List<InputPart> parts) {
     lastAttempt++;
     return new TaskOrder(
-        new AttemptId(lastAttempt),
+        new AttemptId(EPOCH, lastAttempt),
         job,
         task,
         Try.FIRST,
@@ -187,7 +190,7 @@ public abstract class AbstractWorkerTest {
     assertThat(result.id()).isEqualTo(order.task());
     assertThat(result.inputOffset()).isEqualTo(700);
     assertThat(result.inputBytes()).isEqualTo(4);
-    assertThat(result.node()).isEqualTo(house.worker().node());
+    assertThat(result.node()).isEqualTo(house.worker().offer().node());
     assertThat(house.worker().status()).isEmpty();
   }
 
@@ -260,8 +263,9 @@ public abstract class AbstractWorkerTest {
   }
 
   private void awaitRead(TaskOrder order) {
-    TaskStatus read = new TaskStatus(order.attempt(), order.inputBytes());
-    while (!house.worker().status().contains(read)) {
+    while (house.worker().status().stream()
+        .noneMatch(status ->
+            status.attempt().equals(order.attempt()) && status.bytesRead() == order.inputBytes())) {
       Thread.onSpinWait();
     }
   }
@@ -274,12 +278,14 @@ public abstract class AbstractWorkerTest {
     start(second);
     awaitRead(first);
     awaitRead(second);
-    house.worker().cancel(new AttemptId(99));
+    house.worker().cancel(new AttemptId(EPOCH, 99));
     house.worker().cancel(first.attempt());
     TaskReport.Failed failed = (TaskReport.Failed) reports.take();
     assertThat(failed.attempt()).isEqualTo(first.attempt());
     assertThat(failed.code()).isEqualTo(ErrorCode.CANCELLED);
-    assertThat(house.worker().status()).containsExactly(new TaskStatus(second.attempt(), 2));
+    assertThat(house.worker().status())
+        .extracting(TaskStatus::attempt)
+        .containsExactly(second.attempt());
   }
 
   @Test
@@ -297,7 +303,7 @@ public abstract class AbstractWorkerTest {
   @Test
   void closingStopsAllTasksAndNoneIsTakenAfterIt() {
     List<TaskOrder> orders = new ArrayList<>();
-    for (int i = 0; i < house.worker().places(); i++) {
+    for (int i = 0; i < house.worker().offer().places(); i++) {
       orders.add(endless());
       start(orders.getLast());
     }

@@ -10,6 +10,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
+import dev.millrace.model.task.TaskStatus;
 import dev.millrace.net.Catalog;
 import dev.millrace.program.Call;
 import dev.millrace.program.Companion;
@@ -74,9 +75,16 @@ final class LocalAttempt implements Runnable {
     pipeline.abandon();
   }
 
-  /// Bytes of its piece that it has read so far.
-  long bytesRead() {
-    return bytesRead;
+  boolean cancelled() {
+    return cancelled;
+  }
+
+  TaskOrder order() {
+    return order;
+  }
+
+  TaskStatus status() {
+    return new TaskStatus(order.attempt(), bytesRead, pipeline.slot());
   }
 
   void bytesRead(long bytes) {
@@ -227,7 +235,8 @@ final class LocalAttempt implements Runnable {
         computed.counters(),
         part.state(),
         parts.node(),
-        computed.elapsedMillis());
+        computed.elapsedMillis(),
+        pipeline.slot());
   }
 
   private MillraceException failure(ErrorCode code, Throwable cause) {

@@ -4,20 +4,24 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.Waits;
 import dev.millrace.content.ContentStore;
+import dev.millrace.model.Content;
+import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
+import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Worker;
 import dev.millrace.worker.executable.LocalPrograms;
 import dev.millrace.worker.slice.CpuTime;
 import dev.millrace.worker.slice.SliceGate;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -44,7 +48,7 @@ public final class LocalWorker implements Worker {
   private final JobsHere jobs;
   private final LocalAttempt.Parts parts;
   private final ThreadPoolExecutor threads;
-  private final Map<AttemptId, LocalAttempt> underWay = new ConcurrentHashMap<>();
+  private final Attempts attempts = new Attempts();
   private volatile Consumer<TaskReport> balancer = _ -> {};
 
   /// @param catalog has inputs that orders only name, and takes what tasks write to standard error
@@ -85,23 +89,15 @@ public final class LocalWorker implements Worker {
   }
 
   @Override
-  public int slots() {
-    return slots;
-  }
-
-  @Override
-  public int places() {
-    return slots * PLACES_PER_SLOT;
+  public WorkerOffer offer() {
+    NodeId node = parts.node();
+    return new WorkerOffer(
+        node, node, slots, slots * PLACES_PER_SLOT, Equipment.UNKNOWN, Long.MAX_VALUE);
   }
 
   /// How many tasks wait for a slot now.
   int waiting() {
     return parts.gate().waiting();
-  }
-
-  @Override
-  public NodeId node() {
-    return parts.node();
   }
 
   @Override
@@ -112,14 +108,14 @@ public final class LocalWorker implements Worker {
   @Override
   public Acknowledgement start(TaskOrder order) {
     LocalAttempt attempt = new LocalAttempt(order, jobs.enter(order.job()), this::report, parts);
-    if (underWay.putIfAbsent(order.attempt(), attempt) != null) {
+    if (!attempts.begin(attempt)) {
       jobs.leave(order.job().job());
       return Acknowledgement.TAKEN;
     }
     try {
       threads.execute(attempt);
     } catch (RejectedExecutionException _) {
-      underWay.remove(order.attempt());
+      attempts.fail(order.attempt());
       jobs.leave(order.job().job());
       return Acknowledgement.CLOSED;
     }
@@ -129,34 +125,72 @@ public final class LocalWorker implements Worker {
   private void report(TaskOrder order, TaskReport report) {
     switch (report) {
       case TaskReport.LeftSlot _ -> balancer.accept(report);
-      case TaskReport.Finished _, TaskReport.Failed _ -> {
-        underWay.remove(order.attempt());
-        // The job stays while the balancer may send its next task.
-        balancer.accept(report);
-        jobs.leave(order.job().job());
+      case TaskReport.Finished finished -> end(order, keep(order, finished));
+      case TaskReport.Failed _ -> {
+        attempts.fail(order.attempt());
+        end(order, report);
       }
+    }
+  }
+
+  private TaskReport keep(TaskOrder order, TaskReport.Finished finished) {
+    if (attempts.finish(order, finished.result())) {
+      return finished;
+    }
+    free(HeldAttempt.of(order, Optional.of(finished.result())));
+    return TaskReport.Failed.cancelled(order.attempt(), order.task());
+  }
+
+  private void end(TaskOrder order, TaskReport report) {
+    // The job stays while the balancer may send its next task.
+    balancer.accept(report);
+    jobs.leave(order.job().job());
+  }
+
+  /// Freeing waits for disks or for the network, so the caller doesn't wait for it.
+  private void free(HeldAttempt held) {
+    Content output = new Content.Chunked(held.result().orElseThrow().output());
+    try {
+      threads.execute(() -> parts.store().discard(output));
+    } catch (RejectedExecutionException _) {
+      // The worker is closing. The chunks are swept as orphans.
     }
   }
 
   @Override
   public void cancel(AttemptId id) {
-    LocalAttempt attempt = underWay.get(id);
-    if (attempt != null) {
-      attempt.cancel();
-    }
+    attempts.cancel(id);
   }
 
   @Override
   public List<TaskStatus> status() {
-    return underWay.entrySet().stream()
-        .map(entry -> new TaskStatus(entry.getKey(), entry.getValue().bytesRead()))
-        .toList();
+    return attempts.underWay().stream().map(LocalAttempt::status).toList();
+  }
+
+  @Override
+  public void release(List<AttemptId> recorded) {
+    recorded.forEach(attempts::release);
+  }
+
+  @Override
+  public void discard(List<AttemptId> refused) {
+    refused.forEach(id -> attempts.abandon(id).ifPresent(this::free));
+  }
+
+  @Override
+  public void endJob(JobId job) {
+    attempts.abandon(job);
+  }
+
+  @Override
+  public List<HeldAttempt> held() {
+    return attempts.held();
   }
 
   @Override
   public void close() {
     threads.shutdown();
-    underWay.values().forEach(LocalAttempt::cancel);
+    attempts.underWay().forEach(LocalAttempt::cancel);
     // Tasks have to end before their files do.
     Waits.uninterrupted(() -> threads.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS));
     tools.close();

@@ -132,7 +132,7 @@ final class TestWorker implements AutoCloseable {
   TaskOrder order(
       JobProgram job, TaskId task, Try tried, Piece piece, List<InputPart> parts, boolean last) {
     return new TaskOrder(
-        new AttemptId(lastAttempt.incrementAndGet()),
+        new AttemptId(0, lastAttempt.incrementAndGet()),
         job,
         task,
         tried,

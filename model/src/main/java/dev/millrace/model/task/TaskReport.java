@@ -1,6 +1,7 @@
 package dev.millrace.model.task;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 
 /// What a worker tells of an attempt.
@@ -21,5 +22,10 @@ public sealed interface TaskReport {
   /// @param message `what: why: what to do`
   /// @param log the end of what the program wrote to standard error
   record Failed(AttemptId attempt, ErrorCode code, String message, String log)
-      implements TaskReport {}
+      implements TaskReport {
+    public static Failed cancelled(AttemptId attempt, TaskId task) {
+      String message = "task " + task + ": it was cancelled: submit the job again";
+      return new Failed(attempt, ErrorCode.CANCELLED, message, "");
+    }
+  }
 }

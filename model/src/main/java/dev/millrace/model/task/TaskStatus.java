@@ -3,4 +3,5 @@ package dev.millrace.model.task;
 /// How far an attempt has come.
 ///
 /// @param bytesRead of its piece
-public record TaskStatus(AttemptId attempt, long bytesRead) {}
+/// @param slot in which it computed last, from 1; 0 while it waits for its first one
+public record TaskStatus(AttemptId attempt, long bytesRead, int slot) {}

@@ -324,6 +324,7 @@ public final class RowCodec {
         .setNode(NounCodec.write(task.node().value()))
         .setElapsedMillis(task.elapsedMillis())
         .setStage(task.stage())
+        .setSlot(task.slot())
         .build();
   }
 
@@ -344,7 +345,8 @@ public final class RowCodec {
         row.getCountersMap(),
         NounCodec.read(row.getState()),
         new NodeId(NounCodec.read(row.getNode())),
-        row.getElapsedMillis());
+        row.getElapsedMillis(),
+        row.getSlot());
   }
 
   /// The chunks that an input of a job keeps. A chunk occurs once for each extent.

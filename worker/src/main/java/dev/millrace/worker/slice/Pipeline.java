@@ -27,6 +27,9 @@ public final class Pipeline {
   /// Of the pipeline's thread, like what follows; present from [#enter] to the end.
   SliceQueue.@Nullable Entry entry;
 
+  /// Written by the gate.
+  volatile int slot;
+
   private final SliceGate gate;
   private @Nullable Thread owner;
   private @Nullable Companion companion;
@@ -124,6 +127,11 @@ public final class Pipeline {
   /// For how long it has waited for slots in all.
   public long waitedNanos() {
     return waitedNanos;
+  }
+
+  /// The slot that it has or had last, from 1; 0 before its first one. Any thread may ask.
+  public int slot() {
+    return slot;
   }
 
   /// Processor time since this was last asked, of the thread and its companion; absent when

@@ -234,7 +234,9 @@ public final class SliceGate {
   @GuardedBy("lock")
   private void changed(long now) {
     for (SliceQueue.Entry entry : queue.grant(now)) {
-      Objects.requireNonNull(pipelines.get(entry)).changed.signal();
+      Pipeline granted = Objects.requireNonNull(pipelines.get(entry));
+      granted.slot = entry.slot();
+      granted.changed.signal();
     }
     queue.plan(now);
     contended = queue.contended();

@@ -4,6 +4,7 @@ import dev.millrace.base.Check;
 import dev.millrace.model.JobId;
 import dev.millrace.model.Priority;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,6 +67,7 @@ final class SliceQueue {
     private final JobAccount account;
     private final long arrival;
     private State state = State.WAITING;
+    private int slot;
     private boolean cameBack;
     private boolean asked; // to give way, at lookNanos
     private long sliceNanos; // when its quantum began
@@ -80,6 +82,11 @@ final class SliceQueue {
 
     State state() {
       return state;
+    }
+
+    /// The slot that it has or had last, from 1.
+    int slot() {
+      return slot;
     }
 
     /// The level of its job.
@@ -106,6 +113,7 @@ final class SliceQueue {
   private final JobAccounts accounts;
   private final Comparator<Entry> order;
   private final List<Entry> entries = new ArrayList<>();
+  private final BitSet taken = new BitSet();
   private int waiting;
   private int running;
   private int late;
@@ -311,6 +319,11 @@ final class SliceQueue {
     JobAccount account = entry.account;
     if (entry.state == State.RUNNING) {
       entry.heldNanos += now - entry.heldFromNanos;
+      taken.clear(entry.slot);
+    }
+    if (to == State.RUNNING) {
+      entry.slot = taken.nextClearBit(1);
+      taken.set(entry.slot);
     }
     if (to == State.WAITING) {
       accounts.want(account);
@@ -341,6 +354,7 @@ final class SliceQueue {
     Check.that(running <= slots, "%d of %d slots", running, slots);
     Check.that(count(State.WAITING) == waiting, "%d waiting", waiting);
     Check.that(count(State.RUNNING) == running, "%d running", running);
+    Check.that(taken.cardinality() == running && taken.length() <= slots + 1, "slots %s", taken);
     Check.that(count(State.LATE) == late, "%d late", late);
     Check.that(count(State.GONE) == 0, "one that ended is still there");
     Map<JobAccount, List<Entry>> byJob = new LinkedHashMap<>();

@@ -1,0 +1,29 @@
+package dev.millrace.model.task;
+
+import dev.millrace.model.JobId;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.TaskResult;
+import java.util.Optional;
+
+/// An attempt that a worker runs, or whose result it keeps because no balancer has released it.
+///
+/// @param inputOffset first byte of its piece in what its stage reads
+/// @param inputBytes length of its piece
+/// @param result absent while it is under way
+public record HeldAttempt(
+    AttemptId attempt,
+    JobId job,
+    TaskId task,
+    long inputOffset,
+    long inputBytes,
+    Optional<TaskResult> result) {
+  public static HeldAttempt of(TaskOrder order, Optional<TaskResult> result) {
+    return new HeldAttempt(
+        order.attempt(),
+        order.job().job(),
+        order.task(),
+        order.inputOffset(),
+        order.inputBytes(),
+        result);
+  }
+}

@@ -1,0 +1,42 @@
+package dev.millrace.model.task;
+
+import dev.millrace.base.Check;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Equipment;
+
+/// What a worker can take.
+///
+/// @param node names the worker, also in its results
+/// @param host the member that reads and writes for it: the worker's own node, or the gateway of a
+///   foreign worker
+/// @param slots how many tasks compute at once
+/// @param places how many tasks may have begun and not left their slot. Those beyond `slots` take
+///   turns with the others. A worker with 0 places gets no new task, and ends those that it has.
+/// @param scratchBytes free on the disk where its programs write
+public record WorkerOffer(
+    NodeId node, NodeId host, int slots, int places, Equipment equipment, long scratchBytes) {
+  /// The most slots and the most places of a worker.
+  public static final int PLACES = 1 << 14;
+
+  public WorkerOffer {
+    Check.that(
+        slots > 0 && slots <= PLACES && places >= 0 && places <= PLACES && scratchBytes >= 0,
+        "%d slots, %d places, %d bytes of scratch",
+        slots,
+        places,
+        scratchBytes);
+  }
+
+  public boolean foreign() {
+    return !node.equals(host);
+  }
+
+  public WorkerOffer hostedBy(NodeId member) {
+    return new WorkerOffer(node, member, slots, places, equipment, scratchBytes);
+  }
+
+  /// The offer of the same worker while its node is drained.
+  public WorkerOffer withoutPlaces() {
+    return new WorkerOffer(node, host, slots, 0, equipment, scratchBytes);
+  }
+}

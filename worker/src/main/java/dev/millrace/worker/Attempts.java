@@ -1,0 +1,127 @@
+package dev.millrace.worker;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ByteUnits;
+import dev.millrace.model.JobId;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.HeldAttempt;
+import dev.millrace.model.task.TaskOrder;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+
+/// The attempts of a worker: those under way, and those whose results it keeps. Thread-safe.
+final class Attempts {
+  /// The memory for kept results. Beyond it the oldest are forgotten. That only means that a new
+  /// balancer would order their tasks again.
+  static final long KEPT_BYTES = 16 * ByteUnits.MIB;
+
+  private static final int RESULT_BYTES = 512;
+  private static final int ENTRY_BYTES = 64;
+
+  @GuardedBy("this")
+  private final Map<AttemptId, LocalAttempt> underWay = new HashMap<>();
+
+  /// Attempts under way whose results no one wants.
+  @GuardedBy("this")
+  private final Set<AttemptId> unwanted = new HashSet<>();
+
+  @GuardedBy("this")
+  private final SequencedMap<AttemptId, HeldAttempt> kept = new LinkedHashMap<>();
+
+  @GuardedBy("this")
+  private long keptBytes;
+
+  /// Returns false when it is under way already.
+  synchronized boolean begin(LocalAttempt attempt) {
+    return underWay.putIfAbsent(attempt.order().attempt(), attempt) == null;
+  }
+
+  /// Ends an attempt without a result.
+  synchronized void fail(AttemptId id) {
+    underWay.remove(id);
+    unwanted.remove(id);
+  }
+
+  /// Ends an attempt and keeps its result.
+  ///
+  /// @return false when the result is not wanted, and therefore not kept
+  synchronized boolean finish(TaskOrder order, TaskResult result) {
+    underWay.remove(order.attempt());
+    if (unwanted.remove(order.attempt())) {
+      return false;
+    }
+    release(order.attempt());
+    kept.put(order.attempt(), HeldAttempt.of(order, Optional.of(result)));
+    keptBytes += weight(result);
+    while (keptBytes > KEPT_BYTES) {
+      release(kept.firstEntry().getKey());
+    }
+    return true;
+  }
+
+  /// Forgets a kept result, and returns it.
+  synchronized Optional<HeldAttempt> release(AttemptId id) {
+    HeldAttempt held = kept.remove(id);
+    if (held != null) {
+      keptBytes -= weight(held.result().orElseThrow());
+    }
+    return Optional.ofNullable(held);
+  }
+
+  /// As [#release], and an attempt that is under way stops and will have no result.
+  synchronized Optional<HeldAttempt> abandon(AttemptId id) {
+    if (underWay.containsKey(id)) {
+      unwanted.add(id);
+      cancel(id);
+    }
+    return release(id);
+  }
+
+  synchronized void abandon(JobId job) {
+    for (LocalAttempt attempt : underWay.values()) {
+      if (attempt.order().job().job().equals(job)) {
+        abandon(attempt.order().attempt());
+      }
+    }
+    for (HeldAttempt held : List.copyOf(kept.values())) {
+      if (held.job().equals(job)) {
+        release(held.attempt());
+      }
+    }
+  }
+
+  synchronized void cancel(AttemptId id) {
+    LocalAttempt attempt = underWay.get(id);
+    if (attempt != null) {
+      attempt.cancel();
+    }
+  }
+
+  synchronized List<LocalAttempt> underWay() {
+    return List.copyOf(underWay.values());
+  }
+
+  /// The kept results, and the attempts under way that were not cancelled.
+  synchronized List<HeldAttempt> held() {
+    List<HeldAttempt> held = new ArrayList<>(kept.values());
+    for (LocalAttempt attempt : underWay.values()) {
+      if (!attempt.cancelled()) {
+        held.add(HeldAttempt.of(attempt.order(), Optional.empty()));
+      }
+    }
+    return held;
+  }
+
+  private static long weight(TaskResult result) {
+    long entries = (long) result.output().extents().size() + result.counters().size();
+    return RESULT_BYTES + entries * ENTRY_BYTES + result.state().length();
+  }
+}
