@@ -14,7 +14,7 @@ import java.util.Set;
 
 /// Makes, lists and revokes the tokens with which nodes join a cluster.
 final class TokenCommand implements Command {
-  private static final String ROLES = "storage,gateway,worker";
+  private static final String ROLES = "storage,gateway,balancer,worker";
   private static final String LIFE = "1h";
 
   @Override

@@ -16,8 +16,8 @@ public interface CatalogMaster extends AutoCloseable {
   /// same; where the result is a volume, a job, or a version that was copied or published, it is as
   /// it is now.
   ///
-  /// Fails as [Catalog#execute]. A failure of kind USER is the command's own, and its outcome; any
-  /// other says what became of this call, not of earlier ones with the same id. NO_SUCH_SESSION
+  /// Fails as [Catalog#execute]. A failure of kind USER, or STALE_EPOCH, is the command's outcome;
+  /// any other says what became of this call, not of earlier ones with the same id. NO_SUCH_SESSION
   /// when the catalog has forgotten the session, or what became of this command. NOT_LEADER when
   /// another master leads, or none: then this call executed nothing, and [#leader] may know more.
   ///
@@ -36,6 +36,8 @@ public interface CatalogMaster extends AutoCloseable {
   /// Whether a failure is the outcome of the request itself, and so also of its earlier attempts. A
   /// master that is too old for a request says nothing about those.
   static boolean isOutcome(MillraceException failure) {
-    return failure.code().kind() == ErrorCode.Kind.USER && failure.code() != ErrorCode.HOME_VERSION;
+    return failure.code() == ErrorCode.STALE_EPOCH
+        || (failure.code().kind() == ErrorCode.Kind.USER
+            && failure.code() != ErrorCode.HOME_VERSION);
   }
 }

@@ -8,6 +8,7 @@ import dev.millrace.catalog.raft.ReplicatedCatalog;
 import dev.millrace.catalog.raft.Replication;
 import dev.millrace.client.Admin.KeyRotation;
 import dev.millrace.client.Jobs;
+import dev.millrace.cluster.lease.BalancerDesk;
 import dev.millrace.cluster.lease.MonitorDesk;
 import dev.millrace.cluster.member.NodeKeeper;
 import dev.millrace.cluster.volume.RepairSettings;
@@ -118,7 +119,7 @@ final class MasterRole implements AutoCloseable {
     }
   }
 
-  /// Members, keys, volumes and monitors.
+  /// Members, keys, volumes, monitors and balancers.
   private LeaderAdmin keepCluster(Term term, Closing duties) {
     ClusterConfig config = basis.config().cluster();
     Membership membership = network.membership();
@@ -144,8 +145,16 @@ final class MasterRole implements AutoCloseable {
             procedures,
             clock));
     MonitorDesk monitors = duties.add(new MonitorDesk(term, membership, procedures, clock));
+    BalancerDesk balancers =
+        duties.add(new BalancerDesk(term, raft.voters()::format, membership, procedures, clock));
     return new LeaderAdmin(
-        term, nodes, nodes, volumes, raft.voters(), monitors, () -> List.of(KEEP_KEYS));
+        term,
+        nodes,
+        nodes,
+        volumes,
+        raft.voters(),
+        new LeaderAdmin.Desks(monitors, balancers),
+        () -> List.of(KEEP_KEYS));
   }
 
   /// Copies of the catalog, and the removal of old results.

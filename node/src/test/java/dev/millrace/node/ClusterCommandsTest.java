@@ -9,6 +9,7 @@ import dev.millrace.cli.Terminal;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.cluster.lease.BalancerDesk;
 import dev.millrace.cluster.lease.MonitorDesk;
 import dev.millrace.gateway.ApiConfig;
 import dev.millrace.gateway.ApiServer;
@@ -27,6 +28,7 @@ import dev.millrace.node.home.RunningNode;
 import dev.millrace.testkit.LoopbackCluster;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryTerm;
+import dev.millrace.wire.FeatureFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -79,6 +81,10 @@ final class ClusterCommandsTest {
     duties = new ScriptedLeader(cluster.members(), first.view());
     MonitorDesk monitors =
         closing.add(new MonitorDesk(term, first.view(), first.procedures(), Clock.system()));
+    BalancerDesk balancers =
+        closing.add(
+            new BalancerDesk(
+                term, FeatureFormat::newest, first.view(), first.procedures(), Clock.system()));
     leader =
         new LeaderAdmin(
             term,
@@ -86,7 +92,7 @@ final class ClusterCommandsTest {
             new ScriptedLeader.Tokens(),
             duties,
             duties,
-            monitors,
+            new LeaderAdmin.Desks(monitors, balancers),
             () -> duties.problems);
     apis.getFirst().lead(store.jobs(), leader);
     cluster.members().lead(first.id());

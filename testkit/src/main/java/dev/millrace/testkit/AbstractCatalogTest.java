@@ -44,6 +44,7 @@ import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.model.cluster.Lease;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.CatalogMaster;
 import dev.millrace.net.Pages;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -146,6 +147,21 @@ public abstract class AbstractCatalogTest {
             catalog.execute(new CatalogCommand.SetRegistry(0, new StoredRegistry(1, Bytes.EMPTY))))
         .hasMessageContaining("has changed");
     assertThat(catalog.query(new CatalogQuery.GetRegistry())).isEqualTo(first);
+  }
+
+  @Test
+  void commandsOfAnotherBalancerEpochAreRefusedAndCounted() {
+    catalog.execute(
+        new CatalogCommand.SetLease(
+            new Lease(Lease.BALANCER, 2, Optional.of("primary"), Duration.ZERO)));
+    var create = new CatalogCommand.CreateBucket(new BucketName("fenced"), StoragePolicy.AUTO);
+    assertFails(
+        ErrorCode.STALE_EPOCH, () -> catalog.execute(new CatalogCommand.Fenced<>(1, create)));
+    assertFails(
+        ErrorCode.STALE_EPOCH, () -> catalog.execute(new CatalogCommand.Fenced<>(3, create)));
+    assertThat(catalog.execute(new CatalogCommand.Fenced<>(2, create)).name())
+        .isEqualTo(create.name());
+    assertThat(catalog.query(new CatalogQuery.CountStaleCommands())).isEqualTo(2);
   }
 
   @Test
@@ -398,7 +414,7 @@ public abstract class AbstractCatalogTest {
     try {
       assertThat(call.get()).isNotNull();
     } catch (MillraceException e) {
-      assertThat(e.code().kind()).as("%s", e.getMessage()).isEqualTo(ErrorCode.Kind.USER);
+      assertThat(CatalogMaster.isOutcome(e)).as("%s", e.getMessage()).isTrue();
     }
   }
 }

@@ -59,6 +59,9 @@ public final class MemoryCatalog implements Catalog {
   private int repliesToLose;
 
   @GuardedBy("this")
+  private int staleCommands;
+
+  @GuardedBy("this")
   private StoredRegistry registry = StoredRegistry.NONE;
 
   @GuardedBy("this")
@@ -190,6 +193,14 @@ public final class MemoryCatalog implements Catalog {
         leases.merge(lease.name(), lease, (old, _) -> old.epoch() < lease.epoch() ? lease : old);
         yield Done.DONE;
       }
+      case CatalogCommand.Fenced<?> c -> {
+        Lease lease = leases.get(Lease.BALANCER);
+        if (lease == null || lease.epoch() != c.epoch()) {
+          staleCommands++;
+          throw MemoryObjects.failure(ErrorCode.STALE_EPOCH, "a balancer: it is not the primary");
+        }
+        yield decide(c.command(), now);
+      }
       case CatalogCommand.SetRegistry c -> {
         registry.require(c.expectedRevision());
         registry = c.next();
@@ -250,6 +261,7 @@ public final class MemoryCatalog implements Catalog {
         }
         yield Set.copyOf(known);
       }
+      case CatalogQuery.CountStaleCommands _ -> staleCommands;
       case CatalogQuery.ListLeases _ -> List.copyOf(leases.values());
       case CatalogQuery.GetRegistry _ -> registry;
       case CatalogQuery.GetJob q -> jobs.get(q.id());

@@ -107,6 +107,8 @@ public final class RandomCalls {
         new CatalogCommand.RetryJob(nouns.jobId()),
         new CatalogCommand.ForgetJob(nouns.jobId()),
         new CatalogCommand.SetLease(lease()),
+        new CatalogCommand.Fenced<>(
+            1L + nouns.smallNatural(), new CatalogCommand.ForgetJob(nouns.jobId())),
         new CatalogCommand.ImportVersion(
             nouns.bucketName(), nouns.key(), nouns.versionId(), nouns.natural(), nouns.stored()),
         new CatalogCommand.Touch(nouns.maybe(nouns::text)));
@@ -153,6 +155,7 @@ public final class RandomCalls {
         new CatalogQuery.ListGarbage(nouns.maybe(nouns::chunk), limit()),
         new CatalogQuery.KnownChunks(nouns.some(4, nouns::chunk)),
         new CatalogQuery.ListLeases(),
+        new CatalogQuery.CountStaleCommands(),
         new CatalogQuery.GetJob(nouns.jobId()),
         new CatalogQuery.ListJobs(nouns.maybe(nouns::jobId), limit()),
         new CatalogQuery.GetTasks(nouns.jobId(), nouns.maybe(nouns::taskId)),
@@ -193,6 +196,7 @@ public final class RandomCalls {
           case CatalogCommand.SetRegistry _ -> Done.DONE;
           case CatalogCommand.CondemnChunks _ -> new HashSet<>(nouns.some(4, nouns::chunk));
           case CatalogCommand.RewrapKeys _ -> nouns.smallNatural();
+          case CatalogCommand.Fenced<R> fenced -> answer(fenced.command());
           case CatalogCommand.SetLease _ -> Done.DONE;
           case CatalogCommand.AcceptJob _ -> jobs.job();
           case CatalogCommand.ReuseResult _ -> nouns.maybe(jobs::job);
@@ -237,7 +241,8 @@ public final class RandomCalls {
                       jobs.job().withoutInputs(), nouns.storedVersion(), nouns.parts()));
           case CatalogQuery.JobsInUse _ -> new HashSet<>(nouns.some(4, nouns::jobId));
           case CatalogQuery.VersionsToRewrap _ -> page(nouns::storedVersion);
-          case CatalogQuery.CountSessions _ -> nouns.smallNatural();
+          case CatalogQuery.CountSessions _, CatalogQuery.CountStaleCommands _ ->
+              nouns.smallNatural();
         };
   }
 

@@ -25,10 +25,13 @@ public final class FeatureFormat {
   /// From this format on there are the commands of a cluster.
   public static final int CLUSTER = 6;
 
+  /// From this format on the jobs of a cluster run on all its workers.
+  public static final int JOBS = 7;
+
   private FeatureFormat() {}
 
   /// The highest that this version knows. Older ones are read and executed as they were.
   public static int newest() {
-    return CLUSTER;
+    return JOBS;
   }
 }

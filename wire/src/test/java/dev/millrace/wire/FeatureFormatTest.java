@@ -40,7 +40,7 @@ final class FeatureFormatTest {
 
   @Test
   void theNewestFormatHasItsLayoutsHere() {
-    assertThat(FeatureFormat.newest()).isEqualTo(6);
+    assertThat(FeatureFormat.newest()).isEqualTo(7);
   }
 
   @Test

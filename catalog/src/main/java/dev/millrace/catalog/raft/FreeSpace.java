@@ -235,6 +235,7 @@ final class FreeSpace {
       case CatalogCommand.SetRegistry c -> true; // or no node could start
       case CatalogCommand.EndJob c -> true;
       case CatalogCommand.SetLease c -> true;
+      case CatalogCommand.Fenced<?> c -> freeing(c.command());
       case CatalogCommand.ForgetJob c -> true;
       case CatalogCommand.RetryJob c -> false;
       case CatalogCommand.Touch c -> true;

@@ -5,6 +5,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.cluster.Lease;
 import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,9 +15,9 @@ import java.util.function.Supplier;
 /// the tables; one that has an id is executed once. One thread.
 ///
 /// A command is decided against the tables as the commands before it left them, in the same entry
-/// too ([Overlay]); a refused command changes nothing. The entry's changes and its index are then
-/// written in one step. The same entries on the same tables give the same tables and the same
-/// answers, byte for byte, on every node and every time.
+/// too ([Overlay]); a refused command changes nothing but the count of stale ones. The entry's
+/// changes and its index are then written in one step. The same entries on the same tables give the
+/// same tables and the same answers, byte for byte, on every node and every time.
 public final class CatalogCore {
   private final CatalogTables tables;
 
@@ -101,6 +102,10 @@ public final class CatalogCore {
 
   private static Outcome execute(
       CatalogCommand<?> command, long timeMillis, int format, Overlay overlay, Replay replay) {
+    if (command instanceof CatalogCommand.Fenced<?> fenced
+        && fenced.epoch() != LeaseRows.epoch(overlay, Lease.BALANCER)) {
+      return refuseStale(fenced.epoch(), overlay);
+    }
     List<CatalogRecord> records = new ArrayList<>();
     Outcome outcome =
         outcome(() -> new Decider(overlay, timeMillis, format, records).decide(command));
@@ -108,6 +113,16 @@ public final class CatalogCore {
       records.forEach(replay::replay);
     }
     return outcome;
+  }
+
+  private static Outcome refuseStale(long epoch, Overlay overlay) {
+    Rows.Counter count = Rows.Counter.STALE_COMMANDS;
+    overlay.put(Table.META, count.key(), Keys.number(new Rows(overlay).last(count) + 1));
+    return new Outcome.Refused(
+        ErrorCode.STALE_EPOCH,
+        "balancer of epoch "
+            + epoch
+            + ": it is not the primary any more: see 'millrace balancers'");
   }
 
   /// What a decision gives, or why it refuses.

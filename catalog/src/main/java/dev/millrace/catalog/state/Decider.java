@@ -70,6 +70,7 @@ final class Decider {
       case CatalogCommand.ForgetChunks forget -> forgetChunks(forget);
       case CatalogCommand.CondemnChunks condemn -> condemn(condemn);
       case CatalogCommand.RewrapKeys rewrap -> rewrap(rewrap);
+      case CatalogCommand.Fenced<?> fenced -> decide(fenced.command());
       case CatalogCommand.SetLease set -> LeaseRows.decide(rows.view(), set.lease(), records);
       case CatalogCommand.SetRegistry set -> RegistryRow.decide(rows.view(), set, records);
       case CatalogCommand.AcceptJob accept -> jobs().accept(accept);

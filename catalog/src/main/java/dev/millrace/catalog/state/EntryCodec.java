@@ -57,6 +57,8 @@ public final class EntryCodec {
           CatalogCommand.ChangeVolume _,
           CatalogCommand.SetRegistry _ ->
           FeatureFormat.CLUSTER;
+      case CatalogCommand.Fenced<?> fenced ->
+          Math.max(FeatureFormat.JOBS, formatOf(fenced.command()));
     };
   }
 

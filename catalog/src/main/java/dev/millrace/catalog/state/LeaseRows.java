@@ -13,11 +13,16 @@ final class LeaseRows {
   private LeaseRows() {}
 
   static Done decide(CatalogView view, Lease lease, List<CatalogRecord> records) {
-    byte[] row = view.get(Table.META, key(lease.name()));
-    if (row == null || LeaseCodec.read(row).epoch() < lease.epoch()) {
+    if (epoch(view, lease.name()) < lease.epoch()) {
       records.add(new CatalogRecord.LeaseSet(lease));
     }
     return Done.DONE;
+  }
+
+  /// The epoch of a lease; 0 before its first grant.
+  static long epoch(CatalogView view, String name) {
+    byte[] row = view.get(Table.META, key(name));
+    return row == null ? 0 : LeaseCodec.read(row).epoch();
   }
 
   static void put(Overlay tables, Lease lease) {

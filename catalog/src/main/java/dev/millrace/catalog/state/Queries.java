@@ -51,6 +51,7 @@ public final class Queries {
           case CatalogQuery.ListChunks list ->
               chunks(Table.CHUNKS, Keys.volume(list.volume()), list.after(), Limits.PAGE_ENTRIES);
           case CatalogQuery.KnownChunks known -> known(known.chunks());
+          case CatalogQuery.CountStaleCommands _ -> (int) rows.last(Rows.Counter.STALE_COMMANDS);
           case CatalogQuery.ListLeases _ -> LeaseRows.all(rows.view());
           case CatalogQuery.GetRegistry _ -> RegistryRow.read(rows.view());
           case CatalogQuery.GetJob get -> rows.requireJob(get.id());

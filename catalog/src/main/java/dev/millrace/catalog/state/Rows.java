@@ -48,6 +48,7 @@ final class Rows {
     SESSION,
     /// Marks of chunks that were condemned before this time may have been dropped.
     PARDON,
+    STALE_COMMANDS,
     FORMAT;
 
     byte[] key() {
@@ -56,6 +57,7 @@ final class Rows {
         case VOLUME -> "counter.volume".getBytes(UTF_8);
         case SEQUENCE -> "counter.sequence".getBytes(UTF_8);
         case PARDON -> "counter.pardon".getBytes(UTF_8);
+        case STALE_COMMANDS -> "counter.stale-commands".getBytes(UTF_8);
         case TIME -> "counter.time".getBytes(UTF_8);
         case FORMAT -> "counter.format".getBytes(UTF_8);
         case SESSION -> "counter.session".getBytes(UTF_8);

@@ -38,6 +38,7 @@ record ShortResult(long number, long millis) {
   ///   it has been removed since
   Object of(CatalogCommand<?> command, Rows rows) {
     return switch (command) {
+      case CatalogCommand.Fenced<?> fenced -> of(fenced.command(), rows);
       case CatalogCommand.CreateBucket create ->
           new Bucket(number, create.name(), create.policy(), millis);
       case CatalogCommand.SetBucketPolicy set ->

@@ -8,6 +8,7 @@ import dev.millrace.net.Catalog;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,10 +42,15 @@ final class Leases {
 
   /// Whether the lease has a holder who renewed it in time.
   boolean inForce(String name) {
+    return inForce(name, Duration.ZERO);
+  }
+
+  /// The same for a holder who may be late by `grace`.
+  boolean inForce(String name, Duration grace) {
     Held now = held.get(name);
     return now != null
         && now.lease().holder().isPresent()
-        && clock.nanoTime() - now.renewedNanos() < now.lease().length().toNanos();
+        && clock.nanoTime() - now.renewedNanos() < now.lease().length().plus(grace).toNanos();
   }
 
   /// Renews the lease for its holder, or grants it with a new epoch when it is not in force.
@@ -53,20 +59,30 @@ final class Leases {
   Optional<Lease> acquire(String name, String holder, Duration length) {
     Held now = held.get(name);
     if (now != null && inForce(name)) {
-      if (!now.lease().isHeldBy(holder)) {
-        return Optional.empty();
-      }
-      if (now.recorded()) {
-        note(now.lease(), true);
-        return Optional.of(now.lease());
-      }
+      return now.lease().isHeldBy(holder) ? Optional.of(renew(name)) : Optional.empty();
     }
     return Optional.of(assign(name, Optional.of(holder), length));
   }
 
+  /// Renews an existing lease for its holder, also after it has lapsed.
+  Lease renew(String name) {
+    Held now = Objects.requireNonNull(held.get(name));
+    if (!now.recorded()) {
+      return assign(name, now.lease().holder(), now.lease().length());
+    }
+    note(now.lease(), true);
+    return now.lease();
+  }
+
   /// Changes the holder at once. The present one must be done with its duty.
   Lease assign(String name, Optional<String> holder, Duration length) {
-    Lease lease = new Lease(name, find(name).map(Lease::epoch).orElse(0L) + 1, holder, length);
+    return assign(name, holder, length, 0);
+  }
+
+  /// The same with an epoch that is greater than `floor`.
+  Lease assign(String name, Optional<String> holder, Duration length, long floor) {
+    long last = Math.max(floor, find(name).map(Lease::epoch).orElse(0L));
+    Lease lease = new Lease(name, last + 1, holder, length);
     note(lease, false);
     catalog.execute(new CatalogCommand.SetLease(lease));
     note(lease, true);

@@ -52,6 +52,14 @@ public sealed interface CatalogCommand<R> {
   /// one.
   record SetLease(Lease lease) implements CatalogCommand<Done> {}
 
+  /// A command of the primary balancer. STALE_EPOCH unless the lease [Lease#BALANCER] has this
+  /// epoch. The catalog counts these refusals.
+  record Fenced<R>(long epoch, CatalogCommand<R> command) implements CatalogCommand<R> {
+    public Fenced {
+      Check.that(epoch > 0 && !(command instanceof Fenced), "fence of epoch %d", epoch);
+    }
+  }
+
   /// Changes a bucket's policy. In a cluster, the copies of its stored versions follow in the
   /// background. NO_SUCH_BUCKET.
   record SetBucketPolicy(BucketName name, StoragePolicy policy, boolean fullWrites)

@@ -143,6 +143,9 @@ public sealed interface CatalogQuery<R> {
   /// All leases, by name. There is about one for each machine.
   record ListLeases() implements CatalogQuery<List<Lease>> {}
 
+  /// How many commands were refused because of their epoch ([CatalogCommand.Fenced]).
+  record CountStaleCommands() implements CatalogQuery<Integer> {}
+
   /// How many sessions of commands were opened so far; see [CommandId].
   record CountSessions() implements CatalogQuery<Integer> {}
 

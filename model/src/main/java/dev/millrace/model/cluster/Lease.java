@@ -10,6 +10,9 @@ import java.util.Optional;
 /// @param holder absent when it was given back
 /// @param length it lapses this long after the last renewal
 public record Lease(String name, long epoch, Optional<String> holder, Duration length) {
+  /// The name of the primary balancer's lease.
+  public static final String BALANCER = "balancer";
+
   public boolean isHeldBy(String candidate) {
     return holder.equals(Optional.of(candidate));
   }

@@ -20,6 +20,7 @@ import dev.millrace.wire.peer.Service;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The catalog of a cluster, for any node that may use it. Each call goes to the leading master,
@@ -31,35 +32,53 @@ public final class RemoteCatalog implements Catalog {
   private static final Procedure<byte[], byte[]> CALL =
       new Procedure<>(Service.CATALOG, "call", RAW, RAW);
 
+  private static final Procedure<byte[], byte[]> BALANCER_CALL =
+      new Procedure<>(Service.BALANCERS, "catalog", RAW, RAW);
+
   /// For a query with all its attempts, and for one attempt of a command at its master. A command
   /// line that started a moment before has its failure within 15 s.
   private static final Duration PATIENCE = Duration.ofSeconds(12);
 
   private final ClusterView view;
   private final Peers peers;
+  private final Procedure<byte[], byte[]> procedure;
   private final Masters masters;
   private final CommandSender sender;
   private final AtomicLong commandsServed = new AtomicLong();
   private volatile @Nullable CatalogMaster own;
 
   public RemoteCatalog(ClusterView view, Peers peers, IdSource ids) {
+    this(view, peers, ids, CALL);
+  }
+
+  private RemoteCatalog(
+      ClusterView view, Peers peers, IdSource ids, Procedure<byte[], byte[]> procedure) {
+    this.procedure = procedure;
     this.view = view;
     this.peers = peers;
     this.masters = new Masters();
     this.sender = new CommandSender(masters, Clock.system(), ids);
   }
 
+  /// The catalog for a balancer. Whatever jobs do not need is ACCESS_DENIED.
+  public static RemoteCatalog ofBalancer(ClusterView view, Peers peers, IdSource ids) {
+    return new RemoteCatalog(view, peers, ids, BALANCER_CALL);
+  }
+
   /// Offers this node's master to the other nodes. Calls of this node reach it without bytes.
   public Registration serve(CatalogMaster master, Procedures procedures) {
     own = master;
     return Registration.of(
-        () -> own = null, procedures.serve(CALL, (_, call) -> answer(master, call)));
+        () -> own = null,
+        procedures.serve(CALL, (_, call) -> answer(master, call, _ -> {})),
+        procedures.serve(BALANCER_CALL, (_, call) -> answer(master, call, BalancerRights::check)));
   }
 
   /// Only a refusal by the catalog's rules is an answer. Any other failure is that of the call.
-  private byte[] answer(CatalogMaster master, byte[] bytes) {
+  private byte[] answer(CatalogMaster master, byte[] bytes, Consumer<CallCodec.Call> rights) {
     CallCodec.Call call = CallCodec.readCall(bytes);
     try {
+      rights.accept(call);
       return switch (call) {
         case CallCodec.Call.Execution(CommandId id, CatalogCommand<?> command) ->
             execution(master, id, command);
@@ -152,7 +171,7 @@ public final class RemoteCatalog implements Catalog {
 
     private byte[] send(NodeId master, byte[] call, Duration within) {
       try {
-        return peers.call(master, CALL, call, within);
+        return peers.call(master, procedure, call, within);
       } catch (MillraceException e) {
         // A master with an old map may refuse the caller. That is not the command's outcome, and
         // the refused request may have been the repetition of one that was executed.

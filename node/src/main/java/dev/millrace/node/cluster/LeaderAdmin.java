@@ -6,6 +6,7 @@ import dev.millrace.client.ClusterAdmin;
 import dev.millrace.cluster.Copies;
 import dev.millrace.cluster.JoinTokens;
 import dev.millrace.cluster.Roster;
+import dev.millrace.cluster.lease.BalancerDesk;
 import dev.millrace.cluster.lease.MonitorDesk;
 import dev.millrace.content.LocalFiles;
 import dev.millrace.model.Bucket;
@@ -45,8 +46,12 @@ public final class LeaderAdmin implements ClusterAdmin {
   private final Copies copies;
   private final Voters voters;
   private final MonitorDesk monitors;
+  private final BalancerDesk balancers;
   private final Supplier<List<Problem>> moreProblems;
   private final AtomicBoolean changing = new AtomicBoolean();
+
+  /// The duties that give out leases.
+  public record Desks(MonitorDesk monitors, BalancerDesk balancers) {}
 
   /// @param moreProblems those of the leader's other duties
   public LeaderAdmin(
@@ -55,14 +60,15 @@ public final class LeaderAdmin implements ClusterAdmin {
       JoinTokens tokens,
       Copies copies,
       Voters voters,
-      MonitorDesk monitors,
+      Desks desks,
       Supplier<List<Problem>> moreProblems) {
     this.term = term;
     this.roster = roster;
     this.tokens = tokens;
     this.copies = copies;
     this.voters = voters;
-    this.monitors = monitors;
+    this.monitors = desks.monitors();
+    this.balancers = desks.balancers();
     this.moreProblems = moreProblems;
   }
 
@@ -75,6 +81,7 @@ public final class LeaderAdmin implements ClusterAdmin {
                 roster.problems(),
                 voters.problems(),
                 monitors.problems(),
+                balancers.problems(),
                 moreProblems.get())
             .flatMap(List::stream)
             .sorted(Comparator.comparing(Problem::reminder))

@@ -98,7 +98,7 @@ final class LocalCluster {
             .filter(member -> member.has(Role.MASTER))
             .count();
     for (Path home : others) {
-      Set<Role> roles = EnumSet.of(Role.STORAGE, Role.GATEWAY, Role.WORKER);
+      Set<Role> roles = EnumSet.of(Role.STORAGE, Role.GATEWAY, Role.BALANCER, Role.WORKER);
       if (masters++ < request.masters()) {
         roles.add(Role.MASTER);
       }

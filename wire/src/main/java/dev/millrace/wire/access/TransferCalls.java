@@ -117,7 +117,7 @@ public final class TransferCalls {
 
   public static final Procedure<ShortfallRequest, Optional<Shortfall>> SHORTFALL =
       new Procedure<>(
-          Service.LEASES,
+          Service.MEMBERS,
           "shortfall",
           Codec.of(
               TransferMessages.ShortfallRequest.parser(),

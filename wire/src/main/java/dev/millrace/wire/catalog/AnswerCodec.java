@@ -57,6 +57,7 @@ public final class AnswerCodec {
               CatalogCommand.ImportVersion _,
               CatalogCommand.PublishJob _ ->
               AnswerForm.STORED;
+          case CatalogCommand.Fenced<R> fenced -> form(fenced.command());
           case CatalogCommand.AddDeleteMarker _ -> AnswerForm.MARKER;
           case CatalogCommand.CreateVolume _ -> AnswerForm.VOLUME;
           case CatalogCommand.RewrapKeys _ -> AnswerForm.COUNT;
@@ -102,7 +103,7 @@ public final class AnswerCodec {
           case CatalogQuery.FindKin _ -> AnswerForm.KIN;
           case CatalogQuery.JobsInUse _ -> AnswerForm.JOB_IDS;
           case CatalogQuery.VersionsToRewrap _ -> AnswerForm.VERSIONS;
-          case CatalogQuery.CountSessions _ -> AnswerForm.COUNT;
+          case CatalogQuery.CountSessions _, CatalogQuery.CountStaleCommands _ -> AnswerForm.COUNT;
         };
   }
 }

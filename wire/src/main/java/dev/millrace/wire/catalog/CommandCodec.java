@@ -99,6 +99,9 @@ public final class CommandCodec {
       case CatalogCommand.SetRegistry set -> message.setSetRegistry(message(set));
       case CatalogCommand.CondemnChunks condemn -> message.setCondemnChunks(message(condemn));
       case CatalogCommand.RewrapKeys rewrap -> message.setRewrapKeys(message(rewrap));
+      case CatalogCommand.Fenced<?> fenced -> {
+        return builder(fenced.command()).setBalancerEpoch(fenced.epoch());
+      }
       case CatalogCommand.SetLease set -> message.setSetLease(LeaseCodec.field(set.lease()));
       case CatalogCommand.AcceptJob accept -> {
         Command.AcceptJob.Builder job =
@@ -240,6 +243,12 @@ public final class CommandCodec {
   ///
   /// @throws dev.millrace.base.MillraceException HOME_VERSION
   public static CatalogCommand<?> read(Command message) {
+    CatalogCommand<?> command = unfenced(message);
+    long epoch = message.getBalancerEpoch();
+    return epoch == 0 ? command : new CatalogCommand.Fenced<>(epoch, command);
+  }
+
+  private static CatalogCommand<?> unfenced(Command message) {
     return switch (message.getKindCase()) {
       case CREATE_BUCKET -> {
         Command.CreateBucket create = message.getCreateBucket();

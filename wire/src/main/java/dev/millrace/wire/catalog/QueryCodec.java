@@ -53,6 +53,8 @@ public final class QueryCodec {
                   .setAfter(CallNouns.chunks(list.after().stream().toList())));
       case CatalogQuery.KnownChunks known ->
           message.setKnownChunks(CallNouns.chunks(known.chunks()));
+      case CatalogQuery.CountStaleCommands _ ->
+          message.setCountStaleCommands(Query.CountStaleCommands.getDefaultInstance());
       case CatalogQuery.ListLeases _ ->
           message.setListLeases(Query.ListLeases.getDefaultInstance());
       case CatalogQuery.GetJob get ->
@@ -137,6 +139,7 @@ public final class QueryCodec {
               new VolumeId(message.getListChunks().getVolume()),
               CallNouns.chunks(message.getListChunks().getAfter()).stream().findFirst());
       case KNOWN_CHUNKS -> new CatalogQuery.KnownChunks(CallNouns.chunks(message.getKnownChunks()));
+      case COUNT_STALE_COMMANDS -> new CatalogQuery.CountStaleCommands();
       case LIST_LEASES -> new CatalogQuery.ListLeases();
       case GET_JOB -> new CatalogQuery.GetJob(job(message.getGetJob().getId()));
       case LIST_JOBS ->

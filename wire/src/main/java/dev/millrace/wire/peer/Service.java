@@ -8,6 +8,8 @@ import java.util.Set;
 public enum Service {
   /// Commands and queries of the catalog.
   CATALOG(Port.DATA, false),
+  /// The lease of the primary balancer, and the part of the catalog that jobs need.
+  BALANCERS(Port.DATA, true),
   /// What masters ask each other: terms, read indexes, a seat among the voters, the authorities.
   MASTERS(Port.DATA, false),
   /// The master keys.
@@ -53,6 +55,7 @@ public enum Service {
   public boolean admits(Set<Role> roles) {
     return switch (this) {
       case MEMBERS -> true;
+      case BALANCERS -> roles.contains(Role.MASTER) || roles.contains(Role.BALANCER);
       case CATALOG, KEYS, LEASES, API ->
           roles.contains(Role.MASTER) || roles.contains(Role.GATEWAY);
       case MASTERS, ORDERS, BULK_ORDERS -> roles.contains(Role.MASTER);

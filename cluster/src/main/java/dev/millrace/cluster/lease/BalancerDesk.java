@@ -1,0 +1,257 @@
+package dev.millrace.cluster.lease;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.cluster.BalancerStatus;
+import dev.millrace.model.cluster.BalancerStatus.Post;
+import dev.millrace.model.cluster.Lease;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.Standing;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.Registration;
+import dev.millrace.net.Term;
+import dev.millrace.net.peer.Procedures;
+import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.peer.BalancerCalls;
+import dev.millrace.wire.peer.BalancerCalls.Bid;
+import dev.millrace.wire.peer.BalancerCalls.Verdict;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntSupplier;
+
+/// Grants and renews the lease of the primary balancer during one term. Thread-safe.
+///
+/// The holder keeps its epoch until the lease goes to another candidate. That happens when the
+/// lease has lapsed, or when the holder has no job and the auxiliary is in a better place.
+public final class BalancerDesk implements Registration {
+  static final Duration LEASE = Duration.ofMillis(1500);
+
+  /// How late a holder may be whose process still sends pulses. Its machine is only busy, and a
+  /// takeover would add to the load.
+  static final Duration GRACE = Duration.ofSeconds(5);
+
+  /// A restored catalog may have an older epoch than the workers have seen. So each lineage begins
+  /// its own range.
+  static final long EPOCHS_PER_LINEAGE = 100_000;
+
+  private static final Problem OLD_FORMAT =
+      new Problem(
+          "jobs wait until the upgrade is finished",
+          "upgrade all nodes, then run 'millrace upgrade finish'",
+          true);
+  private static final Problem NO_BALANCER =
+      new Problem(
+          "no balancer answers, so no job runs",
+          "start a node with the role balancer; 'millrace nodes' lists them",
+          true);
+  private static final Problem NO_WORKER =
+      new Problem(
+          "no worker answers, so no job runs",
+          "start a node with the role worker, or join one with 'millrace token --roles worker'",
+          true);
+
+  /// The holder as the lease names it, so that the next leader knows it too.
+  private record Holder(NodeId node, long nonce, long pid, long sinceMillis) {
+    static Holder parse(String text) {
+      String[] fields = text.split("/", -1);
+      return new Holder(
+          NodeId.parse(fields[0]),
+          Long.parseLong(fields[1]),
+          Long.parseLong(fields[2]),
+          Long.parseLong(fields[3]));
+    }
+
+    String text() {
+      return node + "/" + nonce + "/" + pid + "/" + sinceMillis;
+    }
+  }
+
+  private final Term term;
+  private final IntSupplier format;
+  private final ClusterView view;
+  private final Clock clock;
+  private final long epochFloor;
+  private final Registration served;
+
+  @GuardedBy("this")
+  private final Leases leases;
+
+  @GuardedBy("this")
+  private final Succession succession;
+
+  @GuardedBy("this")
+  private Optional<NodeId> lastAuxiliary = Optional.empty();
+
+  @GuardedBy("this")
+  private long auxiliarySinceMillis;
+
+  /// Reads the lease, and begins to answer.
+  ///
+  /// @param format the feature format in force
+  public BalancerDesk(
+      Term term, IntSupplier format, ClusterView view, Procedures procedures, Clock clock) {
+    this.term = term;
+    this.format = format;
+    this.view = view;
+    this.clock = clock;
+    this.epochFloor = Math.max(0, term.lineage() - 1) * EPOCHS_PER_LINEAGE;
+    this.leases = new Leases(term.catalog(), clock);
+    this.succession = new Succession(view.self());
+    this.served =
+        Registration.of(
+            procedures.serve(BalancerCalls.BID, this::answer),
+            procedures.serve(BalancerCalls.PRIMARY, (_, _) -> locate()));
+  }
+
+  private Verdict answer(NodeId caller, Bid bid) {
+    Verdict verdict = decide(caller, bid);
+    if (bid.holds() || verdict.epoch() != 0) {
+      term.confirm();
+    }
+    return verdict;
+  }
+
+  private synchronized Verdict decide(NodeId caller, Bid bid) {
+    succession.heard(caller, bid, clock.nanoTime());
+    Optional<Member> next = auxiliary();
+    if (hasLease(caller, bid)) {
+      if (bid.idle() && next.isPresent() && succession.outranks(next.get(), caller, view.map())) {
+
+        return new Verdict(0, false);
+      }
+      return new Verdict(leases.renew(Lease.BALANCER).epoch(), false);
+    }
+    boolean auxiliary = next.isPresent() && next.get().id().equals(caller);
+    if (auxiliary && primary().isEmpty() && canFence()) {
+      Holder holder = new Holder(caller, bid.nonce(), bid.pid(), clock.currentMillis());
+      Lease granted = leases.assign(Lease.BALANCER, Optional.of(holder.text()), LEASE, epochFloor);
+      return new Verdict(granted.epoch(), false);
+    }
+    return new Verdict(0, auxiliary);
+  }
+
+  /// A master of an older version would execute the commands of every epoch.
+  private boolean canFence() {
+    return format.getAsInt() >= FeatureFormat.JOBS;
+  }
+
+  private synchronized long epoch() {
+    return leases.find(Lease.BALANCER).map(Lease::epoch).orElse(0L);
+  }
+
+  /// The last holder in this lineage, also when its lease has lapsed.
+  private synchronized Optional<Holder> holder() {
+    return leases
+        .find(Lease.BALANCER)
+        .filter(lease -> lease.epoch() > epochFloor)
+        .flatMap(Lease::holder)
+        .map(Holder::parse);
+  }
+
+  private boolean hasLease(NodeId node, Bid bid) {
+    return holder()
+        .filter(holder -> holder.node().equals(node) && holder.nonce() == bid.nonce())
+        .isPresent();
+  }
+
+  private Optional<Holder> primary() {
+    return holder().filter(this::inTime);
+  }
+
+  private synchronized boolean inTime(Holder holder) {
+    boolean pulses =
+        view.map()
+            .member(holder.node())
+            .filter(member -> member.liveness() == Liveness.OPEN)
+            .isPresent();
+    // Another nonce shows that the holder has handed over, or has started again.
+    boolean gaveUp =
+        succession.lastBid(holder.node()).filter(bid -> bid.nonce() != holder.nonce()).isPresent();
+    return !gaveUp && leases.inForce(Lease.BALANCER, pulses ? GRACE : Duration.ZERO);
+  }
+
+  private synchronized Optional<Member> auxiliary() {
+    Optional<Member> next = succession.next(view.map(), this::hasLease, clock.nanoTime());
+    if (!next.map(Member::id).equals(lastAuxiliary)) {
+      lastAuxiliary = next.map(Member::id);
+      auxiliarySinceMillis = clock.currentMillis();
+    }
+    return next;
+  }
+
+  private Optional<NodeId> locate() {
+    if (!canFence()) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "cluster: " + OLD_FORMAT.what() + ": " + OLD_FORMAT.remedy());
+    }
+    return primary().map(Holder::node);
+  }
+
+  /// Checks that a node got this epoch, and that no later one was granted in this term.
+  ///
+  /// @throws MillraceException STALE_EPOCH
+  public synchronized void requirePrimary(NodeId caller, long epoch) {
+    if (epoch != epoch() || !holder().map(Holder::node).equals(Optional.of(caller))) {
+      throw new MillraceException(
+          ErrorCode.STALE_EPOCH,
+          "node "
+              + caller.brief()
+              + ": it is not the primary balancer of epoch "
+              + epoch
+              + ": see 'millrace balancers'");
+    }
+  }
+
+  public BalancerStatus status() {
+    return status(term.catalog().query(new CatalogQuery.CountStaleCommands()));
+  }
+
+  private synchronized BalancerStatus status(long refusedCommands) {
+    long epoch = epoch();
+    Optional<Holder> primary = primary();
+    return new BalancerStatus(
+        primary.map(holder -> new Post(holder.node(), holder.pid(), epoch, holder.sinceMillis())),
+        auxiliary().map(this::auxiliaryPost),
+        refusedCommands,
+        primary.map(Holder::node).flatMap(succession::lastBid).map(Bid::refusedReports).orElse(0L));
+  }
+
+  private synchronized Post auxiliaryPost(Member member) {
+    return new Post(
+        member.id(),
+        succession.lastBid(member.id()).orElseThrow().pid(),
+        epoch(),
+        auxiliarySinceMillis);
+  }
+
+  /// Why no job can run. That endangers no file, so these are reminders.
+  public List<Problem> problems() {
+    List<Problem> problems = new ArrayList<>();
+    if (!canFence()) {
+      problems.add(OLD_FORMAT);
+    } else if (primary().isEmpty() && auxiliary().isEmpty()) {
+      problems.add(NO_BALANCER);
+    }
+    if (view.map().with(Role.WORKER).stream()
+        .noneMatch(member ->
+            member.liveness() != Liveness.LOST && member.standing() == Standing.SERVING)) {
+      problems.add(NO_WORKER);
+    }
+    return problems;
+  }
+
+  @Override
+  public void close() {
+    served.close();
+  }
+}

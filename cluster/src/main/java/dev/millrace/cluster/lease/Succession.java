@@ -1,0 +1,68 @@
+package dev.millrace.cluster.lease;
+
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.Standing;
+import dev.millrace.wire.peer.BalancerCalls.Bid;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+
+/// The nodes that ask for the balancer's lease, and the order in which they get it. Pure; not
+/// thread-safe.
+final class Succession {
+  /// A node that has not asked for this long is no candidate.
+  static final Duration SILENCE = Duration.ofSeconds(3);
+
+  private record Heard(Bid bid, long atNanos) {}
+
+  private final NodeId leader;
+
+  /// In the order of their first bids, which decides between equals.
+  private final Map<NodeId, Heard> candidates = new LinkedHashMap<>();
+
+  Succession(NodeId leader) {
+    this.leader = leader;
+  }
+
+  void heard(NodeId node, Bid bid, long nowNanos) {
+    candidates.put(node, new Heard(bid, nowNanos));
+  }
+
+  Optional<Bid> lastBid(NodeId node) {
+    return Optional.ofNullable(candidates.get(node)).map(Heard::bid);
+  }
+
+  /// The best candidate, leaving out the one that has the lease.
+  Optional<Member> next(ClusterMap map, BiPredicate<NodeId, Bid> hasLease, long nowNanos) {
+    candidates.values().removeIf(heard -> nowNanos - heard.atNanos() >= SILENCE.toNanos());
+    return candidates.entrySet().stream()
+        .filter(entry -> !hasLease.test(entry.getKey(), entry.getValue().bid()))
+        .flatMap(entry -> map.member(entry.getKey()).stream())
+        .min(
+            Comparator.comparing((Member member) -> member.liveness() != Liveness.OPEN)
+                .thenComparing(preference(map)));
+  }
+
+  /// Whether a candidate is in a better place than the holder.
+  boolean outranks(Member candidate, NodeId holder, ClusterMap map) {
+    return candidate.liveness() == Liveness.OPEN
+        && map.member(holder)
+            .filter(other -> preference(map).compare(candidate, other) < 0)
+            .isPresent();
+  }
+
+  private Comparator<Member> preference(ClusterMap map) {
+    String leadersDomain = map.member(leader).map(Member::domain).orElse("");
+    return Comparator.comparing((Member member) -> member.standing() != Standing.SERVING)
+        .thenComparing(member -> member.domain().equals(leadersDomain))
+        .thenComparing(member -> !member.has(Role.BALANCER))
+        .thenComparing(member -> member.id().equals(leader));
+  }
+}

@@ -1,0 +1,19 @@
+package dev.millrace.model.cluster;
+
+import dev.millrace.model.NodeId;
+import java.util.Optional;
+
+/// The balancers of a cluster, as the leading master sees them.
+///
+/// @param primary runs the jobs; absent while no node holds the lease
+/// @param auxiliary takes over when the primary fails
+/// @param refusedCommands commands of former primaries that the catalog has refused
+/// @param refusedReports reports of workers that the present primary has refused
+public record BalancerStatus(
+    Optional<Post> primary, Optional<Post> auxiliary, long refusedCommands, long refusedReports) {
+  /// A node in one of the two posts.
+  ///
+  /// @param epoch of the primary's lease. An auxiliary has that of the primary that it follows
+  /// @param sinceMillis when the node got the post
+  public record Post(NodeId node, long pid, long epoch, long sinceMillis) {}
+}

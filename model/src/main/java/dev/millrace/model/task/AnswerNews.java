@@ -1,0 +1,17 @@
+package dev.millrace.model.task;
+
+import dev.millrace.model.Stored;
+import java.util.List;
+
+/// What a reader of a job's answer can read next.
+public sealed interface AnswerNews {
+  /// Recorded pieces of a job that still runs, in order; none when the next one is not ready.
+  record Pieces(List<Stored> pieces) implements AnswerNews {
+    public Pieces {
+      pieces = List.copyOf(pieces);
+    }
+  }
+
+  /// The published answer. It begins with the pieces that were read before.
+  record Whole(Stored answer) implements AnswerNews {}
+}

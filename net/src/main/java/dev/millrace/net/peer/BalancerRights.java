@@ -1,0 +1,90 @@
+package dev.millrace.net.peer;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.wire.catalog.CallCodec;
+
+/// What a balancer may do in the catalog: it changes only jobs, and only under its epoch. Pure.
+final class BalancerRights {
+  private BalancerRights() {}
+
+  /// @throws MillraceException ACCESS_DENIED
+  static void check(CallCodec.Call call) {
+    boolean allowed =
+        switch (call) {
+          case CallCodec.Call.Execution execution ->
+              execution.command() instanceof CatalogCommand.Fenced<?> fenced
+                  && changesJob(fenced.command());
+          case CallCodec.Call.Question question -> servesJobs(question.query());
+        };
+    if (!allowed) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "catalog: a balancer may not make this call: compare the versions of the nodes");
+    }
+  }
+
+  private static boolean changesJob(CatalogCommand<?> command) {
+    return switch (command) {
+      case CatalogCommand.AcceptJob _,
+          CatalogCommand.ReuseResult _,
+          CatalogCommand.RecordTasks _,
+          CatalogCommand.PublishJob _,
+          CatalogCommand.PublishFiles _,
+          CatalogCommand.EndJob _,
+          CatalogCommand.RetryJob _ ->
+          true;
+      case CatalogCommand.CommitVersion commit -> commit.bucket().equals(BucketName.PIECES);
+      case CatalogCommand.CreateBucket _,
+          CatalogCommand.SetBucketPolicy _,
+          CatalogCommand.DeleteBucket _,
+          CatalogCommand.AddDeleteMarker _,
+          CatalogCommand.DestroyVersion _,
+          CatalogCommand.CopyVersion _,
+          CatalogCommand.ImportVersion _,
+          CatalogCommand.CreateVolume _,
+          CatalogCommand.ChangeVolume _,
+          CatalogCommand.SealVolume _,
+          CatalogCommand.ForgetChunks _,
+          CatalogCommand.CondemnChunks _,
+          CatalogCommand.RewrapKeys _,
+          CatalogCommand.ForgetJob _,
+          CatalogCommand.SetLease _,
+          CatalogCommand.SetRegistry _,
+          CatalogCommand.Fenced<?> _,
+          CatalogCommand.Touch _ ->
+          false;
+    };
+  }
+
+  private static boolean servesJobs(CatalogQuery<?> query) {
+    return switch (query) {
+      // The copies of the catalog hold the cluster's secrets.
+      case CatalogQuery.GetVersion get -> !get.ref().bucket().equals(BucketName.CATALOG);
+      case CatalogQuery.ListObjects list -> !list.request().bucket().equals(BucketName.CATALOG);
+      case CatalogQuery.GetBucket _,
+          CatalogQuery.GetVolume _,
+          CatalogQuery.ListVolumes _,
+          CatalogQuery.GetJob _,
+          CatalogQuery.ListJobs _,
+          CatalogQuery.GetTasks _,
+          CatalogQuery.FindResult _,
+          CatalogQuery.FindKin _,
+          CatalogQuery.CountSessions _ ->
+          true;
+      case CatalogQuery.ListBuckets _,
+          CatalogQuery.ListChunks _,
+          CatalogQuery.ListGarbage _,
+          CatalogQuery.KnownChunks _,
+          CatalogQuery.JobsInUse _,
+          CatalogQuery.VersionsToRewrap _,
+          CatalogQuery.ListLeases _,
+          CatalogQuery.CountStaleCommands _,
+          CatalogQuery.GetRegistry _ ->
+          false;
+    };
+  }
+}
