@@ -16,6 +16,7 @@ import java.util.Optional;
 /// @param stall names a task that has read nothing for a minute
 /// @param outputBytes the bytes at the beginning of the answer that can be read already. For an
 ///   answer that consists of files: all bytes, once they are published
+/// @param spread absent on one machine
 public record JobProgress(
     JobInfo job,
     long revision,
@@ -28,7 +29,55 @@ public record JobProgress(
     long bytesPerSecond,
     Optional<Remaining> remaining,
     Optional<String> stall,
-    long outputBytes) {
+    long outputBytes,
+    Optional<JobSpread> spread) {
+  /// The progress of a job on one machine.
+  public JobProgress(
+      JobInfo job,
+      long revision,
+      int stage,
+      long inputBytesDone,
+      long inputBytesTotal,
+      int piecesDone,
+      int piecesFailed,
+      int piecesTotal,
+      long bytesPerSecond,
+      Optional<Remaining> remaining,
+      Optional<String> stall,
+      long outputBytes) {
+    this(
+        job,
+        revision,
+        stage,
+        inputBytesDone,
+        inputBytesTotal,
+        piecesDone,
+        piecesFailed,
+        piecesTotal,
+        bytesPerSecond,
+        remaining,
+        stall,
+        outputBytes,
+        Optional.empty());
+  }
+
+  public JobProgress with(JobSpread over) {
+    return new JobProgress(
+        job,
+        revision,
+        stage,
+        inputBytesDone,
+        inputBytesTotal,
+        piecesDone,
+        piecesFailed,
+        piecesTotal,
+        bytesPerSecond,
+        remaining,
+        stall,
+        outputBytes,
+        Optional.of(over));
+  }
+
   /// The resources that the machine can't limit for the job's programs, such as `processors`.
   public List<String> notLimited() {
     return job.provenance().map(Provenance::notLimited).orElse(List.of());

@@ -43,6 +43,8 @@ import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.model.cluster.Lease;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.CatalogMaster;
 import dev.millrace.net.Pages;
@@ -372,6 +374,38 @@ public abstract class AbstractCatalogTest {
     catalog.execute(new CatalogCommand.ForgetJob(older.id()));
     assertThat(catalog.query(new CatalogQuery.ListJobs(Optional.empty(), 10)))
         .isEqualTo(new Page<>(List.of(newer), true));
+  }
+
+  @Test
+  void aHistoryGrowsUntilItsJobEndsAndIsForgottenWithIt() {
+    RandomJobs random = new RandomJobs(new RandomNouns(new SplittableRandom(1), 1));
+    JobId other = accepted(List.of()).id();
+    JobId id = accepted(List.of()).id();
+    JobHistory ofOther = random.history();
+    catalog.execute(new CatalogCommand.PublishFiles(other, List.of(), List.of(), ofOther));
+    List<TaskAttempt> attempts = new ArrayList<>();
+    for (int i = 0; i <= JobHistory.PAGE_ATTEMPTS; i++) {
+      attempts.add(random.attempt(2 * i));
+    }
+    catalog.execute(
+        new CatalogCommand.RecordTasks(
+            id, List.of(), new JobHistory(attempts, List.of(random.work()))));
+    attempts.set(1, random.attempt(2));
+    JobHistory last = new JobHistory(List.of(attempts.get(1)), List.of(random.work()));
+    catalog.execute(
+        new CatalogCommand.EndJob(id, JobState.CANCELLED, "it: was: so", List.of(), false, last));
+    catalog.execute(new CatalogCommand.RecordTasks(id, List.of(), random.history()));
+
+    assertThat(catalog.query(new CatalogQuery.GetHistory(id, 0)).attempts())
+        .hasSize(JobHistory.PAGE_ATTEMPTS);
+    assertThat(JobHistory.whole(from -> catalog.query(new CatalogQuery.GetHistory(id, from))))
+        .isEqualTo(new JobHistory(attempts, last.nodes()));
+    assertThat(catalog.query(CatalogQuery.GetHistory.sums(id)))
+        .isEqualTo(new JobHistory(List.of(), last.nodes()));
+
+    catalog.execute(new CatalogCommand.ForgetJob(id));
+    assertThat(catalog.query(new CatalogQuery.GetHistory(id, 0))).isEqualTo(JobHistory.NONE);
+    assertThat(catalog.query(new CatalogQuery.GetHistory(other, 0))).isEqualTo(ofOther);
   }
 
   @Test

@@ -266,6 +266,7 @@ public final class MemoryCatalog implements Catalog {
       case CatalogQuery.GetRegistry _ -> registry;
       case CatalogQuery.GetJob q -> jobs.get(q.id());
       case CatalogQuery.ListJobs q -> jobs.list(q);
+      case CatalogQuery.GetHistory q -> jobs.history(q);
       case CatalogQuery.GetTasks q -> jobs.tasks(q);
       case CatalogQuery.FindResult q -> jobs.usable(q.result());
       case CatalogQuery.FindKin q -> jobs.kin(q);

@@ -27,6 +27,8 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.wire.catalog.ProvenanceCodec;
 import dev.millrace.wire.catalog.RowCodec;
 import java.util.ArrayList;
@@ -53,6 +55,7 @@ final class MemoryJobs {
   private final Map<JobId, Row> rows = new HashMap<>();
   private final Map<Sha256, Result> results = new HashMap<>();
   private final Map<JobId, AnswerParts> parts = new HashMap<>();
+  private final Map<JobId, JobHistory> histories = new HashMap<>();
 
   /// @param job the job that computed the answer
   /// @param answers the newest versions that were returned as this answer
@@ -99,6 +102,7 @@ final class MemoryJobs {
 
   Done record(CatalogCommand.RecordTasks command) {
     Row row = row(command.id());
+    note(row.job(), command.history());
     for (TaskResult result : command.results()) {
       if (row.job().state().ended() || row.tasks().containsKey(result.id())) {
         if (!result.equals(row.tasks().get(result.id()))) {
@@ -132,6 +136,7 @@ final class MemoryJobs {
             now);
     release(row);
     rows.put(job.id(), row.with(job.succeeded(now, command.versionId(), command.nodes())));
+    note(job, command.history());
     command.parts().ifPresent(kept -> keep(job.id(), kept));
     job.provenance()
         .flatMap(Provenance::result)
@@ -303,6 +308,7 @@ final class MemoryJobs {
         row.with(
             job.succeeded(now, new JobFiles(command.files().size(), sizeBytes), command.nodes()));
     rows.put(job.id(), ended);
+    note(job, command.history());
     BucketName bucket = job.spec().outputBucket();
     ObjectKey prefix = job.spec().outputKey();
     List<ObjectRef> files =
@@ -331,6 +337,7 @@ final class MemoryJobs {
     Row ended =
         row.with(row.job().stopped(command.state(), now, command.failure(), command.failures()));
     rows.put(command.id(), ended);
+    note(row.job(), command.history());
     return ended.job();
   }
 
@@ -363,6 +370,7 @@ final class MemoryJobs {
     }
     release(row(id));
     rows.remove(id);
+    histories.remove(id);
     parts.remove(id);
     results.values().removeIf(result -> result.job().equals(id));
     return Done.DONE;
@@ -390,6 +398,20 @@ final class MemoryJobs {
                 query.after().isEmpty() || result.id().compareTo(query.after().get()) > 0),
         Limits.PAGE_ENTRIES,
         result -> RowCodec.message(result).getSerializedSize());
+  }
+
+  private void note(Job job, JobHistory change) {
+    if (!job.state().ended() && !change.isEmpty()) {
+      Map<Integer, TaskAttempt> all = new TreeMap<>();
+      for (JobHistory part : List.of(histories.getOrDefault(job.id(), JobHistory.NONE), change)) {
+        part.attempts().forEach(attempt -> all.put(attempt.index(), attempt));
+      }
+      histories.put(job.id(), new JobHistory(List.copyOf(all.values()), change.nodes()));
+    }
+  }
+
+  JobHistory history(CatalogQuery.GetHistory query) {
+    return histories.getOrDefault(query.id(), JobHistory.NONE).page(query.from());
   }
 
   private Row row(JobId id) {

@@ -90,20 +90,23 @@ public final class RandomCalls {
                 () -> new CatalogCommand.TakeOver(nouns.ref(), nouns.some(3, nouns::taskResult)))),
         new CatalogCommand.ReuseResult(
             nouns.digest(), nouns.jobId(), nouns.versionId(), nouns.bucketName(), nouns.key()),
-        new CatalogCommand.RecordTasks(nouns.jobId(), nouns.some(3, nouns::taskResult)),
+        new CatalogCommand.RecordTasks(
+            nouns.jobId(), nouns.some(3, nouns::taskResult), jobs.history()),
         new CatalogCommand.PublishJob(
             nouns.jobId(),
             nouns.versionId(),
             nouns.stored(),
             nouns.nodes(),
-            nouns.maybe(nouns::parts)),
+            nouns.maybe(nouns::parts),
+            jobs.history()),
         publishFiles(),
         new CatalogCommand.EndJob(
             nouns.jobId(),
             nouns.pick(List.of(JobState.values())),
             nouns.text(),
             nouns.some(3, jobs::failure),
-            random.nextBoolean()),
+            random.nextBoolean(),
+            jobs.history()),
         new CatalogCommand.RetryJob(nouns.jobId()),
         new CatalogCommand.ForgetJob(nouns.jobId()),
         new CatalogCommand.SetLease(lease()),
@@ -131,7 +134,7 @@ public final class RandomCalls {
               new dev.millrace.model.VersionId(new dev.millrace.base.Id128(nouns.any(), i)),
               nouns.stored()));
     }
-    return new CatalogCommand.PublishFiles(nouns.jobId(), files, nouns.nodes());
+    return new CatalogCommand.PublishFiles(nouns.jobId(), files, nouns.nodes(), jobs.history());
   }
 
   /// One query of each kind.
@@ -159,6 +162,7 @@ public final class RandomCalls {
         new CatalogQuery.GetJob(nouns.jobId()),
         new CatalogQuery.ListJobs(nouns.maybe(nouns::jobId), limit()),
         new CatalogQuery.GetTasks(nouns.jobId(), nouns.maybe(nouns::taskId)),
+        new CatalogQuery.GetHistory(nouns.jobId(), nouns.smallNatural()),
         new CatalogQuery.FindResult(nouns.digest()),
         new CatalogQuery.FindKin(nouns.digest(), nouns.maybe(nouns::jobId)),
         new CatalogQuery.JobsInUse(nouns.some(4, nouns::jobId)),
@@ -233,6 +237,7 @@ public final class RandomCalls {
           case CatalogQuery.ListLeases _ -> List.of(lease(), lease());
           case CatalogQuery.GetJob _ -> jobs.job();
           case CatalogQuery.ListJobs _ -> page(() -> jobs.job().withoutInputs());
+          case CatalogQuery.GetHistory _ -> jobs.history();
           case CatalogQuery.GetTasks _ -> page(nouns::taskResult);
           case CatalogQuery.FindResult _ -> nouns.maybe(jobs::result);
           case CatalogQuery.FindKin _ ->

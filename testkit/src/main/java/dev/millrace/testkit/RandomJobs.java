@@ -6,6 +6,7 @@ import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
+import dev.millrace.model.NodeWork;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
@@ -14,6 +15,9 @@ import dev.millrace.model.RecordedResult;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.TaskAttempt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -77,6 +81,38 @@ public final class RandomJobs {
         nouns.pick(List.of(FailureKind.values())),
         nouns.text(),
         nouns.text());
+  }
+
+  public TaskAttempt attempt(int index) {
+    return new TaskAttempt(
+        index,
+        new AttemptId(nouns.smallNatural(), nouns.natural()),
+        nouns.taskId(),
+        nouns.natural(),
+        nouns.natural(),
+        nouns.nodeId(),
+        nouns.smallNatural(),
+        random.nextBoolean(),
+        nouns.natural(),
+        nouns.natural(),
+        nouns.pick(List.of(TaskAttempt.Cause.values())),
+        nouns.pick(List.of(TaskAttempt.Outcome.values())),
+        nouns.text());
+  }
+
+  public NodeWork work() {
+    return new NodeWork(
+        nouns.nodeId(),
+        nouns.smallNatural(),
+        nouns.smallNatural(),
+        nouns.smallNatural(),
+        nouns.natural(),
+        nouns.natural(),
+        nouns.natural());
+  }
+
+  public JobHistory history() {
+    return new JobHistory(List.of(attempt(random.nextInt(9)), attempt(9)), List.of(work()));
   }
 
   public Job job() {

@@ -13,6 +13,7 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.model.Volume;
 import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.model.cluster.Lease;
+import dev.millrace.model.task.JobHistory;
 import java.util.List;
 
 /// What a command decided: a fact that [Replay] writes into the tables. A record and the tables
@@ -63,6 +64,9 @@ sealed interface CatalogRecord {
 
   /// Chunks of a job's input, named until the job ends.
   record InputHeld(JobId id, int input, List<ChunkId> chunks) implements CatalogRecord {}
+
+  /// Attempts of a job are new or have changed.
+  record HistoryChanged(JobId id, JobHistory change) implements CatalogRecord {}
 
   /// A task's result; its chunks are named once more.
   record TaskRecorded(JobId id, TaskResult result) implements CatalogRecord {}

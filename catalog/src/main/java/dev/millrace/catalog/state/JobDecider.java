@@ -22,6 +22,7 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.task.JobHistory;
 import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -36,11 +37,13 @@ final class JobDecider {
   private final long timeMillis;
   private final List<CatalogRecord> records;
   private final boolean recordFiles;
+  private final boolean keepHistories;
 
   /// @param format of the log entry
   JobDecider(
       Decider versions, Rows rows, long timeMillis, int format, List<CatalogRecord> records) {
     this.recordFiles = format >= FeatureFormat.FILES;
+    this.keepHistories = format >= FeatureFormat.JOBS;
     this.versions = versions;
     this.rows = rows;
     this.timeMillis = timeMillis;
@@ -120,9 +123,16 @@ final class JobDecider {
     if (job.state() == JobState.ACCEPTED && !added.isEmpty()) {
       records.add(new CatalogRecord.JobSet(job.running()));
     }
+    keep(job, command.history());
     // Last, when all that this command names is counted.
     records.add(new CatalogRecord.ChunksOffered(offered));
     return Done.DONE;
+  }
+
+  private void keep(Job job, JobHistory change) {
+    if (keepHistories && !job.state().ended() && !change.isEmpty()) {
+      records.add(new CatalogRecord.HistoryChanged(job.id(), change));
+    }
   }
 
   StoredVersion publish(CatalogCommand.PublishJob publish) {
@@ -133,6 +143,7 @@ final class JobDecider {
           new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output()));
     }
     requireGoingOn(job);
+    keep(job, publish.history());
     StoredVersion version =
         versions.addVersion(
             bucket, job.spec().outputKey(), publish.versionId(), timeMillis, publish.stored());
@@ -264,6 +275,7 @@ final class JobDecider {
       return job;
     }
     requireGoingOn(job);
+    keep(job, publish.history());
     versions.addVersions(bucket, publish.files());
     records.add(new CatalogRecord.JobReleased(job.id()));
     long sizeBytes = publish.files().stream().mapToLong(file -> file.stored().sizeBytes()).sum();
@@ -307,6 +319,7 @@ final class JobDecider {
     if (letGo) {
       return job;
     }
+    keep(job, end.history());
     Job ended = job.stopped(end.state(), timeMillis, end.failure(), end.failures());
     records.add(new CatalogRecord.JobSet(ended));
     return ended;

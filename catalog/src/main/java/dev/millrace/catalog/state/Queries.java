@@ -56,6 +56,7 @@ public final class Queries {
           case CatalogQuery.GetRegistry _ -> RegistryRow.read(rows.view());
           case CatalogQuery.GetJob get -> rows.requireJob(get.id());
           case CatalogQuery.ListJobs list -> jobs(list);
+          case CatalogQuery.GetHistory get -> HistoryRows.page(rows.view(), get);
           case CatalogQuery.GetTasks get -> tasks(get);
           case CatalogQuery.FindResult find ->
               rows.result(find.result())

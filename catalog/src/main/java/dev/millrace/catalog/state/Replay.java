@@ -18,6 +18,7 @@ import dev.millrace.model.Provenance;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.task.JobHistory;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.ListingRow;
 import dev.millrace.wire.catalog.ProvenanceCodec;
@@ -110,6 +111,8 @@ final class Replay {
             RowCodec.write(recorded.result()));
         chunks(recorded.result().output()).forEach(this::name);
       }
+      case CatalogRecord.HistoryChanged(JobId id, JobHistory change) ->
+          HistoryRows.put(tables, id, change);
       case CatalogRecord.JobReleased released -> release(released);
     }
   }
@@ -160,6 +163,7 @@ final class Replay {
 
   private void forget(Job job) {
     dropParts(job.id());
+    HistoryRows.remove(tables, job.id());
     tables.remove(Table.JOBS, Keys.job(job.id()));
     job.reusedFrom().ifPresent(origin -> undescend(origin, job.id().value()));
     Optional<Sha256> key = job.provenance().flatMap(Provenance::result);

@@ -30,6 +30,7 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.cluster.Lease;
+import dev.millrace.model.task.JobHistory;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -219,9 +220,17 @@ public sealed interface CatalogCommand<R> {
   /// Records finished tasks, so that another balancer can continue, and counts their chunks. A task
   /// that is already recorded is not replaced, and the chunks of its second result become garbage.
   /// NO_SUCH_JOB.
-  record RecordTasks(JobId id, List<TaskResult> results) implements CatalogCommand<Done> {
+  ///
+  /// @param history replaces the job's sums, and its attempts with the same indexes, unless the job
+  ///   has ended. The commands that end a job carry the last such change
+  record RecordTasks(JobId id, List<TaskResult> results, JobHistory history)
+      implements CatalogCommand<Done> {
     public RecordTasks {
       results = List.copyOf(results);
+    }
+
+    public RecordTasks(JobId id, List<TaskResult> results) {
+      this(id, results, JobHistory.NONE);
     }
   }
 
@@ -235,13 +244,27 @@ public sealed interface CatalogCommand<R> {
   /// @param parts the parts that later jobs can reuse; only those of the newest [#KEPT_KIN] jobs of
   ///   a kin are kept
   record PublishJob(
-      JobId id, VersionId versionId, Stored stored, List<NodeId> nodes, Optional<AnswerParts> parts)
+      JobId id,
+      VersionId versionId,
+      Stored stored,
+      List<NodeId> nodes,
+      Optional<AnswerParts> parts,
+      JobHistory history)
       implements CatalogCommand<StoredVersion> {
     /// The number of jobs in a kin whose parts are kept.
     public static final int KEPT_KIN = 4;
 
     public PublishJob {
       nodes = List.copyOf(nodes);
+    }
+
+    public PublishJob(
+        JobId id,
+        VersionId versionId,
+        Stored stored,
+        List<NodeId> nodes,
+        Optional<AnswerParts> parts) {
+      this(id, versionId, stored, nodes, parts, JobHistory.NONE);
     }
 
     /// An answer without the nodes that computed it.
@@ -255,7 +278,7 @@ public sealed interface CatalogCommand<R> {
   /// recorded. When the command is executed again, it returns the same job.
   ///
   /// @param nodes the nodes that wrote the files
-  record PublishFiles(JobId id, List<PublishedFile> files, List<NodeId> nodes)
+  record PublishFiles(JobId id, List<PublishedFile> files, List<NodeId> nodes, JobHistory history)
       implements CatalogCommand<Job> {
     /// The most files of one job. With names of usual length they take a quarter of the largest log
     /// entry.
@@ -275,6 +298,10 @@ public sealed interface CatalogCommand<R> {
           versions);
     }
 
+    public PublishFiles(JobId id, List<PublishedFile> files, List<NodeId> nodes) {
+      this(id, files, nodes, JobHistory.NONE);
+    }
+
     /// Files without the nodes that wrote them.
     public PublishFiles(JobId id, List<PublishedFile> files) {
       this(id, files, List.of());
@@ -292,11 +319,21 @@ public sealed interface CatalogCommand<R> {
   /// @param keepTasks whether its finished tasks and its inputs are kept for [RetryJob], until it
   ///   is forgotten
   record EndJob(
-      JobId id, JobState state, String failure, List<TaskFailure> failures, boolean keepTasks)
+      JobId id,
+      JobState state,
+      String failure,
+      List<TaskFailure> failures,
+      boolean keepTasks,
+      JobHistory history)
       implements CatalogCommand<Job> {
     public EndJob {
       failures = List.copyOf(failures);
       Check.that(failures.size() <= Job.FAILURES, "%d failures", failures.size());
+    }
+
+    public EndJob(
+        JobId id, JobState state, String failure, List<TaskFailure> failures, boolean keepTasks) {
+      this(id, state, failure, failures, keepTasks, JobHistory.NONE);
     }
 
     public EndJob(JobId id, JobState state, String failure) {
@@ -308,9 +345,9 @@ public sealed interface CatalogCommand<R> {
   /// the job has not failed, or kept no tasks.
   record RetryJob(JobId id) implements CatalogCommand<Job> {}
 
-  /// Deletes the record of an ended job, and its recorded answer. NO_SUCH_JOB; PRECONDITION_FAILED
-  /// when the job has not ended, or when a version or another job still refers to it
-  /// ([CatalogQuery.JobsInUse]).
+  /// Deletes the record of an ended job, its history and its recorded answer. NO_SUCH_JOB;
+  /// PRECONDITION_FAILED when the job has not ended, or when a version or another job still refers
+  /// to it ([CatalogQuery.JobsInUse]).
   record ForgetJob(JobId id) implements CatalogCommand<Done> {}
 
   /// Restores a version whose record was lost. It works like [CommitVersion] without a

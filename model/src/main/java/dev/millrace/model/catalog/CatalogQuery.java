@@ -20,6 +20,7 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.cluster.Lease;
+import dev.millrace.model.task.JobHistory;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -98,6 +99,16 @@ public sealed interface CatalogQuery<R> {
     /// The first page.
     public GetTasks(JobId id) {
       this(id, Optional.empty());
+    }
+  }
+
+  /// A page of a job's history. It is empty for a job that does not exist.
+  ///
+  /// @param from the least index of an attempt
+  record GetHistory(JobId id, int from) implements CatalogQuery<JobHistory> {
+    /// Asks for the sums alone.
+    public static GetHistory sums(JobId id) {
+      return new GetHistory(id, Integer.MAX_VALUE);
     }
   }
 

@@ -71,6 +71,7 @@ final class BalancerRights {
           CatalogQuery.GetJob _,
           CatalogQuery.ListJobs _,
           CatalogQuery.GetTasks _,
+          CatalogQuery.GetHistory _,
           CatalogQuery.FindResult _,
           CatalogQuery.FindKin _,
           CatalogQuery.CountSessions _ ->

@@ -98,6 +98,7 @@ public final class AnswerCodec {
           case CatalogQuery.GetRegistry _ -> AnswerForm.REGISTRY;
           case CatalogQuery.GetJob _ -> AnswerForm.JOB;
           case CatalogQuery.ListJobs _ -> AnswerForm.JOBS;
+          case CatalogQuery.GetHistory _ -> HistoryCodec.form();
           case CatalogQuery.GetTasks _ -> AnswerForm.TASKS;
           case CatalogQuery.FindResult _ -> AnswerForm.RESULT.optional();
           case CatalogQuery.FindKin _ -> AnswerForm.KIN;

@@ -125,7 +125,7 @@ public final class CommandCodec {
         Command.RecordTasks.Builder record =
             Command.RecordTasks.newBuilder().setId(NounCodec.write(tasks.id().value()));
         tasks.results().forEach(task -> record.addResults(RowCodec.message(task)));
-        message.setRecordTasks(record);
+        message.setRecordTasks(record.setHistory(HistoryCodec.field(tasks.history())));
       }
       case CatalogCommand.PublishJob publish -> {
         Command.PublishJob.Builder job =
@@ -135,7 +135,7 @@ public final class CommandCodec {
                 .setStored(NounCodec.write(publish.stored()))
                 .addAllNodes(ProvenanceCodec.nodes(publish.nodes()));
         publish.parts().map(ProvenanceCodec::message).ifPresent(job::setParts);
-        message.setPublishJob(job);
+        message.setPublishJob(job.setHistory(HistoryCodec.field(publish.history())));
       }
       case CatalogCommand.PublishFiles publish -> message.setPublishFiles(message(publish));
       case CatalogCommand.EndJob end -> {
@@ -146,7 +146,7 @@ public final class CommandCodec {
                 .setFailure(end.failure())
                 .setKeepTasks(end.keepTasks());
         end.failures().forEach(failure -> ended.addFailures(RowCodec.message(failure)));
-        message.setEndJob(ended);
+        message.setEndJob(ended.setHistory(HistoryCodec.field(end.history())));
       }
       case CatalogCommand.RetryJob retry ->
           message.setRetryJob(
@@ -175,7 +175,7 @@ public final class CommandCodec {
               .setStored(NounCodec.write(file.stored())));
     }
     publish.nodes().forEach(node -> message.addNodes(NounCodec.write(node.value())));
-    return message.build();
+    return message.setHistory(HistoryCodec.field(publish.history())).build();
   }
 
   private static Command.CommitVersion message(CatalogCommand.CommitVersion commit) {
@@ -325,18 +325,9 @@ public final class CommandCodec {
       case RECORD_TASKS ->
           new CatalogCommand.RecordTasks(
               new JobId(NounCodec.read(message.getRecordTasks().getId())),
-              message.getRecordTasks().getResultsList().stream().map(RowCodec::noun).toList());
-      case PUBLISH_JOB -> {
-        Command.PublishJob publish = message.getPublishJob();
-        yield new CatalogCommand.PublishJob(
-            new JobId(NounCodec.read(publish.getId())),
-            new VersionId(NounCodec.read(publish.getVersionId())),
-            NounCodec.read(publish.getStored()),
-            ProvenanceCodec.nodesOf(publish.getNodesList()),
-            publish.hasParts()
-                ? Optional.of(ProvenanceCodec.noun(publish.getParts()))
-                : Optional.empty());
-      }
+              message.getRecordTasks().getResultsList().stream().map(RowCodec::noun).toList(),
+              HistoryCodec.read(message.getRecordTasks().getHistory()));
+      case PUBLISH_JOB -> publishJob(message.getPublishJob());
       case REUSE_RESULT -> {
         Command.ReuseResult reuse = message.getReuseResult();
         yield new CatalogCommand.ReuseResult(
@@ -353,7 +344,8 @@ public final class CommandCodec {
               RowCodec.noun(message.getEndJob().getState()),
               message.getEndJob().getFailure(),
               message.getEndJob().getFailuresList().stream().map(RowCodec::noun).toList(),
-              message.getEndJob().getKeepTasks());
+              message.getEndJob().getKeepTasks(),
+              HistoryCodec.read(message.getEndJob().getHistory()));
       case RETRY_JOB ->
           new CatalogCommand.RetryJob(new JobId(NounCodec.read(message.getRetryJob().getId())));
       case FORGET_JOB ->
@@ -392,6 +384,18 @@ public final class CommandCodec {
         message.getResultsList().stream().map(RowCodec::noun).toList());
   }
 
+  private static CatalogCommand.PublishJob publishJob(Command.PublishJob publish) {
+    return new CatalogCommand.PublishJob(
+        new JobId(NounCodec.read(publish.getId())),
+        new VersionId(NounCodec.read(publish.getVersionId())),
+        NounCodec.read(publish.getStored()),
+        ProvenanceCodec.nodesOf(publish.getNodesList()),
+        publish.hasParts()
+            ? Optional.of(ProvenanceCodec.noun(publish.getParts()))
+            : Optional.empty(),
+        HistoryCodec.read(publish.getHistory()));
+  }
+
   private static CatalogCommand.PublishFiles publishFiles(Command.PublishFiles publish) {
     return new CatalogCommand.PublishFiles(
         new JobId(NounCodec.read(publish.getId())),
@@ -402,7 +406,8 @@ public final class CommandCodec {
                     new VersionId(NounCodec.read(file.getVersionId())),
                     NounCodec.read(file.getStored())))
             .toList(),
-        publish.getNodesList().stream().map(node -> new NodeId(NounCodec.read(node))).toList());
+        publish.getNodesList().stream().map(node -> new NodeId(NounCodec.read(node))).toList(),
+        HistoryCodec.read(publish.getHistory()));
   }
 
   private static CatalogCommand.CommitVersion commit(Command.CommitVersion commit) {

@@ -64,6 +64,9 @@ public final class QueryCodec {
         list.before().ifPresent(job -> jobs.setBefore(id(job)));
         message.setListJobs(jobs);
       }
+      case CatalogQuery.GetHistory get ->
+          message.setGetHistory(
+              Query.GetHistory.newBuilder().setId(id(get.id())).setFrom(get.from()));
       case CatalogQuery.GetTasks get -> {
         Query.GetTasks.Builder tasks = Query.GetTasks.newBuilder().setId(id(get.id()));
         get.after()
@@ -148,6 +151,9 @@ public final class QueryCodec {
                   ? Optional.of(job(message.getListJobs().getBefore()))
                   : Optional.empty(),
               message.getListJobs().getLimit());
+      case GET_HISTORY ->
+          new CatalogQuery.GetHistory(
+              job(message.getGetHistory().getId()), message.getGetHistory().getFrom());
       case GET_TASKS -> {
         Query.GetTasks get = message.getGetTasks();
         yield new CatalogQuery.GetTasks(

@@ -1,0 +1,180 @@
+package dev.millrace.balancer;
+
+import dev.millrace.base.Text;
+import dev.millrace.model.JobSpread;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.NodeWork;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.model.task.TaskAttempt.Cause;
+import dev.millrace.model.task.TaskAttempt.Outcome;
+import dev.millrace.program.Piece;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/// The attempts of one job, for people. Nothing is decided by it. Its changes go to the catalog
+/// with the job's other commands, so the next balancer continues it.
+///
+/// It keeps the first [#USUAL_ATTEMPTS] attempts. Of later ones it keeps the
+/// [unusual][TaskAttempt#unusual] ones, up to [#MOST_ATTEMPTS] in all. The sums count every
+/// attempt.
+///
+/// Not thread-safe. Times are nanoseconds of one monotonic clock.
+final class AttemptLog {
+  static final int USUAL_ATTEMPTS = 2000;
+  static final int MOST_ATTEMPTS = 4000;
+  static final int DETAIL_CHARS = 200;
+
+  private final Map<AttemptId, TaskAttempt> running = new HashMap<>();
+  private final NavigableMap<Integer, TaskAttempt> kept = new TreeMap<>();
+  private final Map<Integer, TaskAttempt> unsaved = new TreeMap<>();
+  private final Map<NodeId, NodeWork> nodes = new TreeMap<>();
+
+  /// Attempts from before [#begin] that left no result.
+  private final List<TaskAttempt> unfinished = new ArrayList<>();
+
+  private int nextIndex;
+  private long beganMillis;
+  private long beganNanos;
+
+  /// Sets the time of day, and continues what the catalog has. Call it before anything else.
+  ///
+  /// @param recorded the results that the catalog has
+  void begin(JobHistory earlier, List<TaskResult> recorded, long nowMillis, long now) {
+    beganMillis = nowMillis;
+    beganNanos = now;
+    nextIndex = earlier.totalAttempts();
+    earlier.nodes().forEach(work -> nodes.put(work.node(), work));
+    Set<TaskId> done = recorded.stream().map(TaskResult::id).collect(Collectors.toSet());
+    for (TaskAttempt attempt : earlier.attempts()) {
+      kept.put(attempt.index(), attempt);
+      if (attempt.outcome() == Outcome.RUNNING
+          || (attempt.outcome() == Outcome.FINISHED && !done.contains(attempt.task()))) {
+        replace(attempt, attempt.with(Outcome.ABANDONED, ""));
+      }
+    }
+    kept.values().stream()
+        .filter(one -> one.outcome() != Outcome.FINISHED)
+        .forEach(unfinished::add);
+    nodes.replaceAll((_, work) -> work.stopped());
+  }
+
+  /// An attempt was ordered or adopted.
+  void started(
+      AttemptId id, TaskId task, Piece piece, NodeId node, boolean local, Cause cause, long now) {
+    if (cause == Cause.ADOPTED && continues(id)) {
+      return;
+    }
+    Cause why = cause == Cause.FIRST && triedBefore(task, piece) ? Cause.RESUMED : cause;
+    add(
+        new TaskAttempt(
+            nextIndex++,
+            id,
+            task,
+            piece.offset(),
+            piece.lengthBytes(),
+            node,
+            TaskAttempt.NO_SLOT,
+            local,
+            millis(now),
+            0,
+            why,
+            Outcome.RUNNING,
+            ""));
+  }
+
+  /// Lets an attempt of an earlier balancer run again, if that balancer has saved it.
+  private boolean continues(AttemptId id) {
+    Optional<TaskAttempt> known = unfinished.stream().filter(one -> one.id().equals(id)).findAny();
+    known.ifPresent(attempt -> {
+      unfinished.remove(attempt);
+      replace(attempt, attempt.with(Outcome.RUNNING, ""));
+    });
+    return known.isPresent();
+  }
+
+  /// Compares bytes, because the rest of a job is cut again when it goes on.
+  private boolean triedBefore(TaskId task, Piece piece) {
+    for (TaskAttempt earlier : unfinished) {
+      if (earlier.task().stage() == task.stage()
+          && earlier.inputOffset() < piece.offset() + piece.lengthBytes()
+          && piece.offset() < earlier.inputOffset() + earlier.inputBytes()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// The worker has named the slot of a running attempt.
+  void slot(AttemptId id, int slot) {
+    TaskAttempt attempt = running.get(id);
+    if (attempt != null && slot > 0 && slot != attempt.slot()) {
+      replace(attempt, attempt.inSlot(slot));
+    }
+  }
+
+  /// Does nothing when the attempt has ended before.
+  void ended(AttemptId id, Outcome outcome, String detail, long now) {
+    TaskAttempt attempt = running.remove(id);
+    if (attempt != null) {
+      replace(
+          attempt, attempt.until(millis(now)).with(outcome, Text.printable(detail, DETAIL_CHARS)));
+    }
+  }
+
+  private void replace(TaskAttempt before, TaskAttempt after) {
+    nodes.computeIfPresent(before.node(), (_, work) -> work.minus(before.work()));
+    add(after);
+  }
+
+  private void add(TaskAttempt attempt) {
+    nodes.merge(attempt.node(), attempt.work(), NodeWork::plus);
+    if (attempt.outcome() == Outcome.RUNNING) {
+      running.put(attempt.id(), attempt);
+    }
+    int index = attempt.index();
+    if (index < USUAL_ATTEMPTS
+        || (attempt.unusual() && (kept.size() < MOST_ATTEMPTS || kept.containsKey(index)))) {
+      kept.put(index, attempt);
+      unsaved.put(index, attempt);
+    }
+  }
+
+  /// What the catalog lacks.
+  JobHistory unsaved() {
+    return new JobHistory(List.copyOf(unsaved.values()), List.copyOf(nodes.values()));
+  }
+
+  /// The catalog has what [#unsaved] returned. An attempt that has changed since stays unsaved.
+  void saved(JobHistory change) {
+    change.attempts().forEach(attempt -> unsaved.remove(attempt.index(), attempt));
+  }
+
+  /// The kept and the running attempts from an index on.
+  JobHistory page(int from, long now) {
+    NavigableMap<Integer, TaskAttempt> all = new TreeMap<>(kept);
+    running.values().forEach(attempt -> all.put(attempt.index(), attempt.until(millis(now))));
+    return new JobHistory(List.copyOf(all.values()), List.copyOf(nodes.values())).page(from);
+  }
+
+  /// @param slots that the job can count on
+  /// @param waiting why the job waits
+  JobSpread spread(int slots, Optional<String> waiting) {
+    return new JobSpread(List.copyOf(nodes.values()), slots, waiting);
+  }
+
+  private long millis(long now) {
+    return beganMillis + TimeUnit.NANOSECONDS.toMillis(now - beganNanos);
+  }
+}

@@ -1,0 +1,67 @@
+package dev.millrace.catalog.state;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.model.JobId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.wire.catalog.HistoryCodec;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The histories of jobs: rows of [Table#META]. The key `history/`, complemented job id has the
+/// sums of the nodes. The same key followed by an index has one attempt.
+final class HistoryRows {
+  private static final byte[] PREFIX = "history/".getBytes(UTF_8);
+
+  private HistoryRows() {}
+
+  static void put(Overlay tables, JobId job, JobHistory change) {
+    tables.put(Table.META, key(job), HistoryCodec.write(new JobHistory(List.of(), change.nodes())));
+    for (TaskAttempt attempt : change.attempts()) {
+      tables.put(
+          Table.META,
+          key(job, attempt.index()),
+          HistoryCodec.write(new JobHistory(List.of(attempt), List.of())));
+    }
+  }
+
+  static JobHistory page(CatalogView view, CatalogQuery.GetHistory query) {
+    byte[] prefix = key(query.id());
+    byte[] sums = view.get(Table.META, prefix);
+    if (sums == null) {
+      return JobHistory.NONE;
+    }
+    List<TaskAttempt> attempts = new ArrayList<>();
+    try (CatalogView.RowCursor rows = view.rows(Table.META)) {
+      for (rows.seek(key(query.id(), query.from()));
+          attempts.size() < JobHistory.PAGE_ATTEMPTS
+              && rows.valid()
+              && Keys.startsWith(rows.key(), prefix);
+          rows.next()) {
+        attempts.addAll(HistoryCodec.read(rows.value()).attempts());
+      }
+    }
+    return new JobHistory(attempts, HistoryCodec.read(sums).nodes());
+  }
+
+  static void remove(Overlay tables, JobId job) {
+    byte[] prefix = key(job);
+    List<byte[]> keys = new ArrayList<>();
+    try (CatalogView.RowCursor rows = tables.rows(Table.META)) {
+      for (rows.seek(prefix); rows.valid() && Keys.startsWith(rows.key(), prefix); rows.next()) {
+        keys.add(rows.key());
+      }
+    }
+    keys.forEach(key -> tables.remove(Table.META, key));
+  }
+
+  private static byte[] key(JobId job) {
+    return Keys.join(PREFIX, Keys.job(job));
+  }
+
+  private static byte[] key(JobId job, int index) {
+    return Keys.join(PREFIX, Keys.ofJob(job, index));
+  }
+}

@@ -1,0 +1,30 @@
+package dev.millrace.model;
+
+import java.util.List;
+import java.util.Optional;
+
+/// How a job is spread over a cluster.
+///
+/// @param nodes those that have had an attempt, by id
+/// @param slots that the job can count on; 0 when it has ended
+/// @param waiting one sentence that says why the job waits
+public record JobSpread(List<NodeWork> nodes, int slots, Optional<String> waiting) {
+  public JobSpread {
+    nodes = List.copyOf(nodes);
+  }
+
+  /// The spread of a job that does not run.
+  public static JobSpread stopped(List<NodeWork> nodes) {
+    return new JobSpread(nodes.stream().map(NodeWork::stopped).toList(), 0, Optional.empty());
+  }
+
+  /// How many nodes run an attempt now.
+  public long busyNodes() {
+    return nodes.stream().filter(node -> node.running() > 0).count();
+  }
+
+  /// The part of the finished input that was processed on a node that holds it, from 0 to 1.
+  public Optional<Double> locality() {
+    return nodes.stream().reduce(NodeWork::plus).flatMap(NodeWork::locality);
+  }
+}

@@ -1,0 +1,68 @@
+package dev.millrace.model.task;
+
+import dev.millrace.model.NodeWork;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+
+/// Some attempts of a job, and the sums of all its attempts. It is a page of the job's history, or
+/// a change to it.
+///
+/// @param attempts by [TaskAttempt#index]
+/// @param nodes by node; they also count the attempts that are not kept
+public record JobHistory(List<TaskAttempt> attempts, List<NodeWork> nodes) {
+  public static final JobHistory NONE = new JobHistory(List.of(), List.of());
+
+  /// The attempts of a page. Only the last page has fewer.
+  public static final int PAGE_ATTEMPTS = 500;
+
+  public JobHistory {
+    attempts = List.copyOf(attempts);
+    nodes = List.copyOf(nodes);
+  }
+
+  /// Reads all pages.
+  ///
+  /// @param pages gives the page that begins at an index
+  public static JobHistory whole(IntFunction<JobHistory> pages) {
+    JobHistory page = pages.apply(0);
+    List<TaskAttempt> all = new ArrayList<>(page.attempts);
+    while (page.next().isPresent()) {
+      page = pages.apply(page.next().orElseThrow());
+      all.addAll(page.attempts);
+    }
+    return new JobHistory(all, page.nodes);
+  }
+
+  /// The page that begins at an index.
+  public JobHistory page(int from) {
+    return new JobHistory(
+        attempts.stream().filter(one -> one.index() >= from).limit(PAGE_ATTEMPTS).toList(), nodes);
+  }
+
+  /// The index at which the page after this one begins.
+  public Optional<Integer> next() {
+    return attempts.size() < PAGE_ATTEMPTS
+        ? Optional.empty()
+        : Optional.of(attempts.getLast().index() + 1);
+  }
+
+  public boolean isEmpty() {
+    return attempts.isEmpty() && nodes.isEmpty();
+  }
+
+  /// How many attempts the job has had.
+  public int totalAttempts() {
+    return nodes.stream().mapToInt(NodeWork::attempts).sum();
+  }
+
+  /// The history after all running attempts have ended in this way.
+  public JobHistory stopped(TaskAttempt.Outcome how) {
+    return new JobHistory(
+        attempts.stream()
+            .map(one -> one.outcome() == TaskAttempt.Outcome.RUNNING ? one.with(how, "") : one)
+            .toList(),
+        nodes.stream().map(NodeWork::stopped).toList());
+  }
+}
