@@ -10,7 +10,6 @@ import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
-import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.content.ContentStore;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.Job;
@@ -26,6 +25,8 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Pages;
 import dev.millrace.net.Worker;
@@ -269,6 +270,14 @@ public final class Balancer implements Jobs, AutoCloseable {
     } else {
       throw new IllegalStateException("bug: job " + id + " published a delete marker");
     }
+  }
+
+  @Override
+  public JobHistory pieces(JobId id, int from) {
+    boolean ended = catalog.query(new CatalogQuery.GetJob(id)).state().ended();
+    return catalog
+        .query(new CatalogQuery.GetHistory(id, from))
+        .stopped(ended ? TaskAttempt.Outcome.CANCELLED : TaskAttempt.Outcome.ABANDONED);
   }
 
   @Override

@@ -42,6 +42,7 @@ final class Commands {
           new Summary(
               "token", "[ls|revoke ID]", "Make a token with which a node joins the cluster"),
           new Summary("masters", "[add|remove NODE]", "List or change the masters of the cluster"),
+          new Summary("balancers", "", "Show the primary and the auxiliary balancer"),
           new Summary("drain", "NODE", "Move all data off a node"),
           new Summary("remove", "NODE", "Take a node out of the cluster"),
           new Summary("local", "N", "Run a cluster of N nodes on this machine"),
@@ -103,6 +104,7 @@ final class Commands {
       case "remove" -> new RemoveNodeCommand();
       case "local" -> new LocalCommand();
       case "monitor" -> new MonitorCommand();
+      case "balancers" -> new BalancersCommand();
       case "monitors" -> new MonitorsCommand();
       case "upgrade" -> new UpgradeCommand();
       case "disks" -> new DisksCommand();

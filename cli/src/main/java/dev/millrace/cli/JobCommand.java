@@ -5,16 +5,23 @@ import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Origin;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Shapes;
+import dev.millrace.cli.show.WorkShapes;
+import dev.millrace.cli.show.WorkText;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
 import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSpread;
 import dev.millrace.model.TaskFailure;
+import dev.millrace.model.task.JobHistory;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Shows one job.
 final class JobCommand implements Command {
@@ -25,7 +32,10 @@ final class JobCommand implements Command {
 
   @Override
   public void define(Syntax syntax) {
-    syntax.flag("Wait until it has ended", "--wait").words("ID", 1, 1, "The job to show");
+    syntax
+        .flag("Wait until it has ended", "--wait")
+        .flag("List every attempt: its node, slot and times, and why it ended", "--pieces")
+        .words("ID", 1, 1, "The job to show");
   }
 
   @Override
@@ -37,11 +47,32 @@ final class JobCommand implements Command {
       session.stop().check();
       progress = jobs.await(id, progress.revision(), POLL);
     }
+    Optional<JobHistory> history =
+        arguments.flag("--pieces")
+            ? Optional.of(JobHistory.whole(from -> jobs.pieces(id, from)))
+            : Optional.empty();
     if (session.json()) {
-      JsonOut.object(
-          session.out(), Shapes.job(progress, jobs.explain(id, Integer.MAX_VALUE).inputs()));
+      Map<String, @Nullable Object> fields =
+          Shapes.job(progress, jobs.explain(id, Integer.MAX_VALUE).inputs());
+      history.ifPresent(whole -> fields.putAll(WorkShapes.history(whole)));
+      JsonOut.object(session.out(), fields);
     } else {
       text(progress, jobs.explain(id, Explanation.SHOWN_INPUTS), session);
+      JobInfo job = progress.job();
+      history.ifPresent(whole -> attempts(whole, job, session));
+    }
+  }
+
+  private static void attempts(JobHistory history, JobInfo job, Session session) {
+    session.out().line("");
+    if (history.isEmpty()) {
+      session.out().line("no attempts are recorded");
+      return;
+    }
+    WorkText.attempts(history.attempts(), job.createdMillis()).print(session.out());
+    int more = history.totalAttempts() - history.attempts().size();
+    if (more > 0) {
+      session.out().line("not kept: " + Printable.count(more, "later attempt"));
     }
   }
 
@@ -74,6 +105,9 @@ final class JobCommand implements Command {
           session, "speed", JobText.speed(progress) + ", left " + JobText.remainingRange(progress));
       progress.stall().ifPresent(stall -> line(session, "stall", stall));
     }
+    progress.spread().flatMap(JobSpread::waiting).ifPresent(why -> line(session, "waiting", why));
+    Optional<JobSpread> begun = progress.spread().filter(spread -> !spread.nodes().isEmpty());
+    begun.ifPresent(spread -> line(session, "workers", WorkText.summary(spread)));
     if (!progress.notLimited().isEmpty()) {
       line(session, "limits", JobText.notLimited(progress) + " not limited: see 'millrace doctor'");
     }
@@ -82,6 +116,10 @@ final class JobCommand implements Command {
     String output = job.spec().outputBucket() + "/" + job.spec().outputKey();
     line(session, "output", job.files().map(files -> files(output, files)).orElse(output));
     job.failure().ifPresent(failure -> line(session, "failure", failure));
+    if (begun.isPresent()) {
+      session.out().line("");
+      WorkText.nodes(begun.get().nodes()).print(session.out());
+    }
     job.failures().forEach(failure -> card(session, failure));
   }
 

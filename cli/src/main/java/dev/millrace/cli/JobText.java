@@ -5,10 +5,14 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.WorkText;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSpread;
 import dev.millrace.model.JobState;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 
 /// Parses ids of jobs, and formats jobs for people.
@@ -47,6 +51,22 @@ final class JobText {
     return progress.notLimited().isEmpty()
         ? pieces(progress)
         : notLimited(progress) + " not limited, " + pieces(progress);
+  }
+
+  /// What the progress line of a job in a cluster says, the most important first.
+  static List<String> facts(JobProgress progress, JobSpread spread) {
+    List<String> facts = new ArrayList<>();
+    spread.waiting().ifPresent(why -> facts.add("waiting: " + why));
+    progress.stall().ifPresent(facts::add);
+    if (progress.remaining().isPresent()) {
+      facts.add(remainingRange(progress) + " left");
+    }
+    facts.add(WorkText.summary(spread));
+    if (progress.bytesPerSecond() > 0) {
+      facts.add(speed(progress));
+    }
+    facts.add(note(progress));
+    return facts;
   }
 
   static String notLimited(JobProgress progress) {

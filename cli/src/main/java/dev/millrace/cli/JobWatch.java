@@ -44,6 +44,7 @@ final class JobWatch implements AutoCloseable {
 
   private void show(JobProgress now) {
     progress.remaining(now.remaining().map(Remaining::millis));
+    now.spread().ifPresent(spread -> progress.facts(JobText.facts(now, spread)));
     progress.at(
         now.inputBytesDone(),
         now.inputBytesTotal(),

@@ -1,6 +1,7 @@
 package dev.millrace.cli;
 
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cli.help.PageText;
@@ -12,6 +13,7 @@ import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
+import dev.millrace.model.JobProgress;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.KeyPattern;
 import dev.millrace.model.KeySelection;
@@ -41,6 +43,7 @@ final class RunCommand implements Command {
     ExecutableOptions.define(syntax);
     SelectionOptions.defineFilter(syntax)
         .flag("Compute the answer again, even if a result is recorded", "--fresh")
+        .flag("Print the id of the job and leave it running; needs a running node", RunWords.DETACH)
         .value("low|normal|high", "How urgent the job is (default: normal)", "--priority")
         .words(
             "[PROGRAM [ARGS]] INPUT…",
@@ -72,7 +75,8 @@ final class RunCommand implements Command {
               session.json(),
               List.of(),
               fresh(arguments, words),
-              filter(arguments, words));
+              filter(arguments, words),
+              arguments.flag(RunWords.DETACH));
       JobOptions options = executable.options().with(priority(arguments, words.priority()));
       executable.program(List.of()); // refuses a wrong program before anything is sent
       run(running, () -> program(executable, session), options, session);
@@ -98,7 +102,8 @@ final class RunCommand implements Command {
             session.json() || sorted.flags().contains("--json"),
             ProgramWords.optionalChoices(instruction),
             fresh(arguments, sorted),
-            filter(arguments, sorted));
+            filter(arguments, sorted),
+            arguments.flag(RunWords.DETACH) || sorted.flags().contains(RunWords.DETACH));
     sorted.arguments().forEach(argument -> Syntax.requireText("argument", argument));
     Program program = new Program.Instruction(instruction.name(), sorted.arguments());
     JobOptions options =
@@ -159,7 +164,8 @@ final class RunCommand implements Command {
       boolean json,
       List<String> choices,
       JobRequest.Reuse reuse,
-      KeyFilter filter) {}
+      KeyFilter filter,
+      boolean detach) {}
 
   private static KeyFilter filter(Arguments arguments, RunWords words) {
     return KeyFilter.of(
@@ -204,7 +210,14 @@ final class RunCommand implements Command {
               running.reuse(),
               inputs.prefixes());
       session.stop().check();
-      follow(jobs, jobs.submit(request).job().id(), sink, words, session, running.json());
+      JobProgress begun = jobs.submit(request);
+      if (!running.detach()) {
+        follow(jobs, begun.job().id(), sink, words, session, running.json());
+      } else if (running.json()) {
+        JsonOut.object(session.out(), Shapes.job(begun));
+      } else {
+        session.out().line(begun.job().id().toString());
+      }
     }
   }
 
@@ -236,7 +249,9 @@ final class RunCommand implements Command {
       throw noInput("");
     }
     boolean toStandardOutput = output.isEmpty() || output.get().equals("-");
-    if (running.json() && toStandardOutput) {
+    if (running.detach()) {
+      checkDetached(output, session);
+    } else if (running.json() && toStandardOutput) {
       throw new UsageException("with --json the answer can't go to standard output: add -o OUT");
     }
     if (words.inputs().stream().filter("-"::equals).count() > 1) {
@@ -249,6 +264,18 @@ final class RunCommand implements Command {
               "'" + Text.printable(input) + "' is input and output: choose another output");
         }
       }
+    }
+  }
+
+  private static void checkDetached(Optional<String> output, Session session) {
+    if (output.isPresent() && !output.get().startsWith(ObjectName.SCHEME)) {
+      throw new UsageException(
+          "with --detach this command does not receive the answer: write -o mr://BUCKET/KEY");
+    }
+    if (!session.millrace().remote()) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "--detach: no node is running, so the job would stop with this command: start one with 'millrace up'");
     }
   }
 
@@ -284,9 +311,22 @@ final class RunCommand implements Command {
     }
   }
 
+  /// Only a person can answer. And a job in this process can't go on, because the terminal sends
+  /// Ctrl-C to its programs, too.
+  private static Terminal.Registration askBeforeCancelling(JobId id, Session session) {
+    if (!session.terminal().surroundings().errIsTerminal() || !session.millrace().remote()) {
+      return () -> {};
+    }
+    return session
+        .terminal()
+        .interrupts()
+        .insteadOfNext(() -> session.interject("cancel job " + id + "? Press Ctrl-C again"));
+  }
+
   private static void follow(
       Jobs jobs, JobId id, RunOutput sink, RunWords words, Session session, boolean json) {
-    try (Terminal.Registration _ = session.terminal().interrupts().on(() -> jobs.cancel(id))) {
+    try (Terminal.Registration _ = session.terminal().interrupts().on(() -> jobs.cancel(id));
+        Terminal.Registration _ = askBeforeCancelling(id, session)) {
       if (session.stop().requested()) {
         jobs.cancel(id);
       }

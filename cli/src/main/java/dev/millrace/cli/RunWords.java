@@ -17,11 +17,13 @@ record RunWords(
     Set<String> flags,
     Map<String, List<String>> values) {
   static final String OUTPUT = "--output";
+  static final String DETACH = "--detach";
   private static final String PRIORITY = "--priority";
   static final Set<String> ONCE = Set.of(OUTPUT, PRIORITY, ExecutableOptions.MOST_OUTPUT);
   private static final Set<String> OFTEN =
       Set.of(SelectionOptions.INCLUDE, SelectionOptions.EXCLUDE);
-  static final Set<String> FLAGS = Set.of("--json", "--progress", "--no-progress", "--fresh");
+  static final Set<String> FLAGS =
+      Set.of("--json", "--progress", "--no-progress", "--fresh", DETACH);
 
   RunWords {
     arguments = List.copyOf(arguments);

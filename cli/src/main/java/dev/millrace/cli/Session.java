@@ -234,6 +234,11 @@ final class Session implements AutoCloseable {
     complain(terminal, text);
   }
 
+  /// The same on a new line, while a progress bar is shown.
+  void interject(String text) {
+    print(terminal, "\n", text);
+  }
+
   /// Says when a new version lacks copies. Each reason is said once, however many files it
   /// concerns.
   void announce(ObjectInfo version) {
@@ -252,7 +257,11 @@ final class Session implements AutoCloseable {
   }
 
   static void complain(Terminal terminal, String text) {
-    byte[] line = ("millrace: " + Printable.of(text) + "\n").getBytes(UTF_8);
+    print(terminal, "", text);
+  }
+
+  private static void print(Terminal terminal, String before, String text) {
+    byte[] line = (before + "millrace: " + Printable.of(text) + "\n").getBytes(UTF_8);
     try {
       synchronized (terminal) {
         terminal.err().write(line);

@@ -20,7 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 /// when the command has ended, or after the grace period. A command that was interrupted in its
 /// work ends with the signal's status (128 plus its number). A command that completed its work ends
 /// with 0, for example a node that was asked to stop.
-final class SystemTerminal {
+final class SystemTerminal implements Terminal.Interrupts {
   /// The time that an interrupted command has to clean up. The documentation promises 2 s in total.
   static final long GRACE_MILLIS = 1800;
 
@@ -60,10 +60,16 @@ final class SystemTerminal {
             ZoneId::systemDefault,
             isTerminal(ERR),
             () -> isTerminal(OUT)),
-        this::on);
+        this);
   }
 
-  private Terminal.Registration on(Runnable action) {
+  @Override
+  public Terminal.Registration insteadOfNext(Runnable action) {
+    return FirstInterrupt.divert(action);
+  }
+
+  @Override
+  public Terminal.Registration on(Runnable action) {
     actions.add(action);
     return () -> actions.remove(action);
   }

@@ -50,6 +50,11 @@ public record Terminal(
     /// Runs `action` on another thread when a person or the system asks the command to stop. The
     /// command then has [SystemTerminal#GRACE_MILLIS] to end.
     Registration on(Runnable action);
+
+    /// Lets the next Ctrl-C run `action` on another thread, instead of stopping the command.
+    default Registration insteadOfNext(Runnable action) {
+      return () -> {};
+    }
   }
 
   /// A registration that is valid until it is closed.

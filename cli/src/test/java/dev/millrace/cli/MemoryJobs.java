@@ -17,6 +17,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpec;
+import dev.millrace.model.JobSpread;
 import dev.millrace.model.JobState;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
@@ -26,9 +27,11 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.Provenance;
+import dev.millrace.model.Remaining;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.task.JobHistory;
 import dev.millrace.plugin.Option;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -68,6 +71,14 @@ final class MemoryJobs implements Jobs {
 
   /// Whether what failed was kept and succeeds when it is tried again.
   boolean mended;
+
+  /// Of jobs from now on.
+  Optional<JobSpread> spread = Optional.empty();
+
+  Optional<Remaining> remaining = Optional.empty();
+
+  /// Of every job.
+  JobHistory history = JobHistory.NONE;
 
   /// Called when someone waits for a running job.
   volatile Runnable whileWaiting = () -> {};
@@ -251,9 +262,15 @@ final class MemoryJobs implements Jobs {
         0,
         1,
         0,
+        remaining,
         Optional.empty(),
-        Optional.empty(),
-        0);
+        0,
+        spread);
+  }
+
+  @Override
+  public JobHistory pieces(JobId id, int from) {
+    return history.page(from);
   }
 
   private byte[] answer(Program.Instruction program, List<ObjectRef> inputs, List<String> labels) {

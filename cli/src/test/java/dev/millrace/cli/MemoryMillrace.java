@@ -64,6 +64,8 @@ final class MemoryMillrace implements Millrace {
       new ArrayList<>(List.of(new Admin.Finding("network", true, true, "connect out", "")));
   private final List<DiskInfo> disks = new ArrayList<>();
 
+  boolean remote;
+
   MemoryMillrace() {
     disks.add(disk("/disks/one"));
     BucketName.SYSTEM.forEach(
@@ -120,6 +122,11 @@ final class MemoryMillrace implements Millrace {
   @Override
   public Jobs jobs() {
     return jobs;
+  }
+
+  @Override
+  public boolean remote() {
+    return remote;
   }
 
   @Override

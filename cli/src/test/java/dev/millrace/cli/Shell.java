@@ -26,9 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 
 /// Types commands at a Millrace in memory.
-final class Shell implements NodeAccess {
+final class Shell implements NodeAccess, Terminal.Interrupts {
   /// What a command left.
   record Outcome(int status, String out, String err) {
     JsonNode json() {
@@ -58,6 +59,9 @@ final class Shell implements NodeAccess {
   List<Object> serverCalls = new CopyOnWriteArrayList<>();
   private final List<Runnable> interrupts = new CopyOnWriteArrayList<>();
 
+  private final AtomicReference<Optional<Runnable>> diverted =
+      new AtomicReference<>(Optional.empty());
+
   Shell(Path folder) {
     this.folder = folder;
     environment.put("MILLRACE_HOME", folder.resolve("home").toString());
@@ -77,10 +81,7 @@ final class Shell implements NodeAccess {
             err,
             new Terminal.Surroundings(
                 environment, folder, () -> ZoneOffset.UTC, errIsTerminal, () -> outIsTerminal),
-            action -> {
-              interrupts.add(action);
-              return () -> interrupts.remove(action);
-            });
+            this);
     int status = CommandLine.run(args, this, terminal);
     String written = out instanceof ByteArrayOutputStream bytes ? bytes.toString(UTF_8) : "";
     return new Outcome(status, written, err.toString(UTF_8));
@@ -88,7 +89,19 @@ final class Shell implements NodeAccess {
 
   /// What Ctrl-C does.
   void interrupt() {
-    interrupts.forEach(Runnable::run);
+    diverted.getAndSet(Optional.empty()).map(List::of).orElse(interrupts).forEach(Runnable::run);
+  }
+
+  @Override
+  public Terminal.Registration on(Runnable action) {
+    interrupts.add(action);
+    return () -> interrupts.remove(action);
+  }
+
+  @Override
+  public Terminal.Registration insteadOfNext(Runnable action) {
+    diverted.set(Optional.of(action));
+    return () -> diverted.set(Optional.empty());
   }
 
   boolean watchesInterrupts() {

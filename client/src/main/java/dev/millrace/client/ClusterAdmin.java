@@ -4,6 +4,7 @@ import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.cluster.BalancerStatus;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.MonitorStatus;
 import dev.millrace.model.cluster.Role;
@@ -51,6 +52,8 @@ public interface ClusterAdmin {
   ///
   /// @param fullWrites whether a put is refused when it can't have all copies
   Bucket setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites);
+
+  BalancerStatus balancers();
 
   /// The monitors that have reported, by machine.
   List<MonitorStatus> monitors();

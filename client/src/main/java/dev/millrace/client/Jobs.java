@@ -9,6 +9,7 @@ import dev.millrace.model.KeySelection;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
+import dev.millrace.model.task.JobHistory;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
@@ -102,6 +103,11 @@ public interface Jobs {
   /// job has succeeded and all was written. JOB_FAILED with the job's failure, CANCELLED;
   /// INVALID_ARGUMENT, saying where they are, when the answer is files.
   void output(JobId id, OutputStream sink);
+
+  /// A page of the attempts of a job's tasks, also after the job has ended. NO_SUCH_JOB.
+  ///
+  /// @param from 0, or [JobHistory#next] of the page before
+  JobHistory pieces(JobId id, int from);
 
   /// Where a job's answer comes from. NO_SUCH_JOB.
   ///

@@ -12,6 +12,11 @@ public interface Millrace extends AutoCloseable {
 
   Admin admin();
 
+  /// Whether the node is another process, so that its jobs go on after this one has ended.
+  default boolean remote() {
+    return false;
+  }
+
   /// Plans for direct transfers. UNSUPPORTED outside of a cluster.
   default Plans plans() {
     throw new MillraceException(

@@ -6,6 +6,7 @@ import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.cluster.BalancerStatus;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.MonitorStatus;
 import dev.millrace.model.cluster.Role;
@@ -66,6 +67,11 @@ public final class NoCluster implements ClusterAdmin {
 
   @Override
   public Bucket setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites) {
+    throw refusal();
+  }
+
+  @Override
+  public BalancerStatus balancers() {
     throw refusal();
   }
 

@@ -6,6 +6,7 @@ import dev.millrace.client.api.ClusterJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.ListJson;
 import dev.millrace.client.api.MonitorJson;
+import dev.millrace.client.api.WorkJson;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
 import dev.millrace.http.Route;
@@ -30,6 +31,7 @@ final class ClusterRoutes {
     return List.of(
         Route.of("GET", ROOT, this::status),
         Route.of("PUT", ROOT + "/policies/{bucket}", this::setPolicy),
+        Route.of("GET", ROOT + "/balancers", this::balancers),
         Route.of("GET", ROOT + "/monitors", this::monitors),
         Route.of("POST", ROOT + "/upgrade", this::finishUpgrade),
         Route.of("GET", ROOT + "/tokens", this::tokens),
@@ -54,6 +56,10 @@ final class ClusterRoutes {
                 BucketRoutes.bucket(path),
                 body.parsed("policy", StoragePolicy::parse),
                 body.flag("fullWrites"))));
+  }
+
+  private void balancers(Exchange exchange, Map<String, String> path) {
+    Json.respond(exchange, WorkJson.of(cluster.balancers()));
   }
 
   private void monitors(Exchange exchange, Map<String, String> path) {

@@ -6,6 +6,7 @@ import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.ExplanationJson;
 import dev.millrace.client.api.JobJson;
 import dev.millrace.client.api.JsonObject;
+import dev.millrace.client.api.WorkJson;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Route;
 import dev.millrace.model.InstructionInfo;
@@ -36,6 +37,7 @@ final class JobRoutes {
         Route.of("GET", JOB + "/output", this::output, "offset"),
         Route.of("POST", JOB + "/retry", this::retry),
         Route.of("GET", JOB + "/provenance", this::explain, "inputs"),
+        Route.of("GET", JOB + "/pieces", this::pieces, "from"),
         Route.of("POST", JOB + "/again", this::again),
         Route.of("DELETE", JOB, this::cancel),
         Route.of("GET", ApiNames.ROOT + "/instructions", this::instructions, "name"));
@@ -93,6 +95,11 @@ final class JobRoutes {
             .number("inputs", 0, Integer.MAX_VALUE)
             .orElse((long) Explanation.SHOWN_INPUTS);
     Json.respond(exchange, ExplanationJson.of(jobs.explain(job(path), (int) inputs)));
+  }
+
+  private void pieces(Exchange exchange, Map<String, String> path) {
+    long from = exchange.query().number("from", 0, Integer.MAX_VALUE).orElse(0L);
+    Json.respond(exchange, WorkJson.of(jobs.pieces(job(path), (int) from)));
   }
 
   private void again(Exchange exchange, Map<String, String> path) {

@@ -24,6 +24,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.Stored;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.task.TaskAttempt;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -159,6 +160,7 @@ class AnswersTest {
         "GET /api/v1/jobs/" + job,
         "GET /api/v1/jobs/" + job + "/output",
         "GET /api/v1/jobs/" + job + "/provenance",
+        "GET /api/v1/jobs/" + job + "/pieces",
         "POST /api/v1/jobs/" + job + "/again",
         "POST /api/v1/jobs/" + job + "/retry",
         "DELETE /api/v1/jobs/" + job,
@@ -184,10 +186,19 @@ class AnswersTest {
         "POST /api/v1/plans/%s/commit {}".formatted(job),
         "POST /api/v1/plans/%s/abort {}".formatted(job),
         "GET /api/v1/sessions",
+        "GET /api/v1/cluster/balancers",
         "GET /api/v1/cluster/monitors",
         "GET /health/live",
         "GET /health/ready",
         "GET /metrics");
+  }
+
+  @Test
+  void attemptsAreListedFromAnIndex() {
+    JobId job = submit(remote);
+    assertThat(remote.jobs().pieces(job, 0)).isEqualTo(FakeJobs.HISTORY);
+    TaskAttempt last = FakeJobs.HISTORY.attempts().getLast();
+    assertThat(remote.jobs().pieces(job, last.index()).attempts()).containsExactly(last);
   }
 
   @Test

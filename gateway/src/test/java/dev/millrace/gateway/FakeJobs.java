@@ -21,7 +21,10 @@ import dev.millrace.model.Provenance;
 import dev.millrace.model.Remaining;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.task.JobHistory;
 import dev.millrace.plugin.Option;
+import dev.millrace.testkit.RandomJobs;
+import dev.millrace.testkit.RandomNouns;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -31,10 +34,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /// Jobs that a test drives by hand: [#write] gives output, [#end] ends them.
 final class FakeJobs implements Jobs {
+  /// Of every job.
+  static final JobHistory HISTORY =
+      new RandomJobs(new RandomNouns(new SplittableRandom(1), 1)).history();
+
   private static final class Running {
     final JobSpec spec;
     final ByteArrayOutputStream output = new ByteArrayOutputStream();
@@ -98,6 +106,12 @@ final class FakeJobs implements Jobs {
     job.failure = failure;
     job.revision++;
     notifyAll();
+  }
+
+  @Override
+  public synchronized JobHistory pieces(JobId id, int from) {
+    var _ = find(id);
+    return HISTORY.page(from);
   }
 
   @Override

@@ -6,6 +6,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ByteUnits;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import me.tongfei.progressbar.ConsoleProgressBarConsumer;
@@ -33,6 +34,7 @@ public final class Progress implements AutoCloseable {
   private final PrintStream err;
   private final Style style;
   private volatile Optional<Long> remainingMillis = Optional.empty();
+  private volatile List<String> facts = List.of();
 
   @GuardedBy("this")
   private @Nullable ProgressBar bar;
@@ -63,17 +65,25 @@ public final class Progress implements AutoCloseable {
     remainingMillis = millis;
   }
 
+  /// Shows these after the percentage, in place of the bar, its figures and the note. The last ones
+  /// are left out when the line is too short.
+  public void facts(List<String> inOrder) {
+    facts = inOrder.stream().map(Printable::of).toList();
+  }
+
   @GuardedBy("this")
   private ProgressBar bar(long totalBytes) {
     if (bar == null) {
-      bar =
+      ProgressBarBuilder builder =
           new ProgressBarBuilder()
               .setTaskName(task)
               .setInitialMax(totalBytes)
               .setUpdateIntervalMillis(style.redrawn() ? REDRAW_MILLIS : LINE_MILLIS)
               .setConsumer(consumer())
-              .setRenderer((state, columns) -> cut(render(state), columns))
-              .build();
+              .setRenderer((state, columns) ->
+                  cut(facts.isEmpty() ? render(state) : renderFacts(state, columns), columns));
+      // Facts also change while no byte is processed.
+      bar = (facts.isEmpty() ? builder : builder.continuousUpdate()).build();
     }
     return bar;
   }
@@ -100,6 +110,22 @@ public final class Progress implements AutoCloseable {
     }
     String note = Printable.of(state.getExtraMessage());
     return note.isEmpty() ? line.toString() : line.append(", ").append(note).toString();
+  }
+
+  private String renderFacts(ProgressState state, int columns) {
+    List<String> all = facts;
+    long percent = state.getCurrent() * 100 / Math.max(1, state.getMax());
+    StringBuilder line =
+        new StringBuilder(
+            String.format(Locale.ROOT, "%s %3d%%, %s", task, percent, all.getFirst()));
+    for (String fact : all.subList(1, all.size())) {
+      String more = ", " + fact;
+      if (line.length() + more.length() > columns) {
+        break;
+      }
+      line.append(more);
+    }
+    return line.toString();
   }
 
   private static String cut(String line, int columns) {

@@ -119,21 +119,24 @@ public final class JobJson {
   }
 
   public static JsonObject of(JobProgress progress) {
-    return new JsonObject()
-        .with("job", of(progress.job()))
-        .with("revision", progress.revision())
-        .with("stage", progress.stage())
-        .with("inputBytesDone", progress.inputBytesDone())
-        .with("inputBytesTotal", progress.inputBytesTotal())
-        .with("piecesDone", progress.piecesDone())
-        .with("piecesFailed", progress.piecesFailed())
-        .with("piecesTotal", progress.piecesTotal())
-        .with("bytesPerSecond", progress.bytesPerSecond())
-        .withOptional("remainingMillis", progress.remaining().map(Remaining::millis))
-        .withOptional("remainingLeastMillis", progress.remaining().map(Remaining::leastMillis))
-        .withOptional("remainingMostMillis", progress.remaining().map(Remaining::mostMillis))
-        .withOptional("stall", progress.stall())
-        .with("outputBytes", progress.outputBytes());
+    JsonObject json =
+        new JsonObject()
+            .with("job", of(progress.job()))
+            .with("revision", progress.revision())
+            .with("stage", progress.stage())
+            .with("inputBytesDone", progress.inputBytesDone())
+            .with("inputBytesTotal", progress.inputBytesTotal())
+            .with("piecesDone", progress.piecesDone())
+            .with("piecesFailed", progress.piecesFailed())
+            .with("piecesTotal", progress.piecesTotal())
+            .with("bytesPerSecond", progress.bytesPerSecond())
+            .withOptional("remainingMillis", progress.remaining().map(Remaining::millis))
+            .withOptional("remainingLeastMillis", progress.remaining().map(Remaining::leastMillis))
+            .withOptional("remainingMostMillis", progress.remaining().map(Remaining::mostMillis))
+            .withOptional("stall", progress.stall())
+            .with("outputBytes", progress.outputBytes());
+    progress.spread().ifPresent(spread -> json.with("spread", WorkJson.of(spread)));
+    return json;
   }
 
   public static JobProgress progress(JsonObject json) {
@@ -149,7 +152,10 @@ public final class JobJson {
         json.number("bytesPerSecond"),
         remaining(json),
         json.optionalText("stall"),
-        json.number("outputBytes"));
+        json.number("outputBytes"),
+        json.has("spread")
+            ? Optional.of(WorkJson.spread(json.object("spread")))
+            : Optional.empty());
   }
 
   private static Optional<Remaining> remaining(JsonObject json) {
@@ -218,7 +224,7 @@ public final class JobJson {
     return new JobInfo(
         json.parsed("id", JobId::parse),
         spec,
-        json.parsed("state", JobJson::state),
+        json.parsed("state", name -> named("job state", name, JobState.values())),
         json.number("createdMillis"),
         json.number("endedMillis"),
         json.optionalParsed("output", VersionId::parse),
@@ -234,15 +240,17 @@ public final class JobJson {
     return new JobFiles(json.integer("count"), json.number("sizeBytes"));
   }
 
-  private static JobState state(String name) {
-    for (JobState state : JobState.values()) {
-      if (state.name().equals(name)) {
-        return state;
+  /// The constant that a node has named.
+  static <E extends Enum<E>> E named(String what, String name, E[] constants) {
+    for (E constant : constants) {
+      if (constant.name().equals(name)) {
+        return constant;
       }
     }
     throw new MillraceException(
         ErrorCode.INVALID_ARGUMENT,
-        "job state '"
+        what
+            + " '"
             + Text.printable(name)
             + "': unknown: use one version of Millrace for the command and the node");
   }

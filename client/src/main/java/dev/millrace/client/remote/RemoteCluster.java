@@ -6,12 +6,14 @@ import dev.millrace.client.api.ClusterJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.ListJson;
 import dev.millrace.client.api.MonitorJson;
+import dev.millrace.client.api.WorkJson;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.Target;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.cluster.BalancerStatus;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.MonitorStatus;
 import dev.millrace.model.cluster.Role;
@@ -86,6 +88,11 @@ final class RemoteCluster implements ClusterAdmin {
         api.idempotent(
             Call.of("PUT", path("policies").segment(bucket.value())),
             new JsonObject().with("policy", policy.toString()).with("fullWrites", fullWrites)));
+  }
+
+  @Override
+  public BalancerStatus balancers() {
+    return WorkJson.balancers(api.json(Call.of("GET", path("balancers"))));
   }
 
   @Override

@@ -7,11 +7,13 @@ import dev.millrace.client.Jobs;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.ExplanationJson;
 import dev.millrace.client.api.JobJson;
+import dev.millrace.client.api.WorkJson;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.Target;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.task.JobHistory;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
@@ -63,6 +65,12 @@ final class RemoteJobs implements Jobs {
     Download download = new Download(api, sink, (int) (256 * ByteUnits.KIB));
     download.run(position ->
         Call.of("GET", job(id).segment("output").with("offset", Long.toString(position))));
+  }
+
+  @Override
+  public JobHistory pieces(JobId id, int from) {
+    Target target = job(id).segment("pieces").with("from", Integer.toString(from));
+    return WorkJson.history(api.json(Call.of("GET", target)));
   }
 
   @Override

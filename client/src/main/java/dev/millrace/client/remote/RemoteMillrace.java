@@ -70,6 +70,11 @@ public final class RemoteMillrace implements Millrace {
   }
 
   @Override
+  public boolean remote() {
+    return true;
+  }
+
+  @Override
   public Jobs jobs() {
     return jobs;
   }

@@ -14,6 +14,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.cluster.BalancerStatus;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
@@ -180,6 +181,12 @@ public final class LeaderAdmin implements ClusterAdmin {
     return term.catalog()
         .execute(
             new CatalogCommand.SetBucketPolicy(bucket, LocalFiles.supported(policy), fullWrites));
+  }
+
+  @Override
+  public BalancerStatus balancers() {
+    term.confirm();
+    return balancers.status();
   }
 
   @Override

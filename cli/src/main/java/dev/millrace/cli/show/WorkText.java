@@ -1,0 +1,97 @@
+package dev.millrace.cli.show;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.model.JobSpread;
+import dev.millrace.model.NodeWork;
+import dev.millrace.model.task.TaskAttempt;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+
+/// Tells people where a job runs.
+public final class WorkText {
+  /// By bytes rather than by task, because a job that goes on may number its pieces differently.
+  private static final Comparator<TaskAttempt> BY_PIECE =
+      Comparator.comparingInt((TaskAttempt attempt) -> attempt.task().stage())
+          .thenComparingLong(TaskAttempt::inputOffset)
+          .thenComparingInt(TaskAttempt::index);
+
+  private WorkText() {}
+
+  /// `5 nodes, 10 slots, 94% local`. The nodes are those that work now, or else all that have.
+  public static String summary(JobSpread spread) {
+    long busy = spread.busyNodes();
+    return Printable.count(busy > 0 ? busy : spread.nodes().size(), "node")
+        + (spread.slots() > 0 ? ", " + Printable.count(spread.slots(), "slot") : "")
+        + spread.locality().map(part -> ", " + percent(part) + " local").orElse("");
+  }
+
+  public static Table nodes(List<NodeWork> nodes) {
+    Table table =
+        new Table("NODE", ">RUNNING", ">FINISHED", ">NO RESULT", ">INPUT", ">LOCAL", ">TIME");
+    for (NodeWork work : nodes) {
+      table.row(
+          work.node().brief(),
+          work.running(),
+          work.finished(),
+          work.unfinished(),
+          ByteUnits.format(work.inputBytes()),
+          work.locality().map(WorkText::percent).orElse("-"),
+          Printable.duration(work.busyMillis()));
+    }
+    return table;
+  }
+
+  /// One row for each attempt. Those of one piece follow each other.
+  ///
+  /// @param createdMillis of the job; starts are counted from there
+  public static Table attempts(List<TaskAttempt> attempts, long createdMillis) {
+    Table table =
+        new Table(
+            ">TASK", ">FROM", ">SIZE", "NODE", ">SLOT", "LOCAL", ">START", ">TIME", "OUTCOME");
+    for (TaskAttempt attempt : attempts.stream().sorted(BY_PIECE).toList()) {
+      table.row(
+          attempt.task(),
+          attempt.inputOffset(),
+          ByteUnits.format(attempt.inputBytes()),
+          attempt.node().brief(),
+          attempt.slot() == TaskAttempt.NO_SLOT ? "-" : Integer.toString(attempt.slot()),
+          attempt.local() ? "yes" : "no",
+          Printable.duration(Math.max(0, attempt.startedMillis() - createdMillis)),
+          attempt.outcome() == TaskAttempt.Outcome.ABANDONED
+              ? "-"
+              : Printable.duration(attempt.elapsedMillis()),
+          outcome(attempt) + cause(attempt.cause()));
+    }
+    return table;
+  }
+
+  private static String outcome(TaskAttempt attempt) {
+    String word = attempt.outcome().name().toLowerCase(Locale.ROOT);
+    if (!attempt.detail().isEmpty()) {
+      return word + ": " + attempt.detail();
+    }
+    return switch (attempt.outcome()) {
+      case RUNNING, FINISHED, LOST, FAILED, LIMIT, REFUSED -> word;
+      case SUPERSEDED -> word + ": another attempt finished first";
+      case CANCELLED -> word + ": the job ended first";
+      case ABANDONED -> word + ": its balancer stopped before a result was recorded";
+    };
+  }
+
+  private static String cause(TaskAttempt.Cause cause) {
+    return switch (cause) {
+      case FIRST -> "";
+      case RETRY -> " (repeat: the attempt before left no result)";
+      case STRAGGLER -> " (repeat: the attempt before was slow)";
+      case SUSPECT -> " (repeat: the node of the attempt before fell silent)";
+      case OUTPUT_LOST -> " (repeat: the output of the attempt before was lost)";
+      case RESUMED -> " (repeat: the job was resumed without a result for these bytes)";
+      case ADOPTED -> " (taken over from an earlier balancer)";
+    };
+  }
+
+  private static String percent(double part) {
+    return Math.round(part * 100) + "%";
+  }
+}

@@ -1,0 +1,134 @@
+package dev.millrace.client.api;
+
+import dev.millrace.model.JobSpread;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.NodeWork;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.cluster.BalancerStatus;
+import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.TaskAttempt;
+import java.util.Optional;
+
+/// Where jobs run, as JSON: their attempts, their nodes, and the balancers.
+public final class WorkJson {
+  private WorkJson() {}
+
+  public static JsonObject of(JobHistory page) {
+    return new JsonObject()
+        .withObjects("attempts", page.attempts(), WorkJson::of)
+        .withObjects("nodes", page.nodes(), WorkJson::of)
+        .withOptional("next", page.next().map(Integer::longValue));
+  }
+
+  public static JobHistory history(JsonObject json) {
+    return new JobHistory(
+        json.objects("attempts", WorkJson::attempt), json.objects("nodes", WorkJson::work));
+  }
+
+  static JsonObject of(JobSpread spread) {
+    return new JsonObject()
+        .withObjects("nodes", spread.nodes(), WorkJson::of)
+        .with("slots", spread.slots())
+        .withOptional("waiting", spread.waiting());
+  }
+
+  static JobSpread spread(JsonObject json) {
+    return new JobSpread(
+        json.objects("nodes", WorkJson::work), json.integer("slots"), json.optionalText("waiting"));
+  }
+
+  private static JsonObject of(TaskAttempt attempt) {
+    return new JsonObject()
+        .with("index", attempt.index())
+        .with("epoch", attempt.id().epoch())
+        .with("number", attempt.id().number())
+        .with("task", attempt.task().toString())
+        .with("inputOffset", attempt.inputOffset())
+        .with("inputBytes", attempt.inputBytes())
+        .with("node", attempt.node().toString())
+        .with("slot", attempt.slot())
+        .with("local", attempt.local())
+        .with("startedMillis", attempt.startedMillis())
+        .with("elapsedMillis", attempt.elapsedMillis())
+        .with("cause", attempt.cause().name())
+        .with("outcome", attempt.outcome().name())
+        .with("detail", attempt.detail());
+  }
+
+  private static TaskAttempt attempt(JsonObject json) {
+    return new TaskAttempt(
+        json.integer("index"),
+        new AttemptId(json.number("epoch"), json.number("number")),
+        json.parsed("task", TaskId::parse),
+        json.number("inputOffset"),
+        json.number("inputBytes"),
+        json.parsed("node", NodeId::parse),
+        json.integer("slot"),
+        json.flag("local"),
+        json.number("startedMillis"),
+        json.number("elapsedMillis"),
+        JobJson.named("cause", json.text("cause"), TaskAttempt.Cause.values()),
+        JobJson.named("outcome", json.text("outcome"), TaskAttempt.Outcome.values()),
+        json.text("detail"));
+  }
+
+  private static JsonObject of(NodeWork work) {
+    return new JsonObject()
+        .with("node", work.node().toString())
+        .with("attempts", work.attempts())
+        .with("running", work.running())
+        .with("finished", work.finished())
+        .with("inputBytes", work.inputBytes())
+        .with("localBytes", work.localBytes())
+        .with("busyMillis", work.busyMillis());
+  }
+
+  private static NodeWork work(JsonObject json) {
+    return new NodeWork(
+        json.parsed("node", NodeId::parse),
+        json.integer("attempts"),
+        json.integer("running"),
+        json.integer("finished"),
+        json.number("inputBytes"),
+        json.number("localBytes"),
+        json.number("busyMillis"));
+  }
+
+  public static JsonObject of(BalancerStatus status) {
+    JsonObject json = new JsonObject();
+    status.primary().ifPresent(post -> json.with("primary", of(post)));
+    status.auxiliary().ifPresent(post -> json.with("auxiliary", of(post)));
+    return json.with("refusedCommands", status.refusedCommands())
+        .with("refusedReports", status.refusedReports());
+  }
+
+  public static BalancerStatus balancers(JsonObject json) {
+    return new BalancerStatus(
+        post(json, "primary"),
+        post(json, "auxiliary"),
+        json.number("refusedCommands"),
+        json.number("refusedReports"));
+  }
+
+  private static JsonObject of(BalancerStatus.Post post) {
+    return new JsonObject()
+        .with("node", post.node().toString())
+        .with("pid", post.pid())
+        .with("epoch", post.epoch())
+        .with("sinceMillis", post.sinceMillis());
+  }
+
+  private static Optional<BalancerStatus.Post> post(JsonObject status, String name) {
+    if (!status.has(name)) {
+      return Optional.empty();
+    }
+    JsonObject json = status.object(name);
+    return Optional.of(
+        new BalancerStatus.Post(
+            json.parsed("node", NodeId::parse),
+            json.number("pid"),
+            json.number("epoch"),
+            json.number("sinceMillis")));
+  }
+}

@@ -1,0 +1,59 @@
+package dev.millrace.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.client.api.JobJson;
+import dev.millrace.client.api.JsonObject;
+import dev.millrace.client.api.WorkJson;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSpread;
+import dev.millrace.model.cluster.BalancerStatus;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.testkit.RandomJobs;
+import dev.millrace.testkit.RandomNouns;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// What the API says about where jobs run is read as it was written.
+final class WorkJsonTest {
+  private final RandomNouns nouns = new RandomNouns(new SplittableRandom(1), 1);
+  private final RandomJobs jobs = new RandomJobs(nouns);
+
+  private static JsonObject sent(JsonObject json) {
+    return JsonObject.parse(json.bytes());
+  }
+
+  @Test
+  void aFullPageOfAttemptsNamesTheNext() {
+    JobHistory page =
+        new JobHistory(
+            IntStream.range(0, JobHistory.PAGE_ATTEMPTS).mapToObj(jobs::attempt).toList(),
+            List.of(jobs.work()));
+    JsonObject json = sent(WorkJson.of(page));
+    assertThat(WorkJson.history(json)).isEqualTo(page);
+    assertThat(json.integer("next")).isEqualTo(JobHistory.PAGE_ATTEMPTS);
+    assertThat(sent(WorkJson.of(page.page(1))).has("next")).isFalse();
+  }
+
+  @Test
+  void onlyAJobInAClusterHasASpread() {
+    JobProgress alone =
+        new JobProgress(
+            JobInfo.of(jobs.job()), 1, 0, 0, 0, 0, 0, 0, 0, Optional.empty(), Optional.empty(), 0);
+    JobSpread spread = new JobSpread(List.of(jobs.work()), 3, Optional.of("no worker"));
+    assertThat(sent(JobJson.of(alone)).has("spread")).isFalse();
+    assertThat(JobJson.progress(sent(JobJson.of(alone.with(spread)))).spread()).contains(spread);
+  }
+
+  @Test
+  void aPostOfABalancerCanBeVacant() {
+    BalancerStatus status =
+        new BalancerStatus(
+            Optional.of(new BalancerStatus.Post(nouns.nodeId(), 1, 2, 3)), Optional.empty(), 4, 5);
+    assertThat(WorkJson.balancers(sent(WorkJson.of(status)))).isEqualTo(status);
+  }
+}
