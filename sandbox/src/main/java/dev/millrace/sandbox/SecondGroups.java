@@ -57,22 +57,29 @@ final class SecondGroups implements ControlGroups {
     // Only the root group of the whole machine has no type. Processes in it do no harm, and those
     // of the kernel cannot be moved.
     boolean machine = !Files.exists(part.resolve("cgroup.type"));
-    if (!machine && ControlFiles.processes(part).contains(self)) {
-      makeFolder(leaf);
+    if (!machine
+        && (ControlFiles.processes(part).contains(self)
+            || ControlFiles.processes(leaf).contains(self))) {
+      // Several nodes can share the part, and another one may be in the middle of this.
+      Files.createDirectories(leaf);
       for (long process : ControlFiles.processes(part)) {
-        ControlFiles.write(leaf.resolve(ControlFiles.PROCESSES), process);
+        move(process, part, leaf);
       }
     }
     handOn(part, controllers);
     Path base = part.resolve(name);
-    makeFolder(base);
+    Files.createDirectories(base);
     handOn(base, controllers);
     return new SecondGroups(base, controllers);
   }
 
-  private static void makeFolder(Path folder) throws IOException {
-    if (!Files.isDirectory(folder)) {
-      Files.createDirectory(folder);
+  private static void move(long process, Path from, Path to) throws IOException {
+    try {
+      ControlFiles.write(to.resolve(ControlFiles.PROCESSES), process);
+    } catch (IOException e) {
+      if (ControlFiles.processes(from).contains(process)) {
+        throw e; // it has not merely ended
+      }
     }
   }
 

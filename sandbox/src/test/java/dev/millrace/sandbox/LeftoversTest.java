@@ -150,6 +150,26 @@ final class LeftoversTest {
   }
 
   @Test
+  void aNodeThatTidiesUpLeavesTheOtherNodesOfItsMachineAlone() throws Exception {
+    Path folder = temp.resolve("one").resolve("sandbox");
+    Path killed = temp.resolve("sandbox");
+    killedNode("hold", killed);
+    try (BubblewrapSandbox sandbox = new BubblewrapSandbox(folder, Clock.system());
+        Running running =
+            sandbox.start(Runs.script("echo kept > /tmp/x; printf .; cat - /tmp/x"))) {
+      assertThat(running.stdout().read()).isEqualTo('.');
+      try (BubblewrapSandbox next = new BubblewrapSandbox(killed, Clock.system())) {
+        next.removeRemains();
+        assertThat(groups(killed)).isEmpty();
+        assertThat(killed.resolve("attempts")).isEmptyDirectory();
+      }
+      running.stdin().close();
+      assertThat(Runs.text(running.stdout())).isEqualTo("kept\n");
+      assertThat(Runs.run(sandbox, "echo hi").out()).isEqualTo("hi\n");
+    }
+  }
+
+  @Test
   void whatAKilledNodeHadPausedEndsWithTheNextOne() throws Exception {
     Path folder = temp.resolve("sandbox");
     List<ProcessHandle> processes = killedNode("pause", folder);

@@ -124,6 +124,14 @@ final class SecondGroupsTest {
   }
 
   @Test
+  void aNodeThatAnotherOneHasMovedFinishesEmptyingTheirGroup() throws IOException {
+    write(own.resolve("supervisor/cgroup.procs"), SELF + "\n");
+    write(own.resolve("cgroup.procs"), (SELF + 1) + "\n");
+    open(facts().groups("0::/app.slice/run-1.scope/supervisor\n"));
+    assertThat(read(own.resolve("supervisor/cgroup.procs"))).startsWith(Long.toString(SELF + 1));
+  }
+
+  @Test
   void limitsAreWrittenAsTheKernelReadsThem() throws IOException {
     ControlGroup group = attempt(open(facts()));
     group.limit(new SandboxLimits(1 << 30, 64, 1.5, 1 << 20, 1000));
