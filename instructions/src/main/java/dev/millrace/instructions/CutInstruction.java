@@ -41,7 +41,7 @@ public final class CutInstruction implements Instruction {
               "The separator of the parts in the output (default: with -f the delimiter)"));
 
   @Override
-  public int semantics() {
+  public long semantics() {
     return 2;
   }
 

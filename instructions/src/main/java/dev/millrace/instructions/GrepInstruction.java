@@ -48,7 +48,7 @@ public final class GrepInstruction implements Instruction {
   private static final int SEGMENT_BYTES = 12;
 
   @Override
-  public int semantics() {
+  public long semantics() {
     return 2;
   }
 

@@ -13,7 +13,7 @@ public interface Instruction {
 
   /// The version of its answers. It must increase whenever the same arguments and the same input
   /// give another answer than before. Then no one gets an answer that an older version recorded.
-  default int semantics() {
+  default long semantics() {
     return 1;
   }
 

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
-import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
 
 /// Computes the digests under which an answer is recorded. Two jobs with the same digest have the
 /// same answer. Pure.
@@ -46,13 +46,13 @@ public final class ResultKey {
   /// The digest of a program, without its arguments.
   ///
   /// @param semantics returns the semantics of the instruction with a name
-  public static Sha256 program(Program program, ToIntFunction<String> semantics) {
+  public static Sha256 program(Program program, ToLongFunction<String> semantics) {
     Sink sink = new Sink("millrace program v1");
     switch (program) {
       case Program.Instruction instruction -> {
         sink.text("instruction");
         sink.text(instruction.name());
-        sink.number(semantics.applyAsInt(instruction.name()));
+        sink.number(semantics.applyAsLong(instruction.name()));
       }
       case Program.Executable executable -> {
         sink.text("executable");

@@ -15,12 +15,13 @@ import java.util.function.Function;
 /// A plug-in's instruction, with what it said of itself when it was loaded.
 ///
 /// @param calls the plug-in's way from options to a call
-/// @param semantics changes with its jar: no one gets an answer that another one recorded
+/// @param semantics changes with the bytes of its jar: no one gets an answer that another one
+///   recorded
 record GuardedInstruction(
     Plugin plugin,
     Function<Options, dev.millrace.plugin.Call> calls,
     InstructionInfo info,
-    int semantics)
+    long semantics)
     implements Instruction {
   @Override
   public Call call(Options options) {

@@ -6,10 +6,16 @@ import dev.millrace.model.InstructionInfo;
 import dev.millrace.plugin.Instruction;
 import dev.millrace.plugin.Option;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -35,12 +41,12 @@ final class PluginJar implements AutoCloseable {
   private static final int DESCRIPTION = 1000;
   private static final int OPTIONS = 64;
 
-  private final Path file;
+  private final long version;
   private final Plugin plugin;
   private final URLClassLoader loader;
 
-  private PluginJar(Path file, URLClassLoader loader, Plugin.Patience patience) {
-    this.file = file;
+  private PluginJar(Path file, long version, URLClassLoader loader, Plugin.Patience patience) {
+    this.version = version;
     this.loader = loader;
     this.plugin = new Plugin(name(file), loader, patience);
   }
@@ -80,9 +86,10 @@ final class PluginJar implements AutoCloseable {
         }
         throw unusable("it has no " + SERVICE, "name the classes of its instructions there");
       }
+      long version = version(file);
       URL[] urls = {file.toUri().toURL()};
       URLClassLoader loader = new URLClassLoader("plug-in " + name(file), urls, new PluginView());
-      return new PluginJar(file, loader, patience);
+      return new PluginJar(file, version, loader, patience);
     } catch (IOException e) {
       throw unusable(
           "it can't be read as a jar (" + Text.printable(String.valueOf(e.getMessage())) + ")",
@@ -98,8 +105,19 @@ final class PluginJar implements AutoCloseable {
     return plugin.jar();
   }
 
-  Path file() {
-    return file;
+  /// The first eight bytes of its SHA-256, so it is the same for every copy of the jar.
+  long version() {
+    return version;
+  }
+
+  private static long version(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+      return ByteBuffer.wrap(digest.digest()).getLong();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("bug: every JDK has SHA-256", e);
+    }
   }
 
   /// Makes its instructions and asks them who they are.
@@ -144,7 +162,7 @@ final class PluginJar implements AutoCloseable {
             example(text(instruction.example())),
             false,
             instruction.options()),
-        Plugins.version(file).hashCode());
+        version);
   }
 
   /// One that can't be shown is left out.

@@ -1,7 +1,5 @@
 package dev.millrace.worker.plugin;
 
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
 import dev.millrace.program.Instruction;
 import dev.millrace.program.Instructions;
 import dev.millrace.program.LeftOut;
@@ -11,11 +9,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +32,7 @@ public final class Plugins implements AutoCloseable {
   private final List<PluginJar> jars = new ArrayList<>();
   private final Map<String, Instruction> byName = new HashMap<>();
   private final Map<String, String> owners = new HashMap<>();
-  private final Map<String, Path> files = new HashMap<>();
+  private final Map<String, String> versions = new TreeMap<>();
   private final List<LeftOut> leftOut = new ArrayList<>();
 
   private Plugins() {}
@@ -115,7 +113,7 @@ public final class Plugins implements AutoCloseable {
       String name = instruction.info().name();
       byName.put(name, instruction);
       owners.put(name, "one of plug-in " + jar.name());
-      files.put(name, jar.file());
+      versions.put(name, HexFormat.of().toHexDigits(jar.version()));
     }
     LOG.info(
         "event=plugin-loaded plugin={} instructions={}",
@@ -133,24 +131,9 @@ public final class Plugins implements AutoCloseable {
     return new Instructions(byName.values(), leftOut);
   }
 
-  /// Which jar each instruction of these plug-ins comes from: its size and the time of its last
-  /// change, so that a replaced one is told from it.
-  ///
-  /// @throws MillraceException IO_ERROR
+  /// For each instruction of these plug-ins, a digest of its jar.
   public Map<String, String> versions() {
-    Map<String, String> versions = new TreeMap<>();
-    files.forEach((instruction, jar) -> versions.put(instruction, version(jar)));
-    return versions;
-  }
-
-  /// Tells a jar from one that replaced it.
-  static String version(Path jar) {
-    try {
-      return Files.size(jar) + "-" + Files.getLastModifiedTime(jar).to(TimeUnit.NANOSECONDS);
-    } catch (IOException e) {
-      throw new MillraceException(
-          ErrorCode.IO_ERROR, "plug-in " + jar + ": " + e.getMessage() + ": put it back", e);
-    }
+    return new TreeMap<>(versions);
   }
 
   /// Lets go of the jars. Instructions must not be called any more.

@@ -16,6 +16,7 @@ import dev.millrace.testkit.SourceJar;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -129,6 +130,25 @@ final class PluginsTest {
     Files.delete(folder);
     try (Plugins plugins = load()) {
       assertThat(plugins.instructions().all()).hasSameSizeAs(BUILT_IN.all());
+    }
+  }
+
+  @Test
+  void theVersionOfAJarDependsOnItsBytesAlone() throws IOException {
+    Path file = folder.resolve("one.jar");
+    jar("one").write(file);
+    long first = versionOfOne();
+    Files.setLastModifiedTime(file, FileTime.fromMillis(1_000_000));
+    assertThat(versionOfOne()).isEqualTo(first);
+    Files.delete(file);
+    jar("\"one\"", "\"An exemple.\"", "").write(file);
+    Files.setLastModifiedTime(file, FileTime.fromMillis(1_000_000));
+    assertThat(versionOfOne()).isNotEqualTo(first);
+  }
+
+  private long versionOfOne() {
+    try (Plugins plugins = load()) {
+      return plugins.instructions().find("one").semantics();
     }
   }
 
