@@ -38,6 +38,9 @@ public interface NodeAccess {
   /// Whether the node of a home may have programs of plug-ins. Does not change the home.
   boolean hasPlugins(Path home);
 
+  /// Whether the commands of a home go to a cluster, whose other nodes may have further programs.
+  boolean leadsToCluster(Path home);
+
   /// Runs the home's node until the terminal's interrupts ask it to stop. Throws HOME_IN_USE at
   /// once when a node runs already.
   ///

@@ -10,9 +10,11 @@ import dev.millrace.cli.help.ProgramPage;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.Missing;
 import dev.millrace.plugin.Option;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Finds the help pages of commands and programs. Needs a node only for the programs of plug-ins.
 final class ProgramPages {
@@ -25,18 +27,23 @@ final class ProgramPages {
     return syntax;
   }
 
-  /// All commands and programs, for the manual page and the completion scripts.
+  /// All commands and programs, for the manual page and the completion scripts. A shell reads those
+  /// when it starts, so they don't wait for a cluster to name the programs of other nodes.
   static Manual manual(Session session) {
     List<CommandPage> commands =
         Commands.names().stream().map(name -> syntax(name).page()).toList();
-    return new Manual(commands, Syntax.common(), all(session));
+    return new Manual(commands, Syntax.common(), all(session, hasPlugins(session)));
   }
 
   /// All programs, including those of plug-ins. When the node can't be reached, a message says so,
   /// and only the built-in programs are listed.
   static List<ProgramPage> all(Session session) {
+    return all(session, mayHaveMore(session));
+  }
+
+  private static List<ProgramPage> all(Session session, boolean asksNode) {
     List<InstructionInfo> programs = session.access().programs();
-    if (hasPlugins(session)) {
+    if (asksNode) {
       try {
         programs = session.millrace().jobs().instructions();
       } catch (MillraceException e) {
@@ -46,11 +53,11 @@ final class ProgramPages {
     return programs.stream().map(ProgramPages::page).toList();
   }
 
-  /// A built-in program, or one of this home's plug-ins.
+  /// A built-in program, or one of a plug-in.
   static Optional<ProgramPage> find(String name, Session session) {
     return builtIn(name, session)
         .or(() ->
-            hasPlugins(session)
+            mayHaveMore(session)
                 ? session.millrace().jobs().instructions().stream()
                     .filter(one -> one.name().equals(name))
                     .findFirst()
@@ -73,17 +80,25 @@ final class ProgramPages {
     if (builtIn.isPresent()) {
       return page(builtIn.get());
     }
-    if (hasPlugins(session)) {
+    if (mayHaveMore(session)) {
       return page(session.millrace().jobs().instruction(name));
     }
     throw Missing.program(
         name, "", session.access().programs().stream().map(InstructionInfo::name).toList());
   }
 
-  /// False when the caller has no home.
+  private static boolean mayHaveMore(Session session) {
+    return hasPlugins(session) || ofHome(session, session.access()::leadsToCluster);
+  }
+
   private static boolean hasPlugins(Session session) {
+    return ofHome(session, session.access()::hasPlugins);
+  }
+
+  /// False when the caller has no home.
+  private static boolean ofHome(Session session, Predicate<Path> question) {
     try {
-      return session.access().hasPlugins(session.home());
+      return question.test(session.home());
     } catch (UsageException _) {
       return false;
     }

@@ -126,6 +126,15 @@ final class HelpTest {
   }
 
   @Test
+  void programsOfOtherNodesAreListedButCompletionAsksNoCluster() {
+    shell.cluster = true;
+    assertThat(shell.run("completion", "bash").status()).isZero();
+    assertThat(shell.opened).isZero();
+    assertThat(shell.run("run").out()).contains("  wait        Waits");
+    assertThat(shell.run("help", "wait").out()).startsWith("Usage: millrace run wait ");
+  }
+
+  @Test
   void aNearMissLeadsToWhatWasMeant() {
     assertSuggests("help", "lss", "did you mean 'ls'? (see 'millrace help')");
     assertSuggests("help", "coutn", "did you mean 'run count'?");

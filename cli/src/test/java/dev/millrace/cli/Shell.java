@@ -55,6 +55,7 @@ final class Shell implements NodeAccess, Terminal.Interrupts {
   Duration waited = Duration.ZERO;
   Runnable failure = () -> {};
   boolean plugins;
+  boolean cluster;
   List<String> failures = List.of();
   List<Object> serverCalls = new CopyOnWriteArrayList<>();
   private final List<Runnable> interrupts = new CopyOnWriteArrayList<>();
@@ -167,6 +168,11 @@ final class Shell implements NodeAccess, Terminal.Interrupts {
   @Override
   public boolean hasPlugins(Path home) {
     return plugins;
+  }
+
+  @Override
+  public boolean leadsToCluster(Path home) {
+    return cluster;
   }
 
   @Override

@@ -7,10 +7,6 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.raft.CatalogFolder;
 import dev.millrace.cli.NodeAccess;
-import dev.millrace.cli.NodeAccess.CatalogReport;
-import dev.millrace.cli.NodeAccess.Enlistment;
-import dev.millrace.cli.NodeAccess.UpRequest;
-import dev.millrace.cli.NodeAccess.Waiting;
 import dev.millrace.cli.Supervision;
 import dev.millrace.cli.Terminal;
 import dev.millrace.client.Admin;
@@ -53,8 +49,7 @@ final class HomeAccess implements NodeAccess {
 
   @Override
   public Millrace open(Path home, Waiting waiting) {
-    if (Files.exists(home.resolve(GatewayList.NAME))
-        || Files.exists(home.resolve(ClusterEntry.LOCAL))) {
+    if (leadsToCluster(home)) {
       Optional<Millrace> cluster = new ClusterEntry(home).open(waiting);
       if (cluster.isPresent()) {
         return cluster.get();
@@ -68,6 +63,12 @@ final class HomeAccess implements NodeAccess {
               Optional.of(RunningNode.socket(home)),
               BearerToken.read(RunningNode.tokenFile(home)));
     };
+  }
+
+  @Override
+  public boolean leadsToCluster(Path home) {
+    return Files.exists(home.resolve(GatewayList.NAME))
+        || Files.exists(home.resolve(ClusterEntry.LOCAL));
   }
 
   @Override
