@@ -30,6 +30,7 @@ import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Pages;
 import dev.millrace.net.Worker;
+import dev.millrace.net.Workers;
 import dev.millrace.program.Programs;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -48,7 +49,7 @@ public final class Balancer implements Jobs, AutoCloseable {
 
   private final Catalog catalog;
   private final ContentStore store;
-  private final Programs programs;
+  private final OfferedPrograms programs;
   private final IdSource ids;
   private final JobAdmission admission;
   private final Reuse reuse;
@@ -75,14 +76,14 @@ public final class Balancer implements Jobs, AutoCloseable {
       Clock clock) {
     this.catalog = catalog;
     this.store = store;
-    this.programs = programs;
+    this.programs = new OfferedPrograms(programs, Workers.of(worker));
     this.ids = ids;
-    this.admission = new JobAdmission(catalog, programs);
+    this.admission = new JobAdmission(catalog, this.programs);
     this.reuse = new Reuse(catalog, store);
     this.partial = new PartialReuse(catalog, store);
     this.origins = new Origins(catalog);
     this.node = worker.offer().node();
-    this.live = new LiveJobs(catalog, store, worker, ids, clock);
+    this.live = new LiveJobs(catalog, worker, ids, clock);
   }
 
   /// Continues all jobs that have not ended.
@@ -203,7 +204,7 @@ public final class Balancer implements Jobs, AutoCloseable {
     Optional<Sha256> record =
         request.reuse() == JobRequest.Reuse.APART ? Optional.empty() : Optional.of(asked.result());
     Provenance provenance =
-        Provenance.of(asked.digest(), record).withNotLimited(asked.call().notLimited());
+        Provenance.of(asked.digest(), record).withNotLimited(asked.notLimited());
     var accept =
         new CatalogCommand.AcceptJob(
             id,
@@ -332,12 +333,12 @@ public final class Balancer implements Jobs, AutoCloseable {
 
   @Override
   public List<InstructionInfo> instructions() {
-    return programs.instructions().infos();
+    return programs.infos();
   }
 
   @Override
   public InstructionInfo instruction(String name) {
-    return programs.instructions().find(name).info();
+    return programs.info(name);
   }
 
   private JobProgress fromCatalog(JobId id) {
@@ -366,6 +367,7 @@ public final class Balancer implements Jobs, AutoCloseable {
   @Override
   public void close() {
     live.close();
+    programs.close();
     waking.lock();
     try {
       if (sleeping.isEmpty()) {

@@ -24,7 +24,6 @@ import dev.millrace.net.Catalog;
 import dev.millrace.program.Call;
 import dev.millrace.program.Combine;
 import dev.millrace.program.InputLayout;
-import dev.millrace.program.Programs;
 import dev.millrace.wire.task.ResultKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,10 +43,10 @@ final class JobAdmission {
   static final long TEXT_BYTES = 8 * ByteUnits.MIB;
 
   private final Catalog catalog;
-  private final Programs programs;
+  private final OfferedPrograms programs;
   private final Prefixes prefixes;
 
-  JobAdmission(Catalog catalog, Programs programs) {
+  JobAdmission(Catalog catalog, OfferedPrograms programs) {
     this.catalog = catalog;
     this.programs = programs;
     this.prefixes = new Prefixes(catalog, INPUTS);
@@ -71,10 +70,12 @@ final class JobAdmission {
   /// @param inputs exact versions, of which those that were named so may be gone
   /// @param found what is stored of the others
   /// @param digest of the program
+  /// @param notLimited the resources that a worker can't limit for it
   record Asked(
       Program program,
       Call call,
       Sha256 digest,
+      List<String> notLimited,
       InputParts inputs,
       FoundInputs found,
       BucketName bucket,
@@ -88,7 +89,8 @@ final class JobAdmission {
 
   Asked ask(JobId id, JobRequest request) {
     ProgramText.check(request.program());
-    Call call = programs.call(request.program(), request.options());
+    OfferedPrograms.Prepared prepared = programs.prepare(request.program(), request.options());
+    Call call = prepared.call();
     checkInputs(request, call);
     if (request.outputBucket().isPresent() != request.outputKey().isPresent()) {
       throw invalid("output", "its bucket or its key is missing", "give both, or neither");
@@ -107,7 +109,8 @@ final class JobAdmission {
     return new Asked(
         request.program(),
         call,
-        digest(request.program()),
+        prepared.digest(),
+        prepared.notLimited(),
         inputs,
         found,
         bucket,
@@ -154,10 +157,16 @@ final class JobAdmission {
 
   /// A job that was accepted before. It can't go on when its program gives other answers now, since
   /// they don't go together with those of its finished tasks.
+  ///
+  /// @throws MillraceException UNAVAILABLE while the workers of its program are away
   Admitted readmit(Job job) {
     JobSpec spec = job.spec();
-    Call call = programs.call(spec.program(), spec.options());
-    Sha256 digest = digest(spec.program());
+    OfferedPrograms.Prepared prepared =
+        job.provenance()
+            .filter(_ -> !job.state().ended())
+            .map(from -> programs.resume(spec.program(), spec.options(), from.program()))
+            .orElseGet(() -> programs.prepare(spec.program(), spec.options()));
+    Sha256 digest = prepared.digest();
     if (job.provenance().filter(from -> !from.program().equals(digest)).isPresent()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
@@ -167,7 +176,7 @@ final class JobAdmission {
               + Text.printable(spec.program().displayName())
               + "' is another version now than when it began: run it again");
     }
-    return admitted(spec, call, digest, new FoundInputs());
+    return admitted(spec, prepared.call(), digest, new FoundInputs());
   }
 
   /// The bytes of all inputs that can still be found.
@@ -183,10 +192,6 @@ final class JobAdmission {
       }
     }
     return sizeBytes;
-  }
-
-  private Sha256 digest(Program program) {
-    return ResultKey.program(program, name -> programs.instructions().find(name).semantics());
   }
 
   private Admitted admitted(JobSpec spec, Call call, Sha256 digest, FoundInputs found) {

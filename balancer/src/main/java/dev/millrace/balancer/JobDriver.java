@@ -20,7 +20,7 @@ import dev.millrace.program.Combine;
 import dev.millrace.program.Stage;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,20 +39,15 @@ final class JobDriver implements Runnable {
   private final LiveJob live;
   private final JobId id;
   private final Catalog catalog;
-  private final Publisher publisher;
 
   /// The present stage, when it is a further one.
   private Optional<Stage> stage = Optional.empty();
 
-  /// What is being published, once it was made.
-  private @Nullable Stored answer;
-
-  JobDriver(LiveJobs jobs, LiveJob live, Catalog catalog, Publisher publisher) {
+  JobDriver(LiveJobs jobs, LiveJob live, Catalog catalog) {
     this.jobs = jobs;
     this.live = live;
     this.id = live.job.id();
     this.catalog = catalog;
-    this.publisher = publisher;
   }
 
   JobId id() {
@@ -92,25 +87,38 @@ final class JobDriver implements Runnable {
   }
 
   private void plan(Duty.Plan duty) {
+    if (duty.stage() == 0 && live.call.combine() instanceof Combine.Aggregate) {
+      whilePlanning((_, _) -> live.beginReduction(duty.results()));
+      return;
+    }
     Optional<Stage> next;
     try {
       next = after(duty);
     } catch (MillraceException e) {
-      jobs.change(live, (run, now) -> run.planFailed(e, now));
+      whilePlanning((run, now) -> run.planFailed(e, now));
       return;
     } catch (RuntimeException e) {
       LOG.error("event=job-not-planned job={}", id, e);
       MillraceException bug =
           new MillraceException(
               ErrorCode.BUG, "job " + id + ": its plan: " + e + ": report this", e);
-      jobs.change(live, (run, now) -> run.planFailed(bug, now));
+      whilePlanning((run, now) -> run.planFailed(bug, now));
       return;
     }
     stage = next;
+    whilePlanning((run, now) ->
+        next.ifPresentOrElse(further -> live.begin(further, duty.results()), run::planned));
+  }
+
+  /// Changes the job unless it was cancelled while its plan was made.
+  private void whilePlanning(LiveJobs.StateChange change) {
     jobs.change(
         live,
-        (run, now) ->
-            next.ifPresentOrElse(further -> live.begin(further, duty.results()), run::planned));
+        (run, now) -> {
+          if (run.planning()) {
+            change.apply(run, now);
+          }
+        });
   }
 
   /// What follows a stage that is complete; absent when its output is the answer.
@@ -138,7 +146,7 @@ final class JobDriver implements Runnable {
       succeeded =
           catalog.execute(
               new CatalogCommand.PublishFiles(
-                  id, FilesAnswer.of(duty.job(), duty.results()), nodes(duty.results())));
+                  id, FilesAnswer.of(duty.job(), duty.results()), nodes(duty)));
     } catch (MillraceException e) {
       refused(e);
       return;
@@ -165,7 +173,7 @@ final class JobDriver implements Runnable {
       return;
     }
     StoredVersion version;
-    List<NodeId> nodes = nodes(duty.results());
+    List<NodeId> nodes = nodes(duty);
     try {
       version =
           catalog.execute(
@@ -186,22 +194,12 @@ final class JobDriver implements Runnable {
 
   /// Absent when it could not be made; the job was told then.
   private Optional<Stored> answer(Duty.Publish duty) {
-    if (answer != null) {
-      return Optional.of(answer);
-    }
     try {
-      answer =
-          publisher.answer(
-              duty.job(),
-              live.call.combine(),
-              live.layout,
-              duty.results(),
-              () -> jobs.checkWanted(live));
-      return Optional.of(answer);
+      return Optional.of(Publisher.answer(duty.job(), live.call.combine(), duty.results()));
     } catch (MillraceException e) {
       notPublished(e);
       return Optional.empty();
-    } catch (RuntimeException | OutOfMemoryError | StackOverflowError | LinkageError e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       // The job fails, the node goes on.
       LOG.error("event=job-answer-failed job={}", id, e);
       notPublished(
@@ -254,8 +252,12 @@ final class JobDriver implements Runnable {
     }
   }
 
-  private static List<NodeId> nodes(List<TaskResult> results) {
-    return results.stream().map(TaskResult::node).distinct().sorted().toList();
+  private static List<NodeId> nodes(Duty.Publish duty) {
+    return Stream.concat(duty.pieces().stream(), duty.results().stream())
+        .map(TaskResult::node)
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   private void adoptEnd() {

@@ -10,6 +10,7 @@ import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobState;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.task.ReductionInput;
 import dev.millrace.program.Combine;
 import dev.millrace.program.Piece;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import java.util.function.Function;
 /// | from | to | when |
 /// |---|---|---|
 /// | `Running` | `Planning` | all tasks of the stage are finished, and others may follow |
-/// | `Running` | `Publishing` | all tasks are finished, and the job has one stage |
+/// | `Running` | `Publishing` | all tasks are finished, and no stage can follow |
 /// | `Planning` | `Running` | another stage follows |
 /// | `Planning` | `Publishing` | none does |
 /// | `Running`, `Planning` | `Stopping` | it was cancelled or can't succeed |
@@ -57,6 +58,9 @@ final class JobRun {
   /// Results of the first stage, once another one has begun.
   private List<TaskResult> pieces = List.of();
 
+  /// The stage that people see. A reduction is shown as the end of the stage before it.
+  private StageRun shown;
+
   private long revision;
 
   /// @param rest the pieces of the input still to run
@@ -72,6 +76,7 @@ final class JobRun {
             ? Optional.of(new FilesAnswer(job.spec().outputKey()))
             : Optional.empty();
     this.stage = new StageRun(0, rest, done);
+    this.shown = stage;
     this.phase = stage.complete() ? afterStage() : new Phase.Running(Optional.empty());
     files.ifPresent(answer -> done.forEach(answer::add));
     if (unpublishable().isPresent()) {
@@ -80,7 +85,18 @@ final class JobRun {
   }
 
   private Phase afterStage() {
-    return combine instanceof Combine.Stages ? new Phase.Planning() : new Phase.Publishing(false);
+    boolean more =
+        combine instanceof Combine.Stages || (combine instanceof Combine.Aggregate && !reducing());
+    return more ? new Phase.Planning() : new Phase.Publishing(false);
+  }
+
+  /// Whether the present stage is the one task that aggregates the states of the pieces.
+  boolean reducing() {
+    return combine instanceof Combine.Aggregate && stage.stage() > 0;
+  }
+
+  boolean planning() {
+    return phase instanceof Phase.Planning;
   }
 
   /// Why the files that tasks wrote can't be published together.
@@ -104,7 +120,7 @@ final class JobRun {
     return phase instanceof Phase.Stopping;
   }
 
-  /// Whether the answer that is being made isn't wanted any more.
+  /// Whether the answer that is being published isn't wanted any more.
   boolean cancelled() {
     return phase instanceof Phase.Publishing publishing && publishing.cancelled();
   }
@@ -164,7 +180,9 @@ final class JobRun {
   }
 
   private void setAside(Phase.Running running, TaskFailure how, long now) {
-    if (failures.size() < Job.FAILURES) {
+    // What a reduction refuses, such as unsorted lines, is the fault of no single piece.
+    boolean ofWholeJob = reducing() && how.kind() == FailureKind.FINAL;
+    if (failures.size() < Job.FAILURES && !ofWholeJob) {
       failures.add(how);
       job = job.withFailures(failures);
     }
@@ -215,6 +233,7 @@ final class JobRun {
       pieces = stage.results();
     }
     stage = new StageRun(number, rest, done);
+    shown = reducing() ? shown : stage;
     if (!stage.complete()) {
       enter(new Phase.Running(Optional.empty()));
     }
@@ -255,9 +274,11 @@ final class JobRun {
     return switch (phase) {
       case Phase.Running _ -> unrecorded.due(now) ? new Duty.Save(batch()) : await;
       // Recorded first: the next stage reads it from there, and publishing frees what the answer
-      // does not name.
+      // does not name. A small reduction has the results in its order, and they have no chunks.
       case Phase.Planning _ ->
           unrecorded.isEmpty()
+                  || (combine instanceof Combine.Aggregate
+                      && ReductionInput.carries(stage.results()))
               ? new Duty.Plan(stage.stage(), stage.results())
               : new Duty.Save(batch());
       case Phase.Publishing _ -> {
@@ -383,7 +404,7 @@ final class JobRun {
 
   /// Takes note of the time.
   void tick(long now) {
-    if (meter.tick(stage, now)) {
+    if (meter.tick(shown, now)) {
       revision++;
     }
   }
@@ -400,6 +421,6 @@ final class JobRun {
           case Phase.Running _, Phase.Planning _, Phase.Publishing _ -> true;
           case Phase.Stopping _, Phase.Ended _ -> false;
         };
-    return meter.progress(job, revision, stage, goesOn, now, usableSlots);
+    return meter.progress(job, revision, shown, goesOn, now, usableSlots);
   }
 }

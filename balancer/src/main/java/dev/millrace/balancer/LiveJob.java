@@ -2,6 +2,7 @@ package dev.millrace.balancer;
 
 import dev.millrace.balancer.JobAdmission.Admitted;
 import dev.millrace.balancer.plan.PieceSizes;
+import dev.millrace.base.Bytes;
 import dev.millrace.model.Content;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobSpec;
@@ -11,6 +12,7 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.JobProgram;
+import dev.millrace.model.task.ReductionInput;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.program.Call;
 import dev.millrace.program.Combine;
@@ -59,6 +61,9 @@ final class LiveJob {
   /// Whether what the tasks of the present stage write is the answer.
   private boolean answers;
 
+  /// The results of all pieces, once their reduction has begun.
+  private List<TaskResult> reduced = List.of();
+
   /// @param recorded results of later stages, from before the node started
   LiveJob(
       Job job,
@@ -100,6 +105,9 @@ final class LiveJob {
   /// What the worker is told of a piece that waits.
   TaskOrder order(AttemptId attempt, Piece piece) {
     TaskId task = new TaskId(run.stage().stage(), piece.task());
+    if (run.reducing()) {
+      return reductionOrder(attempt, task);
+    }
     boolean first = task.stage() == 0;
     return new TaskOrder(
         attempt,
@@ -112,6 +120,27 @@ final class LiveJob {
         answers ? Publisher.orderOf(job, piece.task(), false) : Publisher.orderOfStage(job, task),
         OutputBound.of(admitted.spec(), first ? piece.lengthBytes() : layout.totalBytes()),
         answers && piece.task() == run.stage().tasks() - 1);
+  }
+
+  private TaskOrder reductionOrder(AttemptId attempt, TaskId task) {
+    ReductionInput input =
+        new ReductionInput(
+            admitted.spec().labels(),
+            admitted.contents().sizes(),
+            ReductionInput.carries(reduced) ? reduced : List.of());
+    return new TaskOrder(
+        attempt,
+        program,
+        task,
+        run.stage().attempt(0),
+        0,
+        0,
+        List.of(),
+        Publisher.orderOf(job, reduced.size(), true),
+        Long.MAX_VALUE,
+        true,
+        Optional.of(input),
+        Bytes.EMPTY);
   }
 
   private List<InputPart> parts(Piece piece) {
@@ -130,24 +159,34 @@ final class LiveJob {
     return parts;
   }
 
+  /// Begins the stage whose one task computes the answer from the states of the pieces.
+  void beginReduction(List<TaskResult> pieces) {
+    reduced = pieces;
+    begin(1, true, pieces);
+  }
+
   /// Begins a further stage.
   ///
   /// @param parts results of the stage before
   void begin(Stage next, List<TaskResult> parts) {
+    begin(next.tasks(), next.last(), parts);
+  }
+
+  private void begin(int tasks, boolean lastStage, List<TaskResult> parts) {
     int number = run.stage().stage() + 1;
     List<TaskResult> done = recorded.stream().filter(task -> task.stage() == number).toList();
     Set<Integer> finished = done.stream().map(TaskResult::task).collect(Collectors.toSet());
     long total = parts.stream().mapToLong(part -> part.output().sizeBytes()).sum();
-    long share = total / next.tasks(); // for progress alone: what a task reads is its own matter
+    long share = total / tasks; // for progress alone: what a task reads is its own matter
     List<Piece> rest = new ArrayList<>();
-    for (int task = 0; task < next.tasks(); task++) {
+    for (int task = 0; task < tasks; task++) {
       if (!finished.contains(task)) {
         long from = share * task;
-        boolean last = task == next.tasks() - 1;
+        boolean last = task == tasks - 1;
         rest.add(new Piece(task, from, last ? total - from : share));
       }
     }
-    answers = next.last();
+    answers = lastStage;
     run.begin(number, rest, done);
   }
 

@@ -7,7 +7,6 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
-import dev.millrace.content.ContentStore;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
@@ -35,7 +34,7 @@ final class LiveJobs implements AutoCloseable {
   private static final int REVISIONS_PER_MILLI_SHIFT = 10;
 
   private final Catalog catalog;
-  private final ContentStore store;
+
   private final Worker worker;
   private final IdSource ids;
   private final Clock clock;
@@ -47,10 +46,10 @@ final class LiveJobs implements AutoCloseable {
   @GuardedBy("lock")
   private final JobTable table;
 
-  LiveJobs(Catalog catalog, ContentStore store, Worker worker, IdSource ids, Clock clock) {
+  LiveJobs(Catalog catalog, Worker worker, IdSource ids, Clock clock) {
     this.ids = ids;
     this.catalog = catalog;
-    this.store = store;
+
     this.worker = worker;
     this.clock = clock;
     WorkerOffer offer = worker.offer();
@@ -151,7 +150,7 @@ final class LiveJobs implements AutoCloseable {
           decide(jobs);
           return added;
         });
-    drive(new JobDriver(this, live, catalog, new Publisher(store)));
+    drive(new JobDriver(this, live, catalog));
     return progress(job.id()).orElseThrow();
   }
 
@@ -275,19 +274,6 @@ final class LiveJobs implements AutoCloseable {
   boolean stopped(LiveJob live) {
     return locked(
         _ -> live.run.stopping() || (live.run.ended() && live.run.job().failure().isPresent()));
-  }
-
-  /// For the driver, now and then while it makes an answer.
-  ///
-  /// @throws MillraceException CANCELLED, or UNAVAILABLE when the node stops
-  void checkWanted(LiveJob live) {
-    locked(jobs -> {
-      requireOpen(jobs);
-      if (live.run.cancelled()) {
-        throw new MillraceException(ErrorCode.CANCELLED, JobViews.cancelled(live.job.id()));
-      }
-      return true;
-    });
   }
 
   private static void requireOpen(JobTable jobs) {

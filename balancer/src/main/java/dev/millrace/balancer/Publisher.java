@@ -2,13 +2,7 @@ package dev.millrace.balancer;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.millrace.base.ByteUnits;
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import dev.millrace.content.ContentStore;
-import dev.millrace.content.ContentWriter;
-import dev.millrace.content.ContentWriter.Written;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Content;
 import dev.millrace.model.Extent;
@@ -24,27 +18,17 @@ import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.program.Combine;
-import dev.millrace.program.Combine.InputFile;
-import dev.millrace.program.InputLayout;
-import java.io.BufferedOutputStream;
-import java.io.IOException;
-import java.io.OutputStream;
+import dev.millrace.wire.task.ReducedAnswer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Puts a job's answer together from its finished pieces. Thread-safe.
+/// Puts a job's answer together from its finished tasks, without reading or writing its bytes.
+/// Pure.
 final class Publisher {
-  private static final int BUFFER_BYTES = (int) (64 * ByteUnits.KIB);
-
-  private final ContentStore store;
-
-  Publisher(ContentStore store) {
-    this.store = store;
-  }
+  private Publisher() {}
 
   /// How a piece of the job's answer is written.
   static WriteOrder orderOf(Job job, int piece, boolean whole) {
@@ -78,17 +62,13 @@ final class Publisher {
         whole);
   }
 
-  /// The answer, ready to be published. Concatenated answers stay where they are. An aggregate is
-  /// written now, as one more piece.
+  /// The answer, ready to be published.
   ///
-  /// @param check called whenever a part of an aggregate is written or flushed; what it throws ends
-  ///   the work
-  Stored answer(
-      Job job, Combine combine, InputLayout layout, List<TaskResult> results, Runnable check) {
+  /// @param results of the last stage
+  static Stored answer(Job job, Combine combine, List<TaskResult> results) {
     return switch (combine) {
       case Combine.ConcatenateInOrder _, Combine.Stages _ -> concatenation(job, results);
-      case Combine.Aggregate aggregate ->
-          aggregate(job, aggregate.reduction(), layout, results, check);
+      case Combine.Aggregate _ -> reduced(job, results.getFirst());
       case Combine.Files _ -> throw new IllegalStateException("bug: files are no one answer");
     };
   }
@@ -124,64 +104,14 @@ final class Publisher {
     return Text.hex(digest.digest()) + "-" + results.size();
   }
 
-  private Stored aggregate(
-      Job job,
-      Combine.Reduction reduction,
-      InputLayout layout,
-      List<TaskResult> results,
-      Runnable check) {
-    List<InputFile> inputs = new ArrayList<>(layout.inputs());
-    for (int i = 0; i < layout.inputs(); i++) {
-      inputs.add(new InputFile(layout.label(i), layout.sizeBytes(i)));
-    }
-    ContentWriter writer = store.write(orderOf(job, results.size(), true));
-    boolean finished = false;
-    try {
-      OutputStream answer = new BufferedOutputStream(new WriterStream(writer, check), BUFFER_BYTES);
-      reduction.reduce(inputs, results, answer);
-      answer.flush();
-      Written written = writer.finish(true);
-      finished = true;
-      return new Stored(
-          written.sizeBytes(),
-          written.md5().orElseThrow(),
-          written.content(),
-          job.sessionKey(),
-          Map.of(),
-          Optional.of(job.id()));
-    } catch (IOException e) {
-      throw new MillraceException(
-          ErrorCode.IO_ERROR, "job " + job.id() + ": " + e.getMessage() + ": run it again", e);
-    } finally {
-      if (!finished) {
-        writer.abort();
-      }
-    }
-  }
-
-  private static final class WriterStream extends OutputStream {
-    private final ContentWriter writer;
-    private final Runnable check;
-
-    WriterStream(ContentWriter writer, Runnable check) {
-      this.writer = writer;
-      this.check = check;
-    }
-
-    @Override
-    public void write(int b) {
-      write(new byte[] {(byte) b}, 0, 1);
-    }
-
-    @Override
-    public void write(byte[] source, int offset, int length) {
-      check.run();
-      writer.write(source, offset, length);
-    }
-
-    @Override
-    public void flush() {
-      check.run();
-    }
+  private static Stored reduced(Job job, TaskResult result) {
+    ReducedAnswer answer = ReducedAnswer.of(result.output(), result.state());
+    return new Stored(
+        answer.sizeBytes(),
+        answer.md5(),
+        answer.content(),
+        job.sessionKey(),
+        Map.of(),
+        Optional.of(job.id()));
   }
 }

@@ -1,6 +1,10 @@
 package dev.millrace.net;
 
+import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.Program;
+import dev.millrace.model.ProgramShape;
 import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.HeldAttempt;
@@ -20,6 +24,18 @@ import java.util.function.Consumer;
 public interface Worker extends AutoCloseable {
   /// What it can take now. Tasks beyond its places wait, in the order in which they were taken.
   WorkerOffer offer();
+
+  /// Checks a program's arguments, and says how its jobs are planned. For a command it tests the
+  /// sandbox, unless that is known to be complete. Waits for the network.
+  ///
+  /// @throws dev.millrace.base.MillraceException NO_SUCH_PROGRAM, INVALID_ARGUMENT, PLUGIN_FAILED,
+  ///   SANDBOX_INCOMPLETE
+  ProgramShape describe(Program program, JobOptions options);
+
+  /// The options and help texts of one of its instructions. Waits for the network.
+  ///
+  /// @throws dev.millrace.base.MillraceException NO_SUCH_PROGRAM
+  InstructionInfo instruction(String name);
 
   /// Names who is told of all attempts from now on, in place of the one before. Reports come from
   /// the worker's threads, those of one attempt in order.

@@ -6,6 +6,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.content.ContentStore;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.Periodic;
 import dev.millrace.node.config.NodeConfig;
 import dev.millrace.node.home.Home;
 import dev.millrace.program.Instructions;
@@ -15,15 +16,20 @@ import dev.millrace.worker.LocalWorker;
 import dev.millrace.worker.executable.LocalPrograms;
 import dev.millrace.worker.executable.ShippedFiles;
 import dev.millrace.worker.plugin.Plugins;
+import java.time.Duration;
 
 /// What a node needs to run jobs: its plug-ins, its sandbox and its slots.
 final class Compute implements AutoCloseable {
+  /// How long after its start a worker tests its sandbox, unless a command has needed it before.
+  private static final Duration SANDBOX_TEST_AFTER = Duration.ofMinutes(1);
+
   private final Home home;
   private final IdSource ids;
   private final Clock clock;
   private final int slots;
   private final Plugins plugins;
   private final BubblewrapSandbox sandbox;
+  private final Closing upkeep = new Closing();
 
   Compute(Home home, NodeConfig config, IdSource ids, Clock clock) {
     this.home = home;
@@ -41,6 +47,22 @@ final class Compute implements AutoCloseable {
 
   OwnEquipment equipment() {
     return new OwnEquipment(plugins.instructions(), sandbox);
+  }
+
+  /// Lets this node's worker tell the balancers what the machine has.
+  void advertise(LocalWorker worker) {
+    // Rounded down to a power of two, so that the offer seldom changes.
+    worker.advertise(
+        equipment(), () -> Long.highestOneBit(home.folder().toFile().getUsableSpace()));
+    upkeep.add(
+        new Periodic(
+            "sandbox-test",
+            SANDBOX_TEST_AFTER,
+            () -> {
+              if (sandbox.lastReport().isEmpty()) {
+                sandbox.report();
+              }
+            }));
   }
 
   Sandbox sandbox() {
@@ -65,8 +87,9 @@ final class Compute implements AutoCloseable {
 
   @Override
   public void close() {
-    try (plugins) {
-      sandbox.close();
+    try (plugins;
+        sandbox) {
+      upkeep.close();
     }
   }
 }

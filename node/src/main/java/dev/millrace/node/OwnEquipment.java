@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 
 /// What this node tells the masters that it can compute with. Thread-safe; does not block.
 ///
-/// It does not test the sandbox, which takes a second and changes the machine. The first program
-/// does that, or `millrace doctor`.
+/// It does not test the sandbox, which takes a second and changes the machine. A worker does that
+/// later ([Compute#advertise]), and so does `millrace doctor`.
 final class OwnEquipment implements Supplier<Equipment> {
   private static final Path MEMORY = Path.of("/proc/meminfo");
   private static final Pattern TOTAL = Pattern.compile("MemTotal: +(\\d+) kB");
@@ -59,8 +59,10 @@ final class OwnEquipment implements Supplier<Equipment> {
     Map<String, Boolean> holds = new HashMap<>();
     sandbox
         .lastReport()
-        .ifPresent(report ->
-            report.properties().forEach(property -> holds.put(property.name(), property.holds())));
+        .ifPresent(report -> {
+          report.properties().forEach(property -> holds.put(property.name(), property.holds()));
+          holds.put(Equipment.COMPLETE, report.complete());
+        });
     return new Equipment(cores, memoryBytes, programs, holds);
   }
 }

@@ -11,7 +11,7 @@ public sealed interface Combine {
   /// beginning of the answer can be read while later pieces still run.
   record ConcatenateInOrder() implements Combine {}
 
-  /// One step computes the answer from the states that the pieces returned.
+  /// One more task computes the answer from the states that the pieces returned.
   record Aggregate(Reduction reduction) implements Combine {}
 
   /// The answers are not combined: each task writes files ([TaskContext#beginFile]). When all tasks

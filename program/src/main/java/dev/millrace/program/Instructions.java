@@ -57,6 +57,10 @@ public final class Instructions {
     return leftOut;
   }
 
+  public boolean has(String name) {
+    return byName.containsKey(name);
+  }
+
   /// The instruction of this name.
   ///
   /// @throws MillraceException NO_SUCH_PROGRAM. The message says why its plug-in was left out, or

@@ -2,11 +2,17 @@ package dev.millrace.program;
 
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.Program;
+import dev.millrace.model.Sha256;
 
 /// All programs that can run, of every kind. Thread-safe.
 public interface Programs {
   /// The built-in instructions and those of plug-ins.
   Instructions instructions();
+
+  /// The digest of a program as this process has it, without its arguments.
+  ///
+  /// @throws dev.millrace.base.MillraceException NO_SUCH_PROGRAM
+  Sha256 digest(Program program);
 
   /// Prepares a program to run.
   ///

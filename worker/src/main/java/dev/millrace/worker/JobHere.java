@@ -4,17 +4,17 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import dev.millrace.model.Sha256;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.task.JobProgram;
+import dev.millrace.model.task.ReductionInput;
+import dev.millrace.model.task.TaskOrder;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Pages;
 import dev.millrace.program.Call;
 import dev.millrace.program.Combine;
 import dev.millrace.program.Stage;
-import dev.millrace.wire.task.ResultKey;
 import dev.millrace.worker.executable.LocalPrograms;
 import java.util.List;
 import java.util.Optional;
@@ -54,9 +54,7 @@ final class JobHere {
   synchronized Call call() {
     Call made = call;
     if (made == null) {
-      Sha256 here =
-          ResultKey.program(job.program(), name -> programs.instructions().find(name).semantics());
-      if (!here.equals(job.digest())) {
+      if (!programs.digest(job.program()).equals(job.digest())) {
         throw new MillraceException(
             ErrorCode.UNAVAILABLE,
             "job "
@@ -72,22 +70,29 @@ final class JobHere {
   }
 
   /// The stage of a task that is not of the first one.
-  ///
-  /// @param number from 1
-  synchronized Later later(int number) {
+
+  synchronized Later later(TaskOrder order) {
+    int number = order.task().stage();
     Later made = later;
     if (made == null || made.number() != number) {
-      List<TaskResult> parts = resultsOf(number - 1);
-      made = new Later(number, stageAfter(number - 1, parts), parts);
+      List<TaskResult> parts =
+          order
+              .reduction()
+              .map(ReductionInput::results)
+              .filter(carried -> !carried.isEmpty())
+              .orElseGet(() -> resultsOf(number - 1));
+      made = new Later(number, stageOf(order, parts), parts);
       later = made;
     }
     return made;
   }
 
-  private Stage stageAfter(int stage, List<TaskResult> results) {
+  private Stage stageOf(TaskOrder order, List<TaskResult> results) {
     return switch (call().combine()) {
-      case Combine.Stages stages -> stages.plan().after(stage, results);
-      case Combine.ConcatenateInOrder _, Combine.Aggregate _, Combine.Files _ ->
+      case Combine.Stages stages -> stages.plan().after(order.task().stage() - 1, results);
+      case Combine.Aggregate aggregate ->
+          new ReductionStage(aggregate.reduction(), order.reduction().orElseThrow());
+      case Combine.ConcatenateInOrder _, Combine.Files _ ->
           throw new IllegalStateException("bug: a later stage of a program that has one");
     };
   }

@@ -198,7 +198,7 @@ final class LocalAttempt implements Runnable {
       Bytes state =
           order.task().stage() == 0
               ? call.run(StoredPieceInput.open(order, call.split(), parts, this), output, context)
-              : runLater(job.later(order.task().stage()), output, context);
+              : runLater(job.later(order), output, context);
       if (state.length() > STATE_BYTES) {
         throw new MillraceException(
             ErrorCode.BUG,

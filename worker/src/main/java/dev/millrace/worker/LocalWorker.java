@@ -5,8 +5,12 @@ import dev.millrace.base.IdSource;
 import dev.millrace.base.Waits;
 import dev.millrace.content.ContentStore;
 import dev.millrace.model.Content;
+import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobOptions;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Program;
+import dev.millrace.model.ProgramShape;
 import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
@@ -28,6 +32,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /// A worker in this process. Each task has a platform thread, because it computes. As many tasks
 /// compute at the same time as there are slots ([SliceGate]). The output of a task becomes durable
@@ -44,12 +50,15 @@ public final class LocalWorker implements Worker {
   private static final long IDLE_THREAD_SECONDS = 30;
 
   private final int slots;
+  private final LocalPrograms programs;
   private final ToolShed tools;
   private final JobsHere jobs;
   private final LocalAttempt.Parts parts;
   private final ThreadPoolExecutor threads;
   private final Attempts attempts = new Attempts();
   private volatile Consumer<TaskReport> balancer = _ -> {};
+  private volatile Supplier<Equipment> equipment = () -> Equipment.UNKNOWN;
+  private volatile LongSupplier scratchBytes = () -> Long.MAX_VALUE;
 
   /// @param catalog has inputs that orders only name, and takes what tasks write to standard error
   /// @param node named in task results
@@ -63,6 +72,7 @@ public final class LocalWorker implements Worker {
       IdSource ids,
       Clock clock) {
     this.slots = slots;
+    this.programs = programs;
     this.tools = new ToolShed(slots);
     this.jobs = new JobsHere(programs, catalog);
     this.parts =
@@ -88,11 +98,28 @@ public final class LocalWorker implements Worker {
     threads.allowCoreThreadTimeOut(true);
   }
 
+  /// Makes it a worker of a cluster, whose offer says what its machine has. The suppliers are asked
+  /// for each offer.
+  public void advertise(Supplier<Equipment> newEquipment, LongSupplier freeBytes) {
+    equipment = newEquipment;
+    scratchBytes = freeBytes;
+  }
+
   @Override
   public WorkerOffer offer() {
     NodeId node = parts.node();
     return new WorkerOffer(
-        node, node, slots, slots * PLACES_PER_SLOT, Equipment.UNKNOWN, Long.MAX_VALUE);
+        node, node, slots, slots * PLACES_PER_SLOT, equipment.get(), scratchBytes.getAsLong());
+  }
+
+  @Override
+  public ProgramShape describe(Program program, JobOptions options) {
+    return programs.shape(program, options);
+  }
+
+  @Override
+  public InstructionInfo instruction(String name) {
+    return programs.instructions().find(name).info();
   }
 
   /// How many tasks wait for a slot now.

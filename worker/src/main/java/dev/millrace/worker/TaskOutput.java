@@ -15,7 +15,8 @@ import java.util.List;
 
 /// The output of a task, which is written to volumes. If it is closed before [#finish], everything
 /// that was written is discarded. Only one thread at a time may use it.
-abstract sealed class TaskOutput extends OutputStream permits PieceOutput, FilesOutput {
+abstract sealed class TaskOutput extends OutputStream
+    permits PieceOutput, ReducedOutput, FilesOutput {
   private final byte[] one = new byte[1];
   private final TaskOrder order;
   private final LocalAttempt attempt;
@@ -30,7 +31,10 @@ abstract sealed class TaskOutput extends OutputStream permits PieceOutput, Files
   static TaskOutput of(ContentStore store, TaskOrder order, Combine combine, LocalAttempt attempt) {
     return switch (combine) {
       case Combine.Files _ -> new FilesOutput(store, order, attempt);
-      case Combine.Aggregate _ -> new PieceOutput(store, order, false, attempt);
+      case Combine.Aggregate _ ->
+          order.reduction().isPresent()
+              ? new ReducedOutput(store.write(order.output()), order, attempt)
+              : new PieceOutput(store, order, false, attempt);
       case Combine.ConcatenateInOrder _, Combine.Stages _ ->
           new PieceOutput(store, order, true, attempt);
     };

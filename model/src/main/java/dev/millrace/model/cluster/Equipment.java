@@ -1,5 +1,6 @@
 package dev.millrace.model.cluster;
 
+import java.util.List;
 import java.util.Map;
 
 /// What a node can compute with, by its own report.
@@ -12,11 +13,27 @@ public record Equipment(
   /// A node reports no more programs, so that the report fits into a control message.
   public static final int PROGRAMS = 256;
 
+  /// The entry of `sandbox` that says whether all properties hold that commands need.
+  public static final String COMPLETE = "complete";
+
+  /// The only property of a sandbox that commands can do without.
+  public static final String PROCESSOR_LIMIT = "processor limit";
+
   /// Of a node that has not reported yet.
   public static final Equipment UNKNOWN = new Equipment(0, 0, Map.of(), Map.of());
 
   public Equipment {
     programs = Map.copyOf(programs);
     sandbox = Map.copyOf(sandbox);
+  }
+
+  /// Whether the sandbox was tested, and commands may run in it.
+  public boolean sandboxComplete() {
+    return sandbox.getOrDefault(COMPLETE, false);
+  }
+
+  /// The resources that the sandbox is known not to limit, one word each.
+  public List<String> notLimited() {
+    return sandbox.getOrDefault(PROCESSOR_LIMIT, true) ? List.of() : List.of("processors");
   }
 }

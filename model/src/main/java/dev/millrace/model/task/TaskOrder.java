@@ -1,8 +1,10 @@
 package dev.millrace.model.task;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.WriteOrder;
 import java.util.List;
+import java.util.Optional;
 
 /// One attempt of a task, as a worker is asked for it.
 ///
@@ -18,6 +20,8 @@ import java.util.List;
 ///   prefix of theirs
 /// @param mostBytes it may write
 /// @param last whether the answer ends with its part
+/// @param reduction present when the task computes the answer from the states of all pieces
+/// @param keys of what it reads and writes, sealed for its worker; empty on a single machine
 public record TaskOrder(
     AttemptId attempt,
     JobProgram job,
@@ -28,7 +32,9 @@ public record TaskOrder(
     List<InputPart> parts,
     WriteOrder output,
     long mostBytes,
-    boolean last) {
+    boolean last,
+    Optional<ReductionInput> reduction,
+    Bytes keys) {
   /// One of several tries of a task.
   ///
   /// @param number from 1
@@ -39,5 +45,48 @@ public record TaskOrder(
 
   public TaskOrder {
     parts = List.copyOf(parts);
+  }
+
+  /// An order that is no reduction and has no keys yet.
+  public TaskOrder(
+      AttemptId attempt,
+      JobProgram job,
+      TaskId task,
+      Try tried,
+      long inputOffset,
+      long inputBytes,
+      List<InputPart> parts,
+      WriteOrder output,
+      long mostBytes,
+      boolean last) {
+    this(
+        attempt,
+        job,
+        task,
+        tried,
+        inputOffset,
+        inputBytes,
+        parts,
+        output,
+        mostBytes,
+        last,
+        Optional.empty(),
+        Bytes.EMPTY);
+  }
+
+  public TaskOrder withKeys(Bytes sealed) {
+    return new TaskOrder(
+        attempt,
+        job,
+        task,
+        tried,
+        inputOffset,
+        inputBytes,
+        parts,
+        output,
+        mostBytes,
+        last,
+        reduction,
+        sealed);
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.model.task;
 
 import dev.millrace.base.Check;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Program;
 import dev.millrace.model.cluster.Equipment;
 
 /// What a worker can take.
@@ -29,6 +30,26 @@ public record WorkerOffer(
 
   public boolean foreign() {
     return !node.equals(host);
+  }
+
+  /// Whether it is the worker of a single machine. That one reports no equipment, because it has
+  /// the same programs and the same sandbox as its balancer.
+  public boolean embedded() {
+    return !foreign() && equipment.equals(Equipment.UNKNOWN);
+  }
+
+  /// Whether it has what the tasks of a job need: the same version of the instruction, or for a
+  /// command a complete sandbox and free space. Free places don't matter here.
+  public boolean canRun(JobProgram job) {
+    return embedded()
+        || switch (job.program()) {
+          case Program.Instruction instruction ->
+              job.digest().toString().equals(equipment.programs().get(instruction.name()));
+          case Program.Executable _ ->
+              !foreign()
+                  && scratchBytes > 0
+                  && (job.options().unsandboxed() || equipment.sandboxComplete());
+        };
   }
 
   public WorkerOffer hostedBy(NodeId member) {

@@ -21,10 +21,10 @@ import java.util.Optional;
 
 /// Converts programs, their limits and their failures to messages, and back. Reading throws the
 /// same failures as [NounCodec].
-final class ProgramCodec {
+public final class ProgramCodec {
   private ProgramCodec() {}
 
-  static ProgramRow write(Program program) {
+  public static ProgramRow write(Program program) {
     return switch (program) {
       case Program.Instruction instruction ->
           ProgramRow.newBuilder()
@@ -62,7 +62,7 @@ final class ProgramCodec {
     return row.build();
   }
 
-  static Program read(ProgramRow row) {
+  public static Program read(ProgramRow row) {
     return switch (row.getKindCase()) {
       case INSTRUCTION ->
           new Program.Instruction(
@@ -92,7 +92,7 @@ final class ProgramCodec {
             .toList());
   }
 
-  static JobOptionsRow write(JobOptions options) {
+  public static JobOptionsRow write(JobOptions options) {
     return JobOptionsRow.newBuilder()
         .setLimits(message(options.limits()))
         .setUnsandboxed(options.unsandboxed())
@@ -105,7 +105,7 @@ final class ProgramCodec {
         .build();
   }
 
-  static JobOptions read(JobOptionsRow row) {
+  public static JobOptions read(JobOptionsRow row) {
     Priority priority =
         switch (row.getPriority()) {
           case PRIORITY_LOW -> Priority.LOW;

@@ -10,12 +10,16 @@ import dev.millrace.model.JobOptions;
 import dev.millrace.model.Program;
 import dev.millrace.model.Program.Cut;
 import dev.millrace.model.Program.Shipped;
+import dev.millrace.model.ProgramShape;
+import dev.millrace.model.Sha256;
 import dev.millrace.program.Call;
+import dev.millrace.program.Combine;
 import dev.millrace.program.Instructions;
 import dev.millrace.program.Programs;
 import dev.millrace.sandbox.Sandbox;
 import dev.millrace.sandbox.SandboxOrder;
 import dev.millrace.sandbox.SandboxReport;
+import dev.millrace.wire.task.ResultKey;
 import java.lang.ref.WeakReference;
 import java.util.HashSet;
 import java.util.List;
@@ -45,6 +49,25 @@ public final class LocalPrograms implements Programs {
   @Override
   public Instructions instructions() {
     return instructions;
+  }
+
+  @Override
+  public Sha256 digest(Program program) {
+    return ResultKey.program(program, name -> instructions.find(name).semantics());
+  }
+
+  /// What [#call] makes of a program, for a balancer in another process.
+  public ProgramShape shape(Program program, JobOptions options) {
+    Call call = call(program, options);
+    ProgramShape.Answer answer =
+        switch (call.combine()) {
+          case Combine.ConcatenateInOrder _ -> ProgramShape.Answer.CONCATENATED;
+          case Combine.Aggregate _ -> ProgramShape.Answer.AGGREGATED;
+          case Combine.Files _ -> ProgramShape.Answer.FILES;
+          case Combine.Stages _ -> ProgramShape.Answer.STAGES;
+        };
+    return new ProgramShape(
+        digest(program), call.split(), answer, call.mostInputs(), call.notLimited());
   }
 
   @Override

@@ -1,0 +1,149 @@
+package dev.millrace.wire.task;
+
+import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.Program;
+import dev.millrace.model.ProgramShape;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.task.ReductionInput;
+import dev.millrace.plugin.Option;
+import dev.millrace.plugin.Split;
+import dev.millrace.wire.catalog.NounCodec;
+import dev.millrace.wire.catalog.ProgramCodec;
+import dev.millrace.wire.catalog.RowCodec;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.proto.InstructionOptionRow;
+import dev.millrace.wire.proto.InstructionRow;
+import dev.millrace.wire.proto.ReductionRow;
+import dev.millrace.wire.proto.ShapeQuestionRow;
+import dev.millrace.wire.proto.ShapeRow;
+
+/// The bytes of what balancers and workers tell each other about programs.
+public final class ProgramCodecs {
+  /// Asks a worker for the shape of a program.
+  public record Question(Program program, JobOptions options) {}
+
+  public static final Codec<Question> QUESTION =
+      Codec.of(
+          ShapeQuestionRow.parser(),
+          question ->
+              ShapeQuestionRow.newBuilder()
+                  .setProgram(ProgramCodec.write(question.program()))
+                  .setOptions(ProgramCodec.write(question.options()))
+                  .build(),
+          row ->
+              new Question(
+                  ProgramCodec.read(row.getProgram()), ProgramCodec.read(row.getOptions())));
+
+  public static final Codec<ProgramShape> SHAPE =
+      Codec.of(ShapeRow.parser(), ProgramCodecs::shapeRow, ProgramCodecs::shape);
+
+  public static final Codec<InstructionInfo> INSTRUCTION =
+      Codec.of(
+          InstructionRow.parser(),
+          info ->
+              InstructionRow.newBuilder()
+                  .setName(info.name())
+                  .setDescription(info.description())
+                  .setExample(info.example())
+                  .setFiles(info.files())
+                  .addAllOptions(info.options().stream().map(ProgramCodecs::optionRow).toList())
+                  .build(),
+          row ->
+              new InstructionInfo(
+                  row.getName(),
+                  row.getDescription(),
+                  row.getExample(),
+                  row.getFiles(),
+                  row.getOptionsList().stream().map(ProgramCodecs::option).toList()));
+
+  public static final Codec<ReductionInput> REDUCTION =
+      Codec.of(
+          ReductionRow.parser(),
+          input ->
+              ReductionRow.newBuilder()
+                  .addAllLabels(input.labels())
+                  .addAllSizesBytes(input.sizesBytes())
+                  .addAllResults(input.results().stream().map(RowCodec::message).toList())
+                  .build(),
+          row ->
+              new ReductionInput(
+                  row.getLabelsList(),
+                  row.getSizesBytesList(),
+                  row.getResultsList().stream().map(RowCodec::noun).toList()));
+
+  private ProgramCodecs() {}
+
+  private static ShapeRow shapeRow(ProgramShape shape) {
+    ShapeRow.Builder row =
+        ShapeRow.newBuilder()
+            .setDigest(NounCodec.write(shape.digest().value()))
+            .setAnswer(shape.answer().name())
+            .setMostInputs(shape.mostInputs())
+            .addAllNotLimited(shape.notLimited());
+    switch (shape.split()) {
+      case Split.Bytes bytes -> row.setLeastBytes(bytes.leastBytes());
+      case Split.Lines _ -> row.setLines(true);
+      case Split.Records records -> row.setRecordEnd(records.end());
+      case Split.WholeFile _ -> row.clearSplit();
+    }
+    return row.build();
+  }
+
+  private static ProgramShape shape(ShapeRow row) {
+    Split split =
+        switch (row.getSplitCase()) {
+          case LEAST_BYTES -> new Split.Bytes(row.getLeastBytes());
+          case LINES -> new Split.Lines();
+          case RECORD_END -> new Split.Records(row.getRecordEnd());
+          case SPLIT_NOT_SET -> new Split.WholeFile();
+        };
+    return new ProgramShape(
+        new Sha256(NounCodec.read(row.getDigest())),
+        split,
+        ProgramShape.Answer.valueOf(row.getAnswer()),
+        row.getMostInputs(),
+        row.getNotLimitedList());
+  }
+
+  private static InstructionOptionRow optionRow(Option option) {
+    InstructionOptionRow.Builder row =
+        InstructionOptionRow.newBuilder()
+            .setName(option.name())
+            .setLetter(option.letter())
+            .setCalled(option.called())
+            .setUse(option.use().name())
+            .setUsual(option.usual())
+            .setDescription(option.description());
+    switch (option.value()) {
+      case Option.Value.Flag _ -> row.clearValue();
+      case Option.Value.Range range ->
+          row.setRange(
+              InstructionOptionRow.Range.newBuilder()
+                  .setLeast(range.least())
+                  .setMost(range.most()));
+      case Option.Value.Choice choice ->
+          row.setChoice(InstructionOptionRow.Choice.newBuilder().addAllWords(choice.words()));
+      case Option.Value.Text _ -> row.setText(true);
+    }
+    return row.build();
+  }
+
+  private static Option option(InstructionOptionRow row) {
+    Option.Value value =
+        switch (row.getValueCase()) {
+          case RANGE -> new Option.Value.Range(row.getRange().getLeast(), row.getRange().getMost());
+          case CHOICE -> new Option.Value.Choice(row.getChoice().getWordsList());
+          case TEXT -> new Option.Value.Text();
+          case VALUE_NOT_SET -> new Option.Value.Flag();
+        };
+    return new Option(
+        row.getName(),
+        row.getLetter(),
+        row.getCalled(),
+        value,
+        Option.Use.valueOf(row.getUse()),
+        row.getUsual(),
+        row.getDescription());
+  }
+}

@@ -1,0 +1,56 @@
+package dev.millrace.worker;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Limits;
+import dev.millrace.content.ContentWriter;
+import dev.millrace.model.task.TaskOrder;
+import dev.millrace.wire.task.ReducedAnswer;
+
+/// The whole answer of a job, as its reduction writes it. It is stored like any file: with its MD5,
+/// and inline when it is small.
+final class ReducedOutput extends TaskOutput {
+  private final ContentWriter writer;
+  private final LocalAttempt attempt;
+  private long sizeBytes;
+
+  ReducedOutput(ContentWriter writer, TaskOrder order, LocalAttempt attempt) {
+    super(order, attempt);
+    this.writer = writer;
+    this.attempt = attempt;
+  }
+
+  @Override
+  void take(byte[] source, int offset, int length) {
+    writer.write(source, offset, length);
+    sizeBytes += length;
+  }
+
+  /// A cancelled reduction stops here, also when it writes nothing.
+  @Override
+  public void flush() {
+    attempt.check();
+  }
+
+  @Override
+  void beginFile(String name) {
+    throw new IllegalStateException("bug: a reduction began a file");
+  }
+
+  @Override
+  boolean wroteNothing() {
+    return sizeBytes <= Limits.INLINE_BYTES;
+  }
+
+  @Override
+  Part finish(Bytes state) {
+    ContentWriter.Written written = writer.finish(true);
+    ReducedAnswer answer =
+        new ReducedAnswer(written.sizeBytes(), written.md5().orElseThrow(), written.content());
+    return new Part(answer.output(), answer.state());
+  }
+
+  @Override
+  public void close() {
+    writer.abort();
+  }
+}
