@@ -5,7 +5,8 @@ import java.util.Optional;
 
 /// A job, as recorded in the catalog.
 ///
-/// @param sessionKey seals the pieces of the answer until they are published
+/// @param sessionKey seals the pieces of the answer until they are published. Then only the answer
+///   has the key, and this is [WrappedKey#NONE]
 /// @param endedMillis 0 until it has ended
 /// @param output the published version, when SUCCEEDED with an answer that is one object
 /// @param failure `what: why: what to do`, when FAILED or CANCELLED
@@ -70,6 +71,22 @@ public record Job(
             failures,
             provenance,
             files);
+  }
+
+  /// The job after its answer has taken the session key over.
+  public Job withoutSessionKey() {
+    return new Job(
+        id,
+        spec,
+        state,
+        createdMillis,
+        endedMillis,
+        WrappedKey.NONE,
+        output,
+        failure,
+        failures,
+        provenance,
+        files);
   }
 
   /// The job after it has started, or continues.

@@ -135,7 +135,9 @@ final class MemoryJobs {
             command.stored(),
             now);
     release(row);
-    rows.put(job.id(), row.with(job.succeeded(now, command.versionId(), command.nodes())));
+    rows.put(
+        job.id(),
+        row.with(job.withoutSessionKey().succeeded(now, command.versionId(), command.nodes())));
     note(job, command.history());
     command.parts().ifPresent(kept -> keep(job.id(), kept));
     job.provenance()
@@ -202,8 +204,10 @@ final class MemoryJobs {
     long sizeBytes = given.stream().mapToLong(version -> version.stored().sizeBytes()).sum();
     Job job =
         old.prefix().isEmpty()
-            ? accepted.succeeded(now, command.versionId(), result.nodes())
-            : accepted.succeeded(now, new JobFiles(given.size(), sizeBytes), result.nodes());
+            ? accepted.withoutSessionKey().succeeded(now, command.versionId(), result.nodes())
+            : accepted
+                .withoutSessionKey()
+                .succeeded(now, new JobFiles(given.size(), sizeBytes), result.nodes());
     rows.put(command.id(), new Row(job, new ArrayList<>(), new TreeMap<>()));
     results.put(
         command.result(),
@@ -306,7 +310,8 @@ final class MemoryJobs {
     release(row);
     Row ended =
         row.with(
-            job.succeeded(now, new JobFiles(command.files().size(), sizeBytes), command.nodes()));
+            job.withoutSessionKey()
+                .succeeded(now, new JobFiles(command.files().size(), sizeBytes), command.nodes()));
     rows.put(job.id(), ended);
     note(job, command.history());
     BucketName bucket = job.spec().outputBucket();

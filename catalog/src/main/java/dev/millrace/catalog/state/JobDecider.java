@@ -38,12 +38,14 @@ final class JobDecider {
   private final List<CatalogRecord> records;
   private final boolean recordFiles;
   private final boolean keepHistories;
+  private final boolean dissolveKeys;
 
   /// @param format of the log entry
   JobDecider(
       Decider versions, Rows rows, long timeMillis, int format, List<CatalogRecord> records) {
     this.recordFiles = format >= FeatureFormat.FILES;
     this.keepHistories = format >= FeatureFormat.JOBS;
+    this.dissolveKeys = format >= FeatureFormat.JOBS;
     this.versions = versions;
     this.rows = rows;
     this.timeMillis = timeMillis;
@@ -150,10 +152,17 @@ final class JobDecider {
     // The answer names its chunks first, so that those which tasks wrote never count zero.
     records.add(new CatalogRecord.JobReleased(job.id()));
     records.add(
-        new CatalogRecord.JobSet(job.succeeded(timeMillis, publish.versionId(), publish.nodes())));
+        new CatalogRecord.JobSet(
+            published(job).succeeded(timeMillis, publish.versionId(), publish.nodes())));
     record(job, publish.nodes(), new RecordedResult.One(ObjectRef.of(version)));
     publish.parts().ifPresent(parts -> records.add(new CatalogRecord.PartsKept(job.id(), parts)));
     return version;
+  }
+
+  /// The row forgets the session key, so that a rotation of the master key, or the removal of the
+  /// answer, leaves no copy of it in the catalog.
+  private Job published(Job job) {
+    return dissolveKeys ? job.withoutSessionKey() : job;
   }
 
   /// Records the answer of a job that was accepted with a key for it.
@@ -204,9 +213,9 @@ final class JobDecider {
     Job job =
         switch (answer) {
           case RecordedResult.One _ ->
-              accepted.succeeded(timeMillis, reuse.versionId(), result.nodes());
+              published(accepted).succeeded(timeMillis, reuse.versionId(), result.nodes());
           case RecordedResult.Many _ ->
-              accepted.succeeded(timeMillis, together(sources), result.nodes());
+              published(accepted).succeeded(timeMillis, together(sources), result.nodes());
         };
     records.add(new CatalogRecord.JobSet(job));
     records.add(
@@ -280,7 +289,9 @@ final class JobDecider {
     records.add(new CatalogRecord.JobReleased(job.id()));
     long sizeBytes = publish.files().stream().mapToLong(file -> file.stored().sizeBytes()).sum();
     Job succeeded =
-        job.succeeded(timeMillis, new JobFiles(publish.files().size(), sizeBytes), publish.nodes());
+        published(job)
+            .succeeded(
+                timeMillis, new JobFiles(publish.files().size(), sizeBytes), publish.nodes());
     records.add(new CatalogRecord.JobSet(succeeded));
     if (recordFiles && canBeGiven(job, publish)) {
       record(

@@ -19,6 +19,7 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
@@ -33,6 +34,38 @@ import org.junit.jupiter.api.Test;
 
 /// Recorded results: found again, given again, and forgotten with what leads to them.
 final class ResultsTest extends AbstractResultsTest {
+  @Test
+  void theRowOfAJobForgetsItsSessionKeyWhenTheAnswerHasIt() {
+    makeBuckets();
+    JobId one = accept(Optional.of(KEY));
+    JobId many = accept(Optional.empty());
+    CatalogCommand.ReuseResult reused = reuse("copy");
+
+    publish(one);
+    run(files(many, "out/", 2));
+    run(reused);
+
+    assertThat(List.of(one, many, reused.id()))
+        .map(id -> ask(new CatalogQuery.GetJob(id)).sessionKey())
+        .containsOnly(WrappedKey.NONE);
+  }
+
+  @Test
+  void anEntryOfAnEarlierFormatLeavesTheSessionKeyInTheRow() {
+    makeBuckets();
+    JobId id = accept(Optional.empty());
+    WrappedKey session = key(made);
+
+    core.apply(
+        new Applied(1, index++),
+        new EntryCodec.Entry(
+            index, List.of(files(id, "out/", 1)), List.of(), FeatureFormat.CLUSTER));
+
+    assertThat(ask(new CatalogQuery.GetJob(id)))
+        .returns(JobState.SUCCEEDED, Job::state)
+        .returns(session, Job::sessionKey);
+  }
+
   @Test
   void aPublishedAnswerIsGivenAgainByReference() {
     makeBuckets();
