@@ -9,7 +9,6 @@ import dev.millrace.base.Text;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Jobs.PrefixInput;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
@@ -21,6 +20,7 @@ import dev.millrace.model.Sha256;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.JobSources;
 import dev.millrace.program.Call;
 import dev.millrace.program.Combine;
 import dev.millrace.program.InputLayout;
@@ -91,6 +91,7 @@ final class JobAdmission {
     ProgramText.check(request.program());
     OfferedPrograms.Prepared prepared = programs.prepare(request.program(), request.options());
     Call call = prepared.call();
+    checkShipped(request.program());
     checkInputs(request, call);
     if (request.outputBucket().isPresent() != request.outputKey().isPresent()) {
       throw invalid("output", "its bucket or its key is missing", "give both, or neither");
@@ -166,6 +167,7 @@ final class JobAdmission {
             .filter(_ -> !job.state().ended())
             .map(from -> programs.resume(spec.program(), spec.options(), from.program()))
             .orElseGet(() -> programs.prepare(spec.program(), spec.options()));
+    checkShipped(spec.program());
     Sha256 digest = prepared.digest();
     if (job.provenance().filter(from -> !from.program().equals(digest)).isPresent()) {
       throw new MillraceException(
@@ -203,15 +205,13 @@ final class JobAdmission {
   }
 
   private StoredVersion find(ObjectRef input) {
-    return switch (catalog.query(new CatalogQuery.GetVersion(input))) {
-      case StoredVersion version -> version;
-      case DeleteMarker _ ->
-          throw new MillraceException(
-              ErrorCode.NO_SUCH_KEY,
-              "input '"
-                  + Text.printable(input.toString())
-                  + "': it was deleted: restore it or name an older version");
-    };
+    return JobSources.input(catalog, input);
+  }
+
+  private void checkShipped(Program program) {
+    if (program instanceof Program.Executable executable) {
+      executable.shipped().forEach(file -> JobSources.shipped(catalog, file.content()));
+    }
   }
 
   /// Where the answer goes, without the `/` that a prefix may end with.

@@ -25,6 +25,7 @@ import dev.millrace.program.Instructions;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.worker.LocalWorker;
 import dev.millrace.worker.MemoryContentStore;
+import dev.millrace.worker.data.CatalogTaskData;
 import dev.millrace.worker.executable.LocalPrograms;
 import dev.millrace.worker.executable.PlainSandbox;
 import dev.millrace.worker.executable.ShippedFiles;
@@ -60,15 +61,15 @@ final class JobHouse implements AutoCloseable {
     all.add(copy);
     all.addAll(List.of(more));
     programs =
-        new LocalPrograms(
-            new Instructions(all), sandbox, new ShippedFiles(catalog, store, Path.of("nowhere")));
+        new LocalPrograms(new Instructions(all), sandbox, new ShippedFiles(Path.of("nowhere")));
     worker = newWorker();
     balancer = newBalancer();
   }
 
   private LocalWorker newWorker() {
     NodeId node = new NodeId(new Id128(0, 1));
-    return new LocalWorker(catalog, store, programs, node, SLOTS, ids, Clock.system());
+    return new LocalWorker(
+        new CatalogTaskData.Source(catalog, store, ids), programs, node, SLOTS, Clock.system());
   }
 
   private Balancer newBalancer() {

@@ -18,14 +18,11 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.WriteOrder;
-import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.net.Catalog;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.StorageNodes.Reach;
 import dev.millrace.net.VolumeLease;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.wire.seal.Recovery;
-import dev.millrace.wire.seal.RecoveryCodec;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,16 +43,11 @@ final class LeasedPlaces implements ChunkPlaces {
 
   /// What all writers of a store share.
   record Tools(
-      Catalog catalog,
-      VolumeLeases leases,
-      StorageNodes nodes,
-      VolumeMap map,
-      Members members,
-      RecoveryCodec codec,
-      IdSource ids) {}
+      VolumeLeases leases, StorageNodes nodes, VolumeMap map, Members members, IdSource ids) {}
 
   private final Tools tools;
   private final WriteOrder order;
+  private final Custody custody;
 
   private final Map<ChunkId, Shortfall> degraded = new ConcurrentHashMap<>();
 
@@ -74,9 +66,10 @@ final class LeasedPlaces implements ChunkPlaces {
   @GuardedBy("this")
   private @Nullable MillraceException refusal;
 
-  LeasedPlaces(Tools tools, WriteOrder order) {
+  LeasedPlaces(Tools tools, WriteOrder order, Custody custody) {
     this.tools = tools;
     this.order = order;
+    this.custody = custody;
   }
 
   @Override
@@ -87,7 +80,7 @@ final class LeasedPlaces implements ChunkPlaces {
   private Bucket bucket() {
     Bucket bucket = knownBucket;
     if (bucket == null) {
-      bucket = tools.catalog().query(new CatalogQuery.GetBucket(order.bucket()));
+      bucket = custody.bucket(order.bucket());
       knownBucket = bucket;
     }
     return bucket;
@@ -109,7 +102,7 @@ final class LeasedPlaces implements ChunkPlaces {
             position.lastExtent(),
             position.lastPiece(),
             order.dataKey());
-    return new Place(id, held.volume(), tools.codec().seal(id, recovery));
+    return new Place(id, held.volume(), custody.header(id, recovery));
   }
 
   private synchronized VolumeLease lease(long wantedRun, Set<NodeId> avoid) {
@@ -160,7 +153,7 @@ final class LeasedPlaces implements ChunkPlaces {
 
   @Override
   public void failed(Place place, Map<NodeId, ErrorCode> reasons) {
-    tools.members().free(place.volume(), List.of(place.id()));
+    custody.free(List.of(place.id()));
     VolumeLease ended = new VolumeLease(place.volume(), Clock.system().nanoTime());
     reasons.forEach((member, reason) -> tools.leases().report(ended, member, reason));
     synchronized (this) {
@@ -174,7 +167,8 @@ final class LeasedPlaces implements ChunkPlaces {
   public Manifest manifest(List<Extent> extents) {
     if (leasedMillis.isPresent() && extents.size() > 1) {
       // The last chunk has arrived just now.
-      new RollCall(tools.map(), tools.nodes()).require(extents.subList(0, extents.size() - 1));
+      new RollCall(tools.map(), tools.nodes())
+          .require(new Manifest(extents.subList(0, extents.size() - 1)).chunks());
     }
     if (degraded.isEmpty()) {
       return new Manifest(extents, Optional.empty(), leasedMillis);
@@ -198,6 +192,6 @@ final class LeasedPlaces implements ChunkPlaces {
 
   @Override
   public void free(List<Extent> extents) {
-    tools.members().free(tools.map(), extents);
+    custody.free(new Manifest(extents).chunks());
   }
 }

@@ -2,7 +2,6 @@ package dev.millrace.content;
 
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
-import dev.millrace.model.Extent;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Volume;
 import dev.millrace.net.ChunkContext;
@@ -55,10 +54,9 @@ final class Members {
     return failures;
   }
 
-  /// Frees the chunks of extents that no one names.
-  void free(VolumeRows rows, List<Extent> extents) {
-    extents.stream()
-        .map(Extent::chunk)
+  /// Frees chunks of any volumes that no one names.
+  void free(VolumeRows rows, List<ChunkId> all) {
+    all.stream()
         .collect(Collectors.groupingBy(ChunkId::volume))
         .forEach((volume, chunks) -> free(rows.volume(volume), chunks));
   }

@@ -5,16 +5,17 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.model.ChunkId;
-import dev.millrace.model.Extent;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Volume;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.StorageNodes;
+import dev.millrace.wire.ChunkInfo;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 
 /// Asks whether chunks are still there, before they are committed. No census misses a chunk that
@@ -32,59 +33,64 @@ final class RollCall {
     this.order = new ReadOrder(nodes::reach);
   }
 
-  /// Returns when each chunk was found at a member of its volume.
+  /// What a member of its volume knows of each chunk, in order.
   ///
   /// @throws MillraceException CHUNK_GONE
-  void require(List<Extent> extents) {
-    Optional<ChunkId> gone =
-        extents.stream()
-            .map(Extent::chunk)
-            .gather(Gatherers.mapConcurrent(AT_A_TIME, this::missing))
-            .flatMap(Optional::stream)
-            .findFirst();
-    if (gone.isPresent()) {
-      throw new MillraceException(
-          ErrorCode.CHUNK_GONE,
-          "stored bytes: no node that answers still has chunk "
-              + gone.get()
-              + ": write them again");
-    }
+  List<ChunkInfo> require(List<ChunkId> chunks) {
+    return chunks.stream().gather(Gatherers.mapConcurrent(AT_A_TIME, this::await)).toList();
   }
 
-  private Optional<ChunkId> missing(ChunkId chunk) {
+  /// Asks each member once, and leaves out the chunks that it does not find.
+  List<ChunkInfo> find(List<ChunkId> chunks) {
+    return chunks.stream()
+        .gather(Gatherers.mapConcurrent(AT_A_TIME, chunk -> round(chunk, new Retries(0), _ -> {})))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private ChunkInfo await(ChunkId chunk) {
     Retries retries = new Retries(0);
     while (true) {
       Set<ErrorCode> failures = EnumSet.noneOf(ErrorCode.class);
-      // Repair may have moved the volume since its row was read.
-      if (isAt(rows.volume(chunk.volume()), chunk, retries.patienceNanos(), failures)
-          || isAt(rows.refresh(chunk.volume()), chunk, retries.patienceNanos(), failures)) {
-        return Optional.empty();
+      Optional<ChunkInfo> found = round(chunk, retries, failures::add);
+      if (found.isPresent()) {
+        return found.get();
       }
       Optional<Duration> pause =
           retries.failed(Clock.system().nanoTime(), failures.contains(ErrorCode.TIMEOUT));
       if (pause.isEmpty() || failures.stream().noneMatch(ChunkReads::mayChange)) {
-        return Optional.of(chunk);
+        throw new MillraceException(
+            ErrorCode.CHUNK_GONE,
+            "stored bytes: no node that answers still has chunk " + chunk + ": write them again");
       }
       Waits.pause("write", pause.get());
     }
   }
 
   /// @param failures gets those of the members
-  private boolean isAt(Volume volume, ChunkId chunk, long patienceNanos, Set<ErrorCode> failures) {
+  private Optional<ChunkInfo> round(ChunkId chunk, Retries retries, Consumer<ErrorCode> failures) {
+    // Repair may have moved the volume since its row was read.
+    return ask(rows.volume(chunk.volume()), chunk, retries.patienceNanos(), failures)
+        .or(() -> ask(rows.refresh(chunk.volume()), chunk, retries.patienceNanos(), failures));
+  }
+
+  private Optional<ChunkInfo> ask(
+      Volume volume, ChunkId chunk, long patienceNanos, Consumer<ErrorCode> failures) {
     for (NodeId member : order.order(volume.members(), Clock.system().nanoTime())) {
       try {
         ChunkContext context = nodes.context(member, volume.epoch(), patienceNanos);
-        if (nodes.chunks(member).stat(context, chunk).isPresent()) {
-          return true;
+        Optional<ChunkInfo> found = nodes.chunks(member).stat(context, chunk);
+        if (found.isPresent()) {
+          return found;
         }
       } catch (MillraceException e) {
         if (e.code() == ErrorCode.INTERRUPTED) {
           throw e;
         }
-        failures.add(e.code());
+        failures.accept(e.code());
         order.failed(member, Clock.system().nanoTime());
       }
     }
-    return false;
+    return Optional.empty();
   }
 }

@@ -4,19 +4,26 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeLeases;
+import dev.millrace.wire.seal.DataKey;
 import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.seal.Recovery;
 import dev.millrace.wire.seal.RecoveryCodec;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -33,15 +40,35 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
 
   private static final long IDLE_SECONDS = 10;
 
-  private final Clock clock;
-  private final WritersAtWork writers;
   private final MasterKeys keys;
-  private final VolumeMap map;
-  private final Members members;
-  private final ChunkReads reads;
+  private final VolumeLeases leases;
   private final BufferPool pool;
-  private final LeasedPlaces.Tools placing;
-  private final SealedContentWriter.Tools tools;
+  private final Transfers transfers;
+  private final Custody custody;
+
+  /// The custody of a node that has the catalog and the master keys.
+  private record FullCustody(Catalog catalog, MasterKeys keys, Transfers transfers)
+      implements Custody {
+    @Override
+    public DataKey unwrap(WrappedKey key) {
+      return keys.unwrap(key);
+    }
+
+    @Override
+    public Bucket bucket(BucketName name) {
+      return catalog.query(new CatalogQuery.GetBucket(name));
+    }
+
+    @Override
+    public Bytes header(ChunkId chunk, Recovery recovery) {
+      return new RecoveryCodec(keys).seal(chunk, recovery);
+    }
+
+    @Override
+    public void free(List<ChunkId> chunks) {
+      transfers.delete(chunks);
+    }
+  }
 
   /// A store with a budget that suits the heap.
   public SealedContentStore(
@@ -61,16 +88,30 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
       Clock clock,
       long bufferBudgetBytes) {
 
-    this.clock = clock;
-    this.writers = new WritersAtWork(clock);
+    this(catalog, nodes, leases, keys, ids, clock, new BufferPool(bufferBudgetBytes));
+  }
+
+  /// A store that shares its memory with the workers of its node.
+  public SealedContentStore(
+      Catalog catalog,
+      StorageNodes nodes,
+      VolumeLeases leases,
+      MasterKeys keys,
+      IdSource ids,
+      Clock clock,
+      BufferPool pool) {
     this.keys = keys;
-    this.map = new VolumeMap(catalog, nodes, clock, Thread::startVirtualThread);
-    this.members = new Members(nodes);
-    this.pool = new BufferPool(bufferBudgetBytes);
-    this.reads = new ChunkReads(map, nodes, pool);
-    this.placing =
-        new LeasedPlaces.Tools(catalog, leases, nodes, map, members, new RecoveryCodec(keys), ids);
-    this.tools = tools(pool, ids, writers);
+    this.leases = leases;
+    this.pool = pool;
+    this.transfers =
+        new Transfers(
+            volume -> catalog.query(new CatalogQuery.GetVolume(volume)),
+            nodes,
+            leases,
+            pool,
+            ids,
+            clock);
+    this.custody = new FullCustody(catalog, keys, transfers);
   }
 
   static SealedContentWriter.Tools tools(BufferPool pool, IdSource ids, WritersAtWork writers) {
@@ -92,7 +133,8 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
     return pool;
   }
 
-  static long defaultBudgetBytes() {
+  /// The memory for readers and writers that suits the heap.
+  public static long defaultBudgetBytes() {
     return Math.clamp(
         (long) (Runtime.getRuntime().maxMemory() * HEAP_SHARE),
         BufferPool.MIN_BUDGET_BYTES,
@@ -106,32 +148,30 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
 
   @Override
   public ContentReader open(Stored stored) {
-    return new SealedContentReader(
-        reads, pool, clock, keys.unwrap(stored.key()), stored.content(), stored.sizeBytes());
+    return transfers.open(stored, custody);
   }
 
   @Override
   public ContentWriter write(WriteOrder order) {
-    return new SealedContentWriter(
-        tools,
-        order.allowInline(),
-        order.md5(),
-        keys.unwrap(order.dataKey()),
-        new ChunksUnderWay(places(order), members));
+    return transfers.write(order, custody);
   }
 
   @Override
   public boolean hasAllCopies(Content content, StoragePolicy policy) {
     return !(content instanceof Content.Chunked(Manifest manifest))
-        || placing.leases().shortfall(policy, VersionCopies.volumes(manifest)).isEmpty();
+        || leases.shortfall(policy, VersionCopies.volumes(manifest)).isEmpty();
   }
 
   ChunkPlaces places(WriteOrder order) {
-    return new LeasedPlaces(placing, order);
+    return transfers.places(order, custody);
   }
 
   VolumeRows rows() {
-    return map;
+    return transfers.rows();
+  }
+
+  public Transfers transfers() {
+    return transfers;
   }
 
   Bytes reveal(WrappedKey key) {
@@ -141,14 +181,14 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
   @Override
   public void discard(Content content) {
     if (content instanceof Content.Chunked chunked) {
-      members.free(map, chunked.manifest().extents());
+      transfers.delete(chunked.manifest().chunks());
     }
   }
 
   /// How long the oldest writer has been at work; absent while there is none. Chunks that were
   /// stored since then may belong to it.
   public Optional<Duration> oldestWriterAge() {
-    return writers.oldestAge();
+    return transfers.oldestWriterAge();
   }
 
   /// Memory that is lent to readers and writers now.

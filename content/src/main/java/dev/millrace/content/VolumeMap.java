@@ -6,11 +6,11 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Recent;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
-import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.net.Catalog;
 import dev.millrace.net.StorageNodes;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,13 +27,17 @@ final class VolumeMap implements VolumeRows {
 
   private record Row(Volume volume, long readNanos) {}
 
-  private final Catalog catalog;
+  private final Function<VolumeId, Optional<Volume>> catalog;
   private final StorageNodes nodes;
   private final Clock clock;
   private final Executor background;
   private final Recent<VolumeId, Row> rows = new Recent<>(KEPT);
 
-  VolumeMap(Catalog catalog, StorageNodes nodes, Clock clock, Executor background) {
+  VolumeMap(
+      Function<VolumeId, Optional<Volume>> catalog,
+      StorageNodes nodes,
+      Clock clock,
+      Executor background) {
     this.catalog = catalog;
     this.nodes = nodes;
     this.clock = clock;
@@ -68,7 +72,7 @@ final class VolumeMap implements VolumeRows {
   public Volume refresh(VolumeId id) {
     Volume row =
         catalog
-            .query(new CatalogQuery.GetVolume(id))
+            .apply(id)
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.CORRUPT_CATALOG,

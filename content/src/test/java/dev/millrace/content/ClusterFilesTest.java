@@ -22,6 +22,7 @@ import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Volume;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.VolumeLease;
 import dev.millrace.net.storage.RemoteLeases;
@@ -258,7 +259,12 @@ final class ClusterFilesTest {
   @Test
   void anOldVolumeRowIsUsedWhileItIsReadAgain() {
     SettableClock clock = new SettableClock(0);
-    VolumeMap rows = new VolumeMap(cluster.catalog, cluster.nodes, clock, Runnable::run);
+    VolumeMap rows =
+        new VolumeMap(
+            asked -> cluster.catalog.query(new CatalogQuery.GetVolume(asked)),
+            cluster.nodes,
+            clock,
+            Runnable::run);
     Volume old = rows.volume(cluster.leases.open(TWO, Set.of()).volume().id());
     cluster.catalog.repoint(old.id(), cluster.stores.stream().map(ChunkCluster.Store::id).toList());
     clock.advanceMillis(11_000);

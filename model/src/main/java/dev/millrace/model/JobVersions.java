@@ -21,6 +21,7 @@ import dev.millrace.base.Id128;
 /// others. Jobs of older nodes may have files with other ids, which are in the results of their
 /// tasks.
 public final class JobVersions {
+  private static final int NUMBER_BITS = 56;
   private static final int STAGE_SHIFT = 48;
   private static final int FILE_SHIFT = 32;
   private static final int ATTEMPT_SHIFT = 24;
@@ -55,6 +56,25 @@ public final class JobVersions {
   /// @param index among its files, from 0
   public static VersionId ofGivenFile(VersionId answer, int index) {
     return with(answer.value(), field(index + 1, 16) << FILE_SHIFT);
+  }
+
+  /// Whether an id is that of an answer, or one of the other ids of its job.
+  public static boolean isDerived(VersionId answer, VersionId version) {
+    return answer.value().high() == version.value().high()
+        && (answer.value().low() ^ version.value().low()) >>> NUMBER_BITS == 0;
+  }
+
+  /// Whether a task may have written this piece of a version.
+  public static boolean mayWrite(JobId job, TaskId task, VersionId version, int piece) {
+    if (version.equals(answer(job)) || version.equals(ofStage(job, task.stage()))) {
+      // A reduction is task 1.0, and numbers its piece after those of the first stage.
+      return piece == task.task() || task.equals(new TaskId(1, 0));
+    }
+    long number = job.value().low() ^ version.value().low();
+    return isDerived(answer(job), version)
+        && number >>> STAGE_SHIFT == 0
+        && number >>> FILE_SHIFT != 0
+        && task.equals(new TaskId(0, (int) (number % TaskId.TASKS)));
   }
 
   private static long field(int value, int bits) {

@@ -36,6 +36,10 @@ public record Manifest(
     return new Manifest(extents.subList(index, index + count), shortfall, leasedMillis);
   }
 
+  public List<ChunkId> chunks() {
+    return extents.stream().map(Extent::chunk).toList();
+  }
+
   public long sizeBytes() {
     long size = 0;
     for (Extent extent : extents) {

@@ -108,7 +108,7 @@ final class ClusterNode implements AutoCloseable {
     Set<Role> roles = network.roles();
     if (Service.KEYS.admits(roles)) {
       if (holder == null) {
-        holder = new KeyHolder(basis, network, storage.nodes(), closing);
+        holder = new KeyHolder(basis, network, storage, closing);
       }
       if (master == null && membership().isMaster()) {
         master = new MasterRole(basis, network, holder, compute, peerApi);

@@ -13,6 +13,7 @@ import dev.millrace.program.Instructions;
 import dev.millrace.sandbox.BubblewrapSandbox;
 import dev.millrace.sandbox.Sandbox;
 import dev.millrace.worker.LocalWorker;
+import dev.millrace.worker.data.CatalogTaskData;
 import dev.millrace.worker.executable.LocalPrograms;
 import dev.millrace.worker.executable.ShippedFiles;
 import dev.millrace.worker.plugin.Plugins;
@@ -73,10 +74,16 @@ final class Compute implements AutoCloseable {
   ///
   /// @param closing stops both
   Balancer start(Catalog catalog, ContentStore content, Closing closing) {
-    ShippedFiles shipped = new ShippedFiles(catalog, content, home.folder().resolve("programs"));
+    ShippedFiles shipped = new ShippedFiles(home.folder().resolve("programs"));
     LocalPrograms programs = new LocalPrograms(plugins.instructions(), sandbox, shipped);
     LocalWorker worker =
-        closing.add(new LocalWorker(catalog, content, programs, home.node(), slots, ids, clock));
+        closing.add(
+            new LocalWorker(
+                new CatalogTaskData.Source(catalog, content, ids),
+                programs,
+                home.node(),
+                slots,
+                clock));
     return closing.add(new Balancer(catalog, content, worker, programs, ids, clock));
   }
 

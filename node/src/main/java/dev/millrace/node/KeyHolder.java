@@ -4,8 +4,9 @@ import dev.millrace.base.Bytes;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.cluster.KeyRegister;
 import dev.millrace.content.SealedContentStore;
+import dev.millrace.content.keys.KeyDesk;
+import dev.millrace.model.NodeId;
 import dev.millrace.net.ClusterView;
-import dev.millrace.net.StorageNodes;
 import dev.millrace.net.Term;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.peer.Peers;
@@ -19,10 +20,13 @@ import dev.millrace.node.home.RunningNode;
 import dev.millrace.wire.seal.MasterKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.ObjLongConsumer;
 
 /// The part of masters and gateways that reads and writes files: the master keys, and what uses
 /// them. Other nodes never have it. Thread-safe.
 final class KeyHolder {
+  private final NodeBasis basis;
+  private final Network network;
   private final Path tokenFile;
   private final MasterKeys keys;
   private final ClusterKeys shared;
@@ -35,8 +39,10 @@ final class KeyHolder {
   ///
   /// @throws dev.millrace.base.MillraceException UNAVAILABLE or TIMEOUT when it needs the leading
   ///   master and does not reach it. Nothing was started then
-  KeyHolder(NodeBasis basis, Network network, StorageNodes nodes, Closing closing) {
+  KeyHolder(NodeBasis basis, Network network, StorageRole storage, Closing closing) {
     ClusterView view = network.membership();
+    this.basis = basis;
+    this.network = network;
     this.keys = keys(basis, network.peers());
     this.tokenFile = RunningNode.tokenFile(basis.home().folder());
     this.token = BearerToken.of(keys.apiToken());
@@ -44,7 +50,16 @@ final class KeyHolder {
     this.shared = new ClusterKeys(keys, view, network.peers(), this::publishToken, basis.clock());
     this.catalog = closing.add(new RemoteCatalog(view, network.peers(), basis.ids()));
     this.leases = new RemoteLeases(view, network.peers());
-    this.content = closing.add(new SealedContentStore(catalog, nodes, leases, keys, basis.ids()));
+    this.content =
+        closing.add(
+            new SealedContentStore(
+                catalog,
+                storage.nodes(),
+                leases,
+                keys,
+                basis.ids(),
+                basis.clock(),
+                storage.contentPool()));
     closing.add(shared.follow(network.procedures()));
   }
 
@@ -80,6 +95,21 @@ final class KeyHolder {
 
   KeyRotationTask rotation(Term term, KeyRegister register) {
     return new KeyRotationTask(term.catalog(), keys, () -> shared.rotate(register));
+  }
+
+  /// Gives workers the keys of their jobs during a term.
+  ///
+  /// @param primary fails unless a node is the primary balancer, with this epoch
+  KeyDesk keyDesk(Term term, ObjLongConsumer<NodeId> primary) {
+    var secrets = new KeyDesk.Secrets(keys, network.membership().reception()::seal, basis.random());
+    return new KeyDesk(
+        term.catalog(),
+        secrets,
+        primary,
+        content.transfers(),
+        network.procedures(),
+        basis.ids(),
+        basis.clock());
   }
 
   RemoteCatalog catalog() {

@@ -147,6 +147,7 @@ final class MasterRole implements AutoCloseable {
     MonitorDesk monitors = duties.add(new MonitorDesk(term, membership, procedures, clock));
     BalancerDesk balancers =
         duties.add(new BalancerDesk(term, raft.voters()::format, membership, procedures, clock));
+    duties.add(holder.keyDesk(term, balancers::requirePrimary));
     return new LeaderAdmin(
         term,
         nodes,

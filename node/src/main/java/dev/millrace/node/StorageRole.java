@@ -1,6 +1,8 @@
 package dev.millrace.node;
 
+import dev.millrace.content.SealedContentStore;
 import dev.millrace.model.cluster.NodeUsage;
+import dev.millrace.net.BufferPool;
 import dev.millrace.net.ChunkService;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.storage.ChunkRoutes;
@@ -13,18 +15,24 @@ import dev.millrace.storage.StorageNode;
 import dev.millrace.storage.upkeep.Scrubber;
 import dev.millrace.volumes.Disks;
 import dev.millrace.volumes.StoreUsage;
+import dev.millrace.worker.data.ClusterData;
+import dev.millrace.worker.data.TaskData;
 import java.util.Optional;
 
 /// A node's disks in the service of its cluster. Every node has this part. The leading master
 /// places volumes only on those that have the role `storage`.
 ///
 /// @param nodes the chunks of all storage nodes, this one included
+/// @param contentPool the memory of all readers and writers of files in this process
+/// @param taskData what the workers of this node read and write
 record StorageRole(
     DiskSet diskSet,
     Disks disks,
     ClusterStorageNodes nodes,
     ChunkRoutes routes,
-    Scrubber scrubber) {
+    Scrubber scrubber,
+    BufferPool contentPool,
+    TaskData.Source taskData) {
   static StorageRole open(NodeBasis basis, Network network, Closing closing) {
     Home home = basis.home();
     ClusterView view = network.membership();
@@ -59,7 +67,17 @@ record StorageRole(
                 nodes,
                 settings,
                 basis.clock()));
-    return new StorageRole(diskSet, disks, nodes, routes, duty.scrubber());
+    var contentPool = new BufferPool(SealedContentStore.defaultBudgetBytes());
+    var taskData =
+        new ClusterData(
+            view,
+            network.peers(),
+            network.membership().seals(),
+            nodes,
+            contentPool,
+            basis.random(),
+            basis.clock());
+    return new StorageRole(diskSet, disks, nodes, routes, duty.scrubber(), contentPool, taskData);
   }
 
   NodeUsage usage(int slots) {

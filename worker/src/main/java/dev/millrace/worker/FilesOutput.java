@@ -6,7 +6,6 @@ import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import dev.millrace.content.ContentStore;
 import dev.millrace.content.ContentWriter;
 import dev.millrace.content.ContentWriter.Written;
 import dev.millrace.model.Content;
@@ -19,6 +18,7 @@ import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.wire.task.FileTable;
+import dev.millrace.worker.data.TaskData;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -47,7 +47,7 @@ final class FilesOutput extends TaskOutput {
 
   private record Ending(Begun file, CompletableFuture<Written> written) {}
 
-  private final ContentStore store;
+  private final TaskData data;
   private final TaskOrder order;
   private final LocalAttempt attempt;
   private final Set<String> names = new HashSet<>();
@@ -57,9 +57,9 @@ final class FilesOutput extends TaskOutput {
   private @Nullable Begun open;
   private long tableBytes = FileTable.HEAD_BYTES;
 
-  FilesOutput(ContentStore store, TaskOrder order, LocalAttempt attempt) {
+  FilesOutput(TaskData data, TaskOrder order, LocalAttempt attempt) {
     super(order, attempt);
-    this.store = store;
+    this.data = data;
     this.order = order;
     this.attempt = attempt;
   }
@@ -92,7 +92,7 @@ final class FilesOutput extends TaskOutput {
         JobVersions.ofFile(
             order.job().job(), order.task().task(), order.tried().number(), names.size() - 1);
     WriteOrder file = new WriteOrder(job.bucket(), key, version, job.dataKey(), 0, false, true);
-    open = new Begun(name, version, store.write(file));
+    open = new Begun(name, version, data.write(file));
   }
 
   @Override
@@ -187,7 +187,7 @@ final class FilesOutput extends TaskOutput {
     }
     ending.clear();
     if (!manifests.isEmpty()) {
-      store.discard(new Content.Chunked(Manifest.concatenation(manifests)));
+      data.discard(new Content.Chunked(Manifest.concatenation(manifests)));
       manifests.clear();
     }
   }

@@ -4,20 +4,16 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.task.JobProgram;
 import dev.millrace.model.task.ReductionInput;
 import dev.millrace.model.task.TaskOrder;
-import dev.millrace.net.Catalog;
-import dev.millrace.net.Pages;
 import dev.millrace.program.Call;
 import dev.millrace.program.Combine;
 import dev.millrace.program.Stage;
+import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.executable.LocalPrograms;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A job whose tasks run on this worker, with its call and the current stage. The first task that
@@ -25,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class JobHere {
   private final JobProgram job;
   private final LocalPrograms programs;
-  private final Catalog catalog;
 
   @GuardedBy("this")
   private @Nullable Call call;
@@ -33,11 +28,9 @@ final class JobHere {
   @GuardedBy("this")
   private @Nullable Later later;
 
-  /// @param catalog has the results of earlier stages
-  JobHere(JobProgram job, LocalPrograms programs, Catalog catalog) {
+  JobHere(JobProgram job, LocalPrograms programs) {
     this.job = job;
     this.programs = programs;
-    this.catalog = catalog;
   }
 
   /// A stage that is not the first.
@@ -51,7 +44,7 @@ final class JobHere {
 
   /// @throws MillraceException UNAVAILABLE when this worker has another version of the program, and
   ///   what [LocalPrograms#call] throws
-  synchronized Call call() {
+  synchronized Call call(TaskData data) {
     Call made = call;
     if (made == null) {
       if (!programs.digest(job.program()).equals(job.digest())) {
@@ -63,15 +56,14 @@ final class JobHere {
                 + Text.printable(job.program().displayName())
                 + "': run the job again when all nodes have the same");
       }
-      made = programs.callOfTask(job.program(), job.options());
+      made = programs.callOfTask(programs.fetchShipped(job.program(), data), job.options());
       call = made;
     }
     return made;
   }
 
   /// The stage of a task that is not of the first one.
-
-  synchronized Later later(TaskOrder order) {
+  synchronized Later later(TaskOrder order, TaskData data) {
     int number = order.task().stage();
     Later made = later;
     if (made == null || made.number() != number) {
@@ -80,33 +72,20 @@ final class JobHere {
               .reduction()
               .map(ReductionInput::results)
               .filter(carried -> !carried.isEmpty())
-              .orElseGet(() -> resultsOf(number - 1));
-      made = new Later(number, stageOf(order, parts), parts);
+              .orElseGet(() -> data.results(number - 1));
+      made = new Later(number, stageOf(call(data), order, parts), parts);
       later = made;
     }
     return made;
   }
 
-  private Stage stageOf(TaskOrder order, List<TaskResult> results) {
-    return switch (call().combine()) {
+  private static Stage stageOf(Call call, TaskOrder order, List<TaskResult> results) {
+    return switch (call.combine()) {
       case Combine.Stages stages -> stages.plan().after(order.task().stage() - 1, results);
       case Combine.Aggregate aggregate ->
           new ReductionStage(aggregate.reduction(), order.reduction().orElseThrow());
       case Combine.ConcatenateInOrder _, Combine.Files _ ->
           throw new IllegalStateException("bug: a later stage of a program that has one");
     };
-  }
-
-  private List<TaskResult> resultsOf(int stage) {
-    Optional<TaskId> before =
-        stage == 0 ? Optional.empty() : Optional.of(new TaskId(stage - 1, TaskId.TASKS - 1));
-    return Pages.all(
-            catalog,
-            (Optional<TaskId> after) ->
-                new CatalogQuery.GetTasks(job.job(), after.or(() -> before)),
-            TaskResult::id)
-        .stream()
-        .filter(result -> result.stage() == stage)
-        .toList();
   }
 }

@@ -3,7 +3,6 @@ package dev.millrace.worker;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.model.JobId;
 import dev.millrace.model.task.JobProgram;
-import dev.millrace.net.Catalog;
 import dev.millrace.worker.executable.LocalPrograms;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,21 +20,18 @@ final class JobsHere {
   }
 
   private final LocalPrograms programs;
-  private final Catalog catalog;
 
   @GuardedBy("this")
   private final Map<JobId, Entry> jobs = new HashMap<>();
 
-  JobsHere(LocalPrograms programs, Catalog catalog) {
+  JobsHere(LocalPrograms programs) {
     this.programs = programs;
-    this.catalog = catalog;
   }
 
   /// The job of a task that has come.
   synchronized JobHere enter(JobProgram program) {
     Entry entry =
-        jobs.computeIfAbsent(
-            program.job(), _ -> new Entry(new JobHere(program, programs, catalog)));
+        jobs.computeIfAbsent(program.job(), _ -> new Entry(new JobHere(program, programs)));
     entry.tasks++;
     return entry.job;
   }

@@ -5,16 +5,15 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.content.ContentStore;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
-import dev.millrace.net.Catalog;
 import dev.millrace.program.Call;
 import dev.millrace.program.Companion;
 import dev.millrace.program.TaskContext;
+import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.slice.Pipeline;
 import dev.millrace.worker.slice.SliceGate;
 import java.io.IOException;
@@ -24,6 +23,8 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// One attempt of one task. It waits at the gate for a slot, computes in it, and gives it up when
 /// it is the turn of another attempt. After computing, it waits for disks without a slot.
@@ -35,15 +36,14 @@ final class LocalAttempt implements Runnable {
   /// The largest state of a result. It is stored in a row of the catalog.
   static final long STATE_BYTES = ByteUnits.MIB;
 
+  private static final Logger LOG = LoggerFactory.getLogger(LocalAttempt.class);
+
   /// The parts that all attempts of a worker share.
   ///
-  /// @param catalog has the inputs that orders only name
   /// @param node named in results
   /// @param ending permits for tasks that wait for disks after they were computed
   record Parts(
-      Catalog catalog,
-      ContentStore store,
-      AttemptLogs logs,
+      TaskData.Source data,
       NodeId node,
       Clock clock,
       SliceGate gate,
@@ -52,6 +52,7 @@ final class LocalAttempt implements Runnable {
 
   private final TaskOrder order;
   private final JobHere job;
+  private final TaskData data;
   private final BiConsumer<TaskOrder, TaskReport> reports;
   private final LogTail log = new LogTail();
   private final Parts parts;
@@ -64,6 +65,7 @@ final class LocalAttempt implements Runnable {
       TaskOrder order, JobHere job, BiConsumer<TaskOrder, TaskReport> reports, Parts parts) {
     this.order = order;
     this.job = job;
+    this.data = parts.data().of(order);
     this.reports = reports;
     this.parts = parts;
     this.pipeline = parts.gate().pipeline(order.job().job(), order.job().options().priority());
@@ -167,9 +169,19 @@ final class LocalAttempt implements Runnable {
     return Optional.empty();
   }
 
+  /// A log that can't be stored is lost, and the job goes on.
   private void keepLog() {
-    if (log.written() > 0) {
-      parts.logs().keep(order, log.bytes());
+    if (log.written() == 0) {
+      return;
+    }
+    try {
+      data.keepLog(log.bytes());
+    } catch (MillraceException e) {
+      LOG.warn(
+          "event=log-not-kept job={} task={} reason=\"{}\"",
+          order.job().job(),
+          order.task(),
+          e.getMessage());
     }
   }
 
@@ -189,16 +201,16 @@ final class LocalAttempt implements Runnable {
   }
 
   private Computed compute(TaskTools tools) throws IOException {
-    Call call = job.call();
+    Call call = job.call(data);
     long begin = nanoTime() - pipeline.waitedNanos();
-    TaskOutput output = TaskOutput.of(parts.store(), order, call.combine(), this);
+    TaskOutput output = TaskOutput.of(data, order, call.combine(), this);
     Context context = new Context(tools, output);
     boolean computed = false;
     try {
       Bytes state =
           order.task().stage() == 0
-              ? call.run(StoredPieceInput.open(order, call.split(), parts, this), output, context)
-              : runLater(job.later(order), output, context);
+              ? call.run(StoredPieceInput.open(order, call.split(), data, this), output, context)
+              : runLater(job.later(order, data), output, context);
       if (state.length() > STATE_BYTES) {
         throw new MillraceException(
             ErrorCode.BUG,
@@ -217,7 +229,7 @@ final class LocalAttempt implements Runnable {
 
   private Bytes runLater(JobHere.Later later, TaskOutput output, Context context)
       throws IOException {
-    StoredStageInput input = new StoredStageInput(later.parts(), order, parts.store(), this);
+    StoredStageInput input = new StoredStageInput(later.parts(), order, data, this);
     return later.stage().run(order.task().task(), input, output, context);
   }
 

@@ -1,9 +1,7 @@
 package dev.millrace.worker;
 
 import dev.millrace.base.Clock;
-import dev.millrace.base.IdSource;
 import dev.millrace.base.Waits;
-import dev.millrace.content.ContentStore;
 import dev.millrace.model.Content;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobId;
@@ -19,8 +17,8 @@ import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
 import dev.millrace.model.task.WorkerOffer;
-import dev.millrace.net.Catalog;
 import dev.millrace.net.Worker;
+import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.executable.LocalPrograms;
 import dev.millrace.worker.slice.CpuTime;
 import dev.millrace.worker.slice.SliceGate;
@@ -60,26 +58,17 @@ public final class LocalWorker implements Worker {
   private volatile Supplier<Equipment> equipment = () -> Equipment.UNKNOWN;
   private volatile LongSupplier scratchBytes = () -> Long.MAX_VALUE;
 
-  /// @param catalog has inputs that orders only name, and takes what tasks write to standard error
   /// @param node named in task results
   /// @param slots usually the number of cores
   public LocalWorker(
-      Catalog catalog,
-      ContentStore store,
-      LocalPrograms programs,
-      NodeId node,
-      int slots,
-      IdSource ids,
-      Clock clock) {
+      TaskData.Source data, LocalPrograms programs, NodeId node, int slots, Clock clock) {
     this.slots = slots;
     this.programs = programs;
     this.tools = new ToolShed(slots);
-    this.jobs = new JobsHere(programs, catalog);
+    this.jobs = new JobsHere(programs);
     this.parts =
         new LocalAttempt.Parts(
-            catalog,
-            store,
-            new AttemptLogs(catalog, store, ids),
+            data,
             node,
             clock,
             new SliceGate(slots, clock, CpuTime.ofSystem()),
@@ -178,7 +167,7 @@ public final class LocalWorker implements Worker {
   private void free(HeldAttempt held) {
     Content output = new Content.Chunked(held.result().orElseThrow().output());
     try {
-      threads.execute(() -> parts.store().discard(output));
+      threads.execute(() -> parts.data().discard(held.job(), output));
     } catch (RejectedExecutionException _) {
       // The worker is closing. The chunks are swept as orphans.
     }

@@ -2,27 +2,27 @@ package dev.millrace.worker;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
-import dev.millrace.content.ContentStore;
 import dev.millrace.content.ContentWriter;
 import dev.millrace.content.ContentWriter.Written;
 import dev.millrace.model.Content;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.task.TaskOrder;
+import dev.millrace.worker.data.TaskData;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A task's part of an answer that is one object, or of what the next stage reads. Nothing is
 /// written for a part without bytes.
 final class PieceOutput extends TaskOutput {
-  private final ContentStore store;
+  private final TaskData data;
   private final TaskOrder order;
   private final boolean writes;
   private @Nullable ContentWriter writer;
 
   /// @param writes whether the program may write at all: one that aggregates does not
-  PieceOutput(ContentStore store, TaskOrder order, boolean writes, LocalAttempt attempt) {
+  PieceOutput(TaskData data, TaskOrder order, boolean writes, LocalAttempt attempt) {
     super(order, attempt);
-    this.store = store;
+    this.data = data;
     this.order = order;
     this.writes = writes;
   }
@@ -35,7 +35,7 @@ final class PieceOutput extends TaskOutput {
     }
     ContentWriter current = writer;
     if (current == null) {
-      current = store.write(order.output());
+      current = data.write(order.output());
       writer = current;
     }
     current.write(source, offset, length);

@@ -3,15 +3,12 @@ package dev.millrace.worker;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
 import dev.millrace.content.ContentReader;
-import dev.millrace.model.DeleteMarker;
-import dev.millrace.model.Stored;
-import dev.millrace.model.StoredVersion;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.plugin.Split;
 import dev.millrace.program.PieceInput;
 import dev.millrace.program.Segment;
+import dev.millrace.worker.data.TaskData;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +24,7 @@ final class StoredPieceInput implements PieceInput {
   private static final long SLOW_NANOS = 5_000_000;
 
   private final List<InputPart> inputs;
-  private final LocalAttempt.Parts node;
+  private final TaskData data;
   private final LocalAttempt attempt;
   private List<Segment> segments;
   private int opened = -1;
@@ -35,17 +32,16 @@ final class StoredPieceInput implements PieceInput {
   private long read;
   private boolean slow;
 
-  private StoredPieceInput(List<InputPart> inputs, LocalAttempt.Parts node, LocalAttempt attempt) {
+  private StoredPieceInput(List<InputPart> inputs, TaskData data, LocalAttempt attempt) {
     this.inputs = inputs;
-    this.node = node;
+    this.data = data;
     this.attempt = attempt;
     this.segments = List.of();
   }
 
   /// @param split how the job's input was cut
-  static StoredPieceInput open(
-      TaskOrder order, Split split, LocalAttempt.Parts node, LocalAttempt attempt) {
-    StoredPieceInput input = new StoredPieceInput(order.parts(), node, attempt);
+  static StoredPieceInput open(TaskOrder order, Split split, TaskData data, LocalAttempt attempt) {
+    StoredPieceInput input = new StoredPieceInput(order.parts(), data, attempt);
     Optional<Edges> edges =
         switch (split) {
           case Split.Lines _ -> Optional.of(Edges.ofLines());
@@ -129,18 +125,10 @@ final class StoredPieceInput implements PieceInput {
     ContentReader current = reader;
     if (current == null || opened != index) {
       InputPart input = inputs.get(index);
-      current = node.store().open(input.stored().orElseGet(() -> find(input)));
+      current = data.open(input.stored().orElseGet(() -> data.input(input)));
       reader = current;
       opened = index;
     }
     return current;
-  }
-
-  private Stored find(InputPart input) {
-    return switch (node.catalog().query(new CatalogQuery.GetVersion(input.version()))) {
-      case StoredVersion version -> version.stored();
-      case DeleteMarker _ ->
-          throw new IllegalStateException("bug: input " + input.version() + " is a delete marker");
-    };
   }
 }

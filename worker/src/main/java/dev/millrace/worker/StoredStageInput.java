@@ -1,13 +1,13 @@
 package dev.millrace.worker;
 
 import dev.millrace.content.ContentReader;
-import dev.millrace.content.ContentStore;
 import dev.millrace.model.Content;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.Stored;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.program.StageInput;
+import dev.millrace.worker.data.TaskData;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,18 +18,17 @@ import java.util.Optional;
 final class StoredStageInput implements StageInput {
   private final List<TaskResult> parts;
   private final TaskOrder order;
-  private final ContentStore store;
+  private final TaskData data;
   private final LocalAttempt attempt;
   private final Map<Integer, ContentReader> readers = new HashMap<>();
   private long read;
 
   /// @param parts results of the stage before
   /// @param order of the task that reads them
-  StoredStageInput(
-      List<TaskResult> parts, TaskOrder order, ContentStore store, LocalAttempt attempt) {
+  StoredStageInput(List<TaskResult> parts, TaskOrder order, TaskData data, LocalAttempt attempt) {
     this.parts = parts;
     this.order = order;
-    this.store = store;
+    this.data = data;
     this.attempt = attempt;
   }
 
@@ -56,7 +55,7 @@ final class StoredStageInput implements StageInput {
 
   /// All that a job's tasks write is sealed by one key.
   private ContentReader open(Manifest written) {
-    return store.open(
+    return data.open(
         new Stored(
             written.sizeBytes(),
             "",

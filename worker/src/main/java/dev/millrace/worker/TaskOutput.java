@@ -5,11 +5,11 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import dev.millrace.content.ContentStore;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.program.Combine;
+import dev.millrace.worker.data.TaskData;
 import java.io.OutputStream;
 import java.util.List;
 
@@ -28,15 +28,15 @@ abstract sealed class TaskOutput extends OutputStream
   }
 
   /// @param combine how the program's answers go together
-  static TaskOutput of(ContentStore store, TaskOrder order, Combine combine, LocalAttempt attempt) {
+  static TaskOutput of(TaskData data, TaskOrder order, Combine combine, LocalAttempt attempt) {
     return switch (combine) {
-      case Combine.Files _ -> new FilesOutput(store, order, attempt);
+      case Combine.Files _ -> new FilesOutput(data, order, attempt);
       case Combine.Aggregate _ ->
           order.reduction().isPresent()
-              ? new ReducedOutput(store.write(order.output()), order, attempt)
-              : new PieceOutput(store, order, false, attempt);
+              ? new ReducedOutput(data.write(order.output()), order, attempt)
+              : new PieceOutput(data, order, false, attempt);
       case Combine.ConcatenateInOrder _, Combine.Stages _ ->
-          new PieceOutput(store, order, true, attempt);
+          new PieceOutput(data, order, true, attempt);
     };
   }
 

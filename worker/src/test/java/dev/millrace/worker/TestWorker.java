@@ -38,6 +38,7 @@ import dev.millrace.program.Instructions;
 import dev.millrace.program.Piece;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.wire.task.ResultKey;
+import dev.millrace.worker.data.CatalogTaskData;
 import dev.millrace.worker.executable.LocalPrograms;
 import dev.millrace.worker.executable.PlainSandbox;
 import dev.millrace.worker.executable.ShippedFiles;
@@ -70,15 +71,14 @@ final class TestWorker implements AutoCloseable {
         name -> catalog.withBucket(name.value(), new StoragePolicy.Replicated(1)));
     this.worker =
         new LocalWorker(
-            catalog,
-            store,
+            new CatalogTaskData.Source(
+                catalog, store, new IdSource(clock, new SplittableRandom(1))),
             new LocalPrograms(
                 new Instructions(List.of(new Given())),
                 sandbox,
-                new ShippedFiles(catalog, store, Path.of("nowhere"))),
+                new ShippedFiles(Path.of("nowhere"))),
             new NodeId(new Id128(0, 1)),
             slots,
-            new IdSource(clock, new SplittableRandom(1)),
             clock);
     worker.reportTo(this::hear);
   }

@@ -7,7 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Id128;
 import dev.millrace.cluster.member.Lab.Node;
+import dev.millrace.model.Bucket;
 import dev.millrace.model.ClusterId;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.StoredRegistry;
@@ -26,6 +31,7 @@ import dev.millrace.net.trust.Identity;
 import dev.millrace.net.trust.PeerTrust;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.TestKeys;
+import dev.millrace.wire.keys.TaskKeys;
 import dev.millrace.wire.member.Certificates;
 import dev.millrace.wire.member.Hello;
 import dev.millrace.wire.member.NodeKeys;
@@ -40,10 +46,13 @@ import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.ControlCall;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
+import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.seal.Permit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -102,6 +111,33 @@ final class MembershipTest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  @Test
+  void theKeyOfASessionSealsTheKeysOfAJobForThatNodeAlone() {
+    Node node = lab.join(first, Role.WORKER);
+    JobId job = new JobId(new Id128(1, 2));
+    VersionId answer = JobVersions.answer(job);
+    Bucket bucket = lab.catalog.withBucket("lab", StoragePolicy.AUTO);
+    MasterKeys ring = TestKeys.ring();
+    TaskKeys keys =
+        new TaskKeys(
+            Permit.issue(ring, node.id, bucket.name(), answer),
+            bucket,
+            ring.recoveryKey(answer),
+            Map.of());
+
+    Bytes sealed =
+        first
+            .membership()
+            .reception()
+            .seal(node.id)
+            .orElseThrow()
+            .seal(job, TaskKeys.CODEC.write(keys), new SecureRandom());
+
+    assertThat(node.membership().seals().open(job, sealed)).isEqualTo(keys);
+    assertThatThrownBy(() -> first.membership().seals().open(job, sealed))
+        .hasMessageContaining("not sealed for a session of this worker");
   }
 
   @Test

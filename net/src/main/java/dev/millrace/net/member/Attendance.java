@@ -21,6 +21,7 @@ import dev.millrace.wire.member.SignedMap;
 import dev.millrace.wire.message.Beat;
 import dev.millrace.wire.message.Call;
 import dev.millrace.wire.seal.PulseKey;
+import dev.millrace.wire.seal.SessionSeal;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -33,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import javax.crypto.SecretKey;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -180,6 +182,8 @@ final class Attendance implements Registration {
       return;
     }
     Bytes salt = Entropy.secret();
+    SecretKey key = PulseKey.derive(welcome.secret(), salt, settings.node(), welcome.generation());
+    papers.seals().add(master.id(), new SessionSeal(key)); // The master uses it before it answers.
     Ready ready =
         new Ready(
             salt,
@@ -192,11 +196,7 @@ final class Attendance implements Registration {
     Ready.Open open = port.ask(master, Ready.DIALOG, ready, ASK_WITHIN);
     // The master's own start may have changed its address in the map meanwhile.
     String host = maps.map().member(master.id()).orElse(master).addresses().host();
-    port.pulses()
-        .sendTo(
-            master.id(),
-            new InetSocketAddress(host, open.udpPort()),
-            PulseKey.derive(welcome.secret(), salt, settings.node(), welcome.generation()));
+    port.pulses().sendTo(master.id(), new InetSocketAddress(host, open.udpPort()), key);
     sessions.put(master.id(), new Session(open.generation(), clock.nanoTime(), ready.equipment()));
     if (lastEchoNanos.put(master.id(), clock.nanoTime()) == null) {
       LOG.info("event=session-opened master={} generation={}", master.id(), welcome.generation());

@@ -211,6 +211,11 @@ public final class Membership implements ClusterView, AutoCloseable {
     return papers.ownKey();
   }
 
+  /// Opens the keys of jobs that the leading master has sealed for this node.
+  public SessionSeals seals() {
+    return papers.seals();
+  }
+
   /// The authority above the certificates of all members.
   public X509Certificate root() {
     return Der.certificate(papers.certificates().root());

@@ -32,6 +32,7 @@ final class Papers {
   private final NodeKeys keys;
   private final OwnKey ownKey;
   private final Identity identity;
+  private final SessionSeals seals = new SessionSeals();
 
   // Written under this object's lock, together with their files.
   private volatile Certificates certificates;
@@ -58,6 +59,10 @@ final class Papers {
 
   NodeKeys keys() {
     return keys;
+  }
+
+  SessionSeals seals() {
+    return seals;
   }
 
   OwnKey ownKey() {

@@ -19,6 +19,7 @@ import dev.millrace.wire.member.Probe;
 import dev.millrace.wire.member.Ready;
 import dev.millrace.wire.member.SignedMap;
 import dev.millrace.wire.seal.PulseKey;
+import dev.millrace.wire.seal.SessionSeal;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /// A master's side of the sessions. Followers have them too, so that a new leader can verify pulses
@@ -39,7 +41,7 @@ public final class Reception {
   /// Between WELCOME and READY.
   private record Offer(int generation, String host, Bytes secret) {}
 
-  private record Session(int generation, Ready ready) {}
+  private record Session(int generation, Ready ready, SessionSeal seal) {}
 
   private final Papers papers;
   private final KnownMap maps;
@@ -95,9 +97,17 @@ public final class Reception {
 
   /// What a member said when it opened its session, if this generation of it has one.
   public Optional<Ready> session(Member member) {
+    return current(member).map(Session::ready);
+  }
+
+  /// What seals the keys of jobs for the present process of a node, if it has a session.
+  public Optional<SessionSeal> seal(NodeId node) {
+    return maps.map().member(node).flatMap(this::current).map(Session::seal);
+  }
+
+  private Optional<Session> current(Member member) {
     return Optional.ofNullable(sessions.get(member.id()))
-        .filter(session -> session.generation() == member.generation())
-        .map(Session::ready);
+        .filter(session -> session.generation() == member.generation());
   }
 
   /// Ends the session of a node. Its pulses do not count until it has opened another.
@@ -203,13 +213,10 @@ public final class Reception {
           "node " + node.brief() + ": READY without a WELCOME: say HELLO first");
     }
     InetSocketAddress address = new InetSocketAddress(offer.host(), ready.udpPort());
+    SecretKey key = PulseKey.derive(offer.secret(), ready.salt(), node, offer.generation());
     synchronized (this) {
-      port.pulses()
-          .listenTo(
-              node,
-              address,
-              PulseKey.derive(offer.secret(), ready.salt(), node, offer.generation()));
-      sessions.put(node, new Session(offer.generation(), ready));
+      port.pulses().listenTo(node, address, key);
+      sessions.put(node, new Session(offer.generation(), ready, new SessionSeal(key)));
     }
     registrar().ifPresent(leader -> leader.opened(node, ready));
     return new Ready.Open(port.pulses().port(), papers.start().generation());

@@ -79,6 +79,13 @@ public final class Procedures {
     return Message.of(MessageType.DONE, Bytes.copyOf(answer));
   }
 
+  /// Returns when the caller may use a service.
+  ///
+  /// @throws MillraceException ACCESS_DENIED
+  public void admit(NodeId caller, Service service) {
+    admit(caller, service.port(), service.name().toLowerCase(Locale.ROOT) + "/");
+  }
+
   /// The service that a path begins with, if the caller may use it on this port.
   ///
   /// @throws MillraceException ACCESS_DENIED

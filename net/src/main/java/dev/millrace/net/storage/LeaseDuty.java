@@ -12,7 +12,6 @@ import dev.millrace.net.Term;
 import dev.millrace.net.VolumeLease;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.peer.Procedures;
-import dev.millrace.wire.access.Access;
 import dev.millrace.wire.access.ChunkUse;
 import dev.millrace.wire.access.Grant;
 import dev.millrace.wire.access.TransferCalls;
@@ -26,9 +25,9 @@ import java.util.function.Supplier;
 /// Gives out leases of volumes, tokens for chunks and the keys that check them, for one term of the
 /// leading master. Thread-safe.
 ///
-/// Every member may read sealed chunks: repair needs that. Only those who get leases may write and
-/// delete them. Each lineage has its own keys, so the tokens of masters that were replaced by a
-/// restore open nothing.
+/// Every member may read sealed chunks: repair needs that. Only those who get leases may write
+/// them, and only those who have the master keys may delete them. Each lineage has its own keys, so
+/// the tokens of masters that were replaced by a restore open nothing.
 public final class LeaseDuty implements Registration {
   /// How long callers wait for this duty. It covers an election.
   static final Duration PATIENCE = Duration.ofSeconds(14);
@@ -67,8 +66,14 @@ public final class LeaseDuty implements Registration {
   }
 
   private List<Grant> grants(NodeId caller, List<ChunkUse> uses) {
-    if (uses.stream().anyMatch(use -> use.access().operation() != Access.Operation.READ)) {
-      procedures.admit(caller, Service.Port.DATA, TransferCalls.LEASE.path());
+    for (ChunkUse use : uses) {
+      procedures.admit(
+          caller,
+          switch (use.access().operation()) {
+            case READ -> Service.MEMBERS;
+            case WRITE -> Service.LEASES;
+            case DELETE -> Service.KEYS;
+          });
     }
     TokenMint mint = secret.get().mint(lineage, clock);
     return uses.stream()

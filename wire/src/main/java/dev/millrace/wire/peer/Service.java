@@ -18,6 +18,10 @@ public enum Service {
   MEMBERS(Port.DATA, true),
   /// Leases of volumes and tokens for chunks, for nodes that read and write files.
   LEASES(Port.DATA, true),
+
+  /// What a task needs of the catalog. Most calls also need the permit of a job.
+  TASK_DATA(Port.DATA, true),
+
   /// Orders of the leading master to a node, of at most 64 KiB each way.
   ORDERS(Port.CONTROL, false),
   /// Calls of the leading master to a node that are too large or too long for [#ORDERS].
@@ -56,8 +60,9 @@ public enum Service {
     return switch (this) {
       case MEMBERS -> true;
       case BALANCERS -> roles.contains(Role.MASTER) || roles.contains(Role.BALANCER);
-      case CATALOG, KEYS, LEASES, API ->
-          roles.contains(Role.MASTER) || roles.contains(Role.GATEWAY);
+      case LEASES, TASK_DATA -> roles.contains(Role.WORKER) || KEYS.admits(roles);
+      case CATALOG, KEYS, API -> roles.contains(Role.MASTER) || roles.contains(Role.GATEWAY);
+
       case MASTERS, ORDERS, BULK_ORDERS -> roles.contains(Role.MASTER);
     };
   }

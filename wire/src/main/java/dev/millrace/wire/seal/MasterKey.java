@@ -2,6 +2,8 @@ package dev.millrace.wire.seal;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
+import dev.millrace.base.Id128;
+import dev.millrace.model.VersionId;
 import java.util.Arrays;
 import javax.crypto.SecretKey;
 
@@ -12,6 +14,8 @@ import javax.crypto.SecretKey;
 /// wrapping  HKDF-SHA256(key, info: "millrace wrap v1")
 /// recovery  HKDF-SHA256(key, info: "millrace recovery v1" ‖ chunk id), one for each chunk
 /// ```
+///
+/// Workers get a [RecoveryKey] in place of the last.
 final class MasterKey {
   static final int CHECK_BYTES = 8;
 
@@ -49,6 +53,12 @@ final class MasterKey {
 
   SecretKey recovery(long volumeNumber, long local) {
     return Primitives.derive(value, "millrace recovery v1", volumeNumber, local);
+  }
+
+  RecoveryKey recovery(VersionId version) {
+    Id128 id = version.value();
+    SecretKey key = Primitives.derive(value, "millrace version recovery v2", id.high(), id.low());
+    return new RecoveryKey(new KeyMark(number, check()), version, Bytes.copyOf(key.getEncoded()));
   }
 
   @Override

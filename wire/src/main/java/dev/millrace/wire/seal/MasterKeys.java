@@ -3,7 +3,7 @@ package dev.millrace.wire.seal;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.model.ChunkId;
+import dev.millrace.model.VersionId;
 import dev.millrace.model.WrappedKey;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +17,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import javax.crypto.Cipher;
-import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
@@ -315,15 +314,16 @@ public final class MasterKeys {
     return keys.lastEntry().getValue();
   }
 
-  SecretKey recoveryKey(int number, Bytes check, ChunkId chunk) {
-    return find(number, check).recovery(chunk.volumeNumber(), chunk.local());
+  /// The key with which a worker seals the recovery headers of a version.
+  public RecoveryKey recoveryKey(VersionId version) {
+    return currentKey().recovery(version);
   }
 
   SecureRandom random() {
     return random;
   }
 
-  private MasterKey find(int number) {
+  MasterKey find(int number) {
     MasterKey prepared = next; // read first: it is cleared after it has entered the ring
     MasterKey master = keys.get(number);
     if (master == null && prepared != null && prepared.number() == number) {
@@ -339,7 +339,7 @@ public final class MasterKeys {
     return master;
   }
 
-  private MasterKey find(int number, Bytes check) {
+  MasterKey find(int number, Bytes check) {
     MasterKey master = find(number);
     if (!master.check().equals(check)) {
       throw new MillraceException(

@@ -9,12 +9,14 @@ import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.JobVersions;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.WrappedKey;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
@@ -34,6 +36,10 @@ import javax.crypto.spec.GCMParameterSpec;
 /// end  tag (16)
 /// ```
 ///
+/// Workers write format 2, with a [RecoveryKey]. It has the version id of that key (16) before the
+/// nonce, and this id is authenticated, too. Such a header is believed only about the versions of
+/// that job, and never about a copy of the catalog.
+///
 /// Numbers are big-endian. Each chunk has its own key, and the nonce is random. So neither two
 /// chunks nor two attempts to write one chunk share both.
 public final class RecoveryCodec {
@@ -43,7 +49,8 @@ public final class RecoveryCodec {
 
   private static final byte FORMAT = 1;
   private static final int HEAD_BYTES = 1 + Integer.BYTES + MasterKey.CHECK_BYTES;
-  private static final int SEALED_AT = HEAD_BYTES + Primitives.NONCE_BYTES;
+  private static final byte WORKER_FORMAT = 2;
+  private static final int WORKER_HEAD_BYTES = HEAD_BYTES + 2 * Long.BYTES;
   private static final int LAST_EXTENT = 1;
   private static final int LAST_PIECE = 2;
 
@@ -55,23 +62,42 @@ public final class RecoveryCodec {
 
   public Bytes seal(ChunkId chunk, Recovery recovery) {
     MasterKey master = keys.currentKey();
+    ByteBuffer head = head(FORMAT, new KeyMark(master.number(), master.check()));
+    return seal(
+        head, master.recovery(chunk.volumeNumber(), chunk.local()), chunk, recovery, keys.random());
+  }
+
+  /// Seals in format 2, which needs [dev.millrace.wire.FeatureFormat#JOBS].
+  public static Bytes seal(RecoveryKey key, ChunkId chunk, Recovery recovery, SecureRandom random) {
+    Id128 version = key.version().value();
+    ByteBuffer head =
+        head(WORKER_FORMAT, key.master()).putLong(version.high()).putLong(version.low());
+    return seal(head, key.of(chunk), chunk, recovery, random);
+  }
+
+  /// @param head has the bytes before the nonce
+  private static Bytes seal(
+      ByteBuffer head, SecretKey key, ChunkId chunk, Recovery recovery, SecureRandom random) {
+    int headBytes = head.position();
     byte[] nonce = new byte[Primitives.NONCE_BYTES];
-    keys.random().nextBytes(nonce);
+    random.nextBytes(nonce);
     ByteBuffer out = ByteBuffer.allocate(MAX_BYTES);
-    out.put(FORMAT).putInt(master.number()).put(master.check().toArray()).put(nonce);
+    out.put(head.flip()).put(nonce);
     byte[] plain = encode(recovery);
     try {
-      Cipher cipher =
-          cipher(
-              Cipher.ENCRYPT_MODE,
-              master.recovery(chunk.volumeNumber(), chunk.local()),
-              chunk,
-              out.array());
-      int sealed = cipher.doFinal(plain, 0, plain.length, out.array(), SEALED_AT);
-      return Bytes.copyOf(out.array(), 0, SEALED_AT + sealed);
+      Cipher cipher = cipher(Cipher.ENCRYPT_MODE, key, chunk, out.array(), headBytes);
+      int sealed = cipher.doFinal(plain, 0, plain.length, out.array(), out.position());
+      return Bytes.copyOf(out.array(), 0, out.position() + sealed);
     } catch (GeneralSecurityException e) {
       throw Primitives.unusable(e);
     }
+  }
+
+  private static ByteBuffer head(byte format, KeyMark master) {
+    return ByteBuffer.allocate(WORKER_HEAD_BYTES)
+        .put(format)
+        .putInt(master.number())
+        .put(master.check().toArray());
   }
 
   /// Opens the recovery header of a chunk.
@@ -80,31 +106,47 @@ public final class RecoveryCodec {
   ///   that were sealed for this chunk
   public Recovery open(ChunkId chunk, Bytes sealed) {
     byte[] in = sealed.toArray();
-    if (in.length <= SEALED_AT || in[0] != FORMAT) {
+    if (in.length <= WORKER_HEAD_BYTES + Primitives.NONCE_BYTES
+        || (in[0] != FORMAT && in[0] != WORKER_FORMAT)) {
       throw damaged(chunk, null);
     }
-    ByteBuffer head = ByteBuffer.wrap(in, 1, HEAD_BYTES - 1);
-    int number = head.getInt();
-    Bytes check = Bytes.copyOf(in, 1 + Integer.BYTES, MasterKey.CHECK_BYTES);
-    SecretKey key = keys.recoveryKey(number, check, chunk);
+    ByteBuffer head = ByteBuffer.wrap(in);
+    MasterKey master =
+        keys.find(head.getInt(1), Bytes.copyOf(in, 1 + Integer.BYTES, MasterKey.CHECK_BYTES));
+    if (in[0] == FORMAT) {
+      return open(master.recovery(chunk.volumeNumber(), chunk.local()), chunk, in, HEAD_BYTES);
+    }
+    head.position(HEAD_BYTES);
+    VersionId answer = new VersionId(new Id128(head.getLong(), head.getLong()));
+    Recovery recovery = open(master.recovery(answer).of(chunk), chunk, in, WORKER_HEAD_BYTES);
+    if (!JobVersions.isDerived(answer, recovery.version())
+        || recovery.bucket().equals(BucketName.CATALOG)) {
+      throw damaged(chunk, null);
+    }
+    return recovery;
+  }
+
+  private static Recovery open(SecretKey key, ChunkId chunk, byte[] in, int headBytes) {
+    int sealedAt = headBytes + Primitives.NONCE_BYTES;
     try {
-      Cipher cipher = cipher(Cipher.DECRYPT_MODE, key, chunk, in);
-      return decode(ByteBuffer.wrap(cipher.doFinal(in, SEALED_AT, in.length - SEALED_AT)));
-    } catch (GeneralSecurityException | BufferUnderflowException e) {
+      Cipher cipher = cipher(Cipher.DECRYPT_MODE, key, chunk, in, headBytes);
+      return decode(ByteBuffer.wrap(cipher.doFinal(in, sealedAt, in.length - sealedAt)));
+    } catch (GeneralSecurityException | RuntimeException e) {
+      // A worker can seal anything, also values that their constructors refuse.
       throw damaged(chunk, e);
     }
   }
 
-  private static Cipher cipher(int mode, SecretKey key, ChunkId chunk, byte[] header)
+  private static Cipher cipher(int mode, SecretKey key, ChunkId chunk, byte[] header, int headBytes)
       throws GeneralSecurityException {
     Cipher cipher = Primitives.gcm();
     cipher.init(
         mode,
         key,
-        new GCMParameterSpec(Primitives.TAG_BITS, header, HEAD_BYTES, Primitives.NONCE_BYTES));
+        new GCMParameterSpec(Primitives.TAG_BITS, header, headBytes, Primitives.NONCE_BYTES));
     cipher.updateAAD(
         ByteBuffer.allocate(16).putLong(chunk.volumeNumber()).putLong(chunk.local()).array());
-    cipher.updateAAD(header, 0, HEAD_BYTES);
+    cipher.updateAAD(header, 0, headBytes);
     return cipher;
   }
 

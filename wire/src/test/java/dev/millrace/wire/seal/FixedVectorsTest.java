@@ -18,6 +18,8 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks the formats on disks against fixed bytes, so that everything that was ever stored stays
 /// readable.
@@ -91,9 +93,10 @@ final class FixedVectorsTest {
     assertThat(Text.hex(keys.checkValue().toArray())).isEqualTo(of("check").getFirst()[1]);
   }
 
-  @Test
-  void recoveryHeadersAreReadAsEver() {
-    String[] vector = of("recovery").getFirst();
+  @ParameterizedTest
+  @ValueSource(strings = {"recovery", "recovery-2"})
+  void recoveryHeadersAreReadAsEver(String format) {
+    String[] vector = of(format).getFirst();
     Recovery recovery =
         new RecoveryCodec(keys)
             .open(ChunkId.parse(vector[1] + vector[2]), Bytes.copyOf(hex(vector[3])));

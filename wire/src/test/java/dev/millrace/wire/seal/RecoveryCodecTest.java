@@ -12,8 +12,11 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class RecoveryCodecTest {
   @TempDir private Path folder;
@@ -31,35 +34,62 @@ final class RecoveryCodecTest {
         keys.newDataKey());
   }
 
-  @Test
-  void whatIsLongestFits() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void whatIsLongestFits(int format) {
     MasterKeys keys = MasterKeys.create(folder.resolve("keys"), new SecureRandom());
     RecoveryCodec codec = new RecoveryCodec(keys);
     ChunkId chunk = new ChunkId(1, -1);
     Recovery longest = recovery(keys, "b".repeat(63), "ä".repeat(512));
-    Bytes sealed = codec.seal(chunk, longest);
+    Bytes sealed = seal(format, keys, chunk, longest);
     assertThat(sealed.length()).isLessThanOrEqualTo(RecoveryCodec.MAX_BYTES);
     assertThat(codec.open(chunk, sealed)).isEqualTo(longest);
-    assertThat(codec.seal(chunk, longest)).isNotEqualTo(sealed);
+    assertThat(seal(format, keys, chunk, longest)).isNotEqualTo(sealed);
+  }
+
+  private static Bytes seal(int format, MasterKeys keys, ChunkId chunk, Recovery recovery) {
+    return format == 1
+        ? new RecoveryCodec(keys).seal(chunk, recovery)
+        : RecoveryCodec.seal(
+            keys.recoveryKey(recovery.version()), chunk, recovery, new SecureRandom());
   }
 
   @Test
-  void itOutlivesARotation() {
+  void aWorkerCanDescribeOnlyTheVersionsOfItsJob() {
+    MasterKeys keys = MasterKeys.create(folder.resolve("keys"), new SecureRandom());
+    RecoveryCodec codec = new RecoveryCodec(keys);
+    ChunkId chunk = new ChunkId(1, 2);
+    Recovery foreign = recovery(keys, "bucket", "key");
+    RecoveryKey own = keys.recoveryKey(new VersionId(new Id128(7, 5)));
+    RecoveryKey renamed = new RecoveryKey(own.master(), foreign.version(), own.key());
+    for (Bytes forged :
+        List.of(
+            RecoveryCodec.seal(own, chunk, foreign, new SecureRandom()),
+            RecoveryCodec.seal(renamed, chunk, foreign, new SecureRandom()),
+            seal(2, keys, chunk, recovery(keys, BucketName.CATALOG.value(), "key")))) {
+      assertThatThrownBy(() -> codec.open(chunk, forged)).hasMessageContaining("recovery header");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void itOutlivesARotation(int format) {
     MasterKeys keys = MasterKeys.create(folder.resolve("keys"), new SecureRandom());
     RecoveryCodec codec = new RecoveryCodec(keys);
     ChunkId chunk = new ChunkId(1, 2);
     Recovery recovery = recovery(keys, "bucket", "key");
-    Bytes sealed = codec.seal(chunk, recovery);
+    Bytes sealed = seal(format, keys, chunk, recovery);
     keys.addKey();
     assertThat(codec.open(chunk, sealed)).isEqualTo(recovery);
   }
 
-  @Test
-  void anyChangedByteAndAnotherChunkAreNoticed() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void anyChangedByteAndAnotherChunkAreNoticed(int format) {
     MasterKeys keys = MasterKeys.create(folder.resolve("keys"), new SecureRandom());
     RecoveryCodec codec = new RecoveryCodec(keys);
     ChunkId chunk = new ChunkId(1, 2);
-    byte[] sealed = codec.seal(chunk, recovery(keys, "bucket", "key")).toArray();
+    byte[] sealed = seal(format, keys, chunk, recovery(keys, "bucket", "key")).toArray();
     for (int i = 0; i < sealed.length; i++) {
       sealed[i] ^= 4;
       Bytes damaged = Bytes.copyOf(sealed);

@@ -20,6 +20,7 @@ import dev.millrace.sandbox.Sandbox;
 import dev.millrace.sandbox.SandboxOrder;
 import dev.millrace.sandbox.SandboxReport;
 import dev.millrace.wire.task.ResultKey;
+import dev.millrace.worker.data.TaskData;
 import java.lang.ref.WeakReference;
 import java.util.HashSet;
 import java.util.List;
@@ -84,6 +85,19 @@ public final class LocalPrograms implements Programs {
     };
   }
 
+  /// Brings the files of a program to this machine, and returns the program that a task can run.
+  public Program fetchShipped(Program program, TaskData data) {
+    if (!(program instanceof Program.Executable given)) {
+      return program;
+    }
+    List<Shipped> here =
+        given.shipped().stream()
+            .map(file -> new Shipped(file.name(), files.fetch(file.content(), data)))
+            .toList();
+    return new Program.Executable(
+        given.command(), given.cut(), given.reduce(), given.files(), here);
+  }
+
   /// What [#call] made last of the same program, while a job has it; else as that.
   public Call callOfTask(Program program, JobOptions options) {
     if (program instanceof Program.Instruction instruction) {
@@ -108,7 +122,6 @@ public final class LocalPrograms implements Programs {
     Set<String> names = new HashSet<>();
     for (Shipped shipped : executable.shipped()) {
       check(shipped, names);
-      files.find(shipped.content());
     }
     List<String> notLimited = List.of();
     if (!options.unsandboxed()) {

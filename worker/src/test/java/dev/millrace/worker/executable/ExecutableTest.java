@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
@@ -19,10 +18,8 @@ import dev.millrace.model.TaskLimits;
 import dev.millrace.program.Call;
 import dev.millrace.program.Instructions;
 import dev.millrace.program.Programs;
-import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.Seeds;
 import dev.millrace.worker.CutRun;
-import dev.millrace.worker.MemoryContentStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,11 +39,7 @@ final class ExecutableTest {
   private final PlainSandbox sandbox = new PlainSandbox();
   private final SplittableRandom random = new SplittableRandom(Seeds.seed("ExecutableTest"));
   private final Programs programs =
-      new LocalPrograms(
-          new Instructions(List.of()),
-          sandbox,
-          new ShippedFiles(
-              new MemoryCatalog(Clock.system()), new MemoryContentStore(), Path.of("nowhere")));
+      new LocalPrograms(new Instructions(List.of()), sandbox, new ShippedFiles(Path.of("nowhere")));
 
   @AfterEach
   void close() {

@@ -14,9 +14,7 @@ import dev.millrace.program.Call;
 import dev.millrace.program.Instructions;
 import dev.millrace.program.Programs;
 import dev.millrace.sandbox.BubblewrapSandbox;
-import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.worker.CutRun;
-import dev.millrace.worker.MemoryContentStore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -45,9 +43,7 @@ final class SandboxedFilesTest {
   }
 
   private Map<String, String> files(String command, JobOptions options) {
-    ShippedFiles shipped =
-        new ShippedFiles(
-            new MemoryCatalog(Clock.system()), new MemoryContentStore(), Path.of("nowhere"));
+    ShippedFiles shipped = new ShippedFiles(Path.of("nowhere"));
     Programs programs = new LocalPrograms(new Instructions(List.of()), sandbox, shipped);
     Cut whole = new Cut(Cut.Unit.WHOLE, 0, "");
     Call call =

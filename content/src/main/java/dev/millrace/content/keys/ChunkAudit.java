@@ -1,0 +1,95 @@
+package dev.millrace.content.keys;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.content.Transfers;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.VersionId;
+import dev.millrace.wire.ChunkInfo;
+import dev.millrace.wire.seal.Recovery;
+import dev.millrace.wire.seal.RecoveryCodec;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// Finds out from their recovery headers whose chunks are. A worker can seal headers only for its
+/// own jobs, so it can't pass off or destroy the chunks of other files. Thread-safe; calls block.
+final class ChunkAudit {
+  private final Transfers transfers;
+  private final RecoveryCodec codec;
+
+  ChunkAudit(Transfers transfers, RecoveryCodec codec) {
+    this.transfers = transfers;
+    this.codec = codec;
+  }
+
+  /// Returns when a manifest lists whole pieces, each once and with its true lengths.
+  ///
+  /// @param what names the manifest in a refusal
+  /// @param own whether a chunk with this header may be in it
+  /// @throws MillraceException ACCESS_DENIED, CHUNK_GONE
+  void require(String what, Manifest manifest, Predicate<Recovery> own) {
+    List<ChunkInfo> stored = stat(what, manifest.chunks());
+    Set<VersionId> begun = new HashSet<>();
+    Recovery unfinished = null;
+    for (int i = 0; i < stored.size(); i++) {
+      ChunkInfo chunk = stored.get(i);
+      Recovery header =
+          header(chunk)
+              .filter(own)
+              .orElseThrow(() -> refusal(what, "chunk " + chunk.id() + " was not written for it"));
+      int claimedBytes = manifest.extents().get(i).lengthBytes();
+      if (chunk.plainBytes() != claimedBytes) {
+        throw refusal(
+            what,
+            "chunk " + chunk.id() + " has " + chunk.plainBytes() + " bytes, not " + claimedBytes);
+      }
+      boolean inPlace =
+          unfinished == null
+              ? header.extent() == 0 && begun.add(header.version())
+              : header.extent() == unfinished.extent() + 1
+                  && header.version().equals(unfinished.version());
+      if (!inPlace) {
+        throw refusal(what, "chunk " + chunk.id() + " is out of order");
+      }
+      unfinished = header.lastExtent() ? null : header;
+    }
+    if (unfinished != null) {
+      throw refusal(what, "its last chunk is left out");
+    }
+  }
+
+  private List<ChunkInfo> stat(String what, List<ChunkId> chunks) {
+    try {
+      return transfers.require(chunks);
+    } catch (MillraceException e) {
+      throw e.code() == ErrorCode.CORRUPT_CATALOG
+          ? refusal(what, "it names a volume that does not exist")
+          : e;
+    }
+  }
+
+  /// The chunks that are found and have such a header.
+  List<ChunkId> select(List<ChunkId> chunks, Predicate<Recovery> wanted) {
+    return transfers.find(chunks).stream()
+        .filter(chunk -> header(chunk).filter(wanted).isPresent())
+        .map(ChunkInfo::id)
+        .toList();
+  }
+
+  private Optional<Recovery> header(ChunkInfo chunk) {
+    try {
+      return Optional.of(codec.open(chunk.id(), chunk.recovery()));
+    } catch (MillraceException _) {
+      return Optional.empty(); // No key of this cluster has sealed it.
+    }
+  }
+
+  static MillraceException refusal(String what, String why) {
+    return new MillraceException(
+        ErrorCode.ACCESS_DENIED, what + ": " + why + ": check the node that sent this");
+  }
+}

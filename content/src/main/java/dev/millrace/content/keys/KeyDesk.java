@@ -1,0 +1,263 @@
+package dev.millrace.content.keys;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.content.Transfers;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.WrappedKey;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.task.LogName;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.JobSources;
+import dev.millrace.net.Periodic;
+import dev.millrace.net.Registration;
+import dev.millrace.net.peer.Procedures;
+import dev.millrace.wire.keys.KeyCalls;
+import dev.millrace.wire.keys.TaskKeys;
+import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.seal.Permit;
+import dev.millrace.wire.seal.RecoveryCodec;
+import dev.millrace.wire.seal.SessionSeal;
+import java.security.SecureRandom;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Gives workers the keys and the data of their jobs, for one term of the leading master. It keeps
+/// nothing that the next leader needs. Thread-safe.
+///
+/// The primary balancer has the keys of a task sealed for its worker. They include a [Permit], with
+/// which the worker asks for what the order does not carry.
+public final class KeyDesk implements Registration {
+  private static final Logger LOG = LoggerFactory.getLogger(KeyDesk.class);
+
+  /// Queries that wait at the same time share one confirmation of the term.
+  private static final int QUERIES_AT_A_TIME = 64;
+
+  private static final Set<ErrorCode> DESTROYED =
+      Set.of(ErrorCode.NO_SUCH_BUCKET, ErrorCode.NO_SUCH_KEY, ErrorCode.NO_SUCH_VERSION);
+
+  /// What only masters have.
+  ///
+  /// @param sessions finds the key of this master's session with a node
+  public record Secrets(
+      MasterKeys keys, Function<NodeId, Optional<SessionSeal>> sessions, SecureRandom random) {}
+
+  private final Catalog catalog;
+  private final Secrets secrets;
+  private final MasterKeys keys;
+  private final Transfers transfers;
+  private final IdSource ids;
+  private final OpenJobs jobs;
+  private final ChunkAudit audit;
+  private final Registration served;
+
+  /// @param catalog of the term
+  /// @param primary fails unless a node is the primary balancer, with this epoch
+  public KeyDesk(
+      Catalog catalog,
+      Secrets secrets,
+      ObjLongConsumer<NodeId> primary,
+      Transfers transfers,
+      Procedures procedures,
+      IdSource ids,
+      Clock clock) {
+    this.catalog = catalog;
+    this.secrets = secrets;
+    this.keys = secrets.keys();
+    this.transfers = transfers;
+    this.ids = ids;
+    this.jobs = new OpenJobs(catalog, clock);
+    this.audit = new ChunkAudit(transfers, new RecoveryCodec(keys));
+    this.served =
+        Registration.of(
+            new Periodic("open-jobs", OpenJobs.KEPT_FOR, jobs::dropOld),
+            procedures.serve(KeyCalls.NEW_KEY, (_, _) -> keys.newDataKey()),
+            procedures.serve(
+                KeyCalls.SEAL,
+                (caller, request) -> {
+                  primary.accept(caller, request.epoch());
+                  return seal(request);
+                }),
+            procedures.serve(KeyCalls.VERIFY, (_, claim) -> verify(claim)),
+            procedures.serve(
+                KeyCalls.VOLUME,
+                (_, number) -> catalog.query(new CatalogQuery.GetVolume(new VolumeId(number)))),
+            procedures.serve(KeyCalls.INPUT, ofJob((job, input) -> source(input(job, input)))),
+            procedures.serve(KeyCalls.SHIPPED, ofJob((job, file) -> source(shipped(job, file)))),
+            procedures.serve(
+                KeyCalls.RESULTS,
+                ofJob((job, after) -> catalog.query(new CatalogQuery.GetTasks(job.id(), after)))),
+            procedures.serve(KeyCalls.BEGIN_LOG, this::beginLog),
+            procedures.serve(KeyCalls.COMMIT_LOG, this::commitLog),
+            procedures.serve(KeyCalls.DISCARD, this::discard));
+  }
+
+  private Bytes seal(KeyCalls.SealRequest request) {
+    NodeId host = request.host();
+    SessionSeal session =
+        secrets
+            .sessions()
+            .apply(host)
+            .orElseThrow(() ->
+                new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "node "
+                        + host.brief()
+                        + ": it has no session with the leading master: see 'millrace nodes'"));
+    Job job = jobs.require(request.job());
+    Stream<WrappedKey> ofInputs =
+        request.inputs().stream()
+            .gather(Gatherers.mapConcurrent(QUERIES_AT_A_TIME, input -> keyOf(job, input)));
+    Set<WrappedKey> names = new HashSet<>(ofInputs.toList());
+    names.add(job.sessionKey());
+    TaskKeys granted = grant(host, job.spec().outputBucket(), JobVersions.answer(job.id()), names);
+    return session.seal(job.id(), TaskKeys.CODEC.write(granted), secrets.random());
+  }
+
+  /// The key that the balancer names for an input, unless the catalog has another one.
+  private WrappedKey keyOf(Job job, KeyCalls.CarriedInput carried) {
+    try {
+      if (!isSame(carried.key(), input(job, carried.input()).stored().key())) {
+        throw ChunkAudit.refusal(
+            "job " + job.id(), "this is not the key of input " + carried.input());
+      }
+    } catch (MillraceException e) {
+      // A job holds the chunks of an input whose version is destroyed, and goes on.
+      if (!DESTROYED.contains(e.code())) {
+        throw e;
+      }
+    }
+    return carried.key();
+  }
+
+  /// A rotation of the master key changes the wrapped form of a key.
+  private boolean isSame(WrappedKey one, WrappedKey other) {
+    return one.equals(other) || keys.unwrap(one).reveal().equals(keys.unwrap(other).reveal());
+  }
+
+  private TaskKeys grant(NodeId node, BucketName bucket, VersionId version, Set<WrappedKey> names) {
+    return new TaskKeys(
+        Permit.issue(keys, node, bucket, version),
+        catalog.query(new CatalogQuery.GetBucket(bucket)),
+        keys.recoveryKey(version),
+        names.stream().collect(Collectors.toMap(name -> name, keys::unwrap)));
+  }
+
+  private Done verify(KeyCalls.Claim claim) {
+    TaskId task = claim.task();
+    audit.require(
+        "output of task " + task + " of job " + claim.job(),
+        claim.output(),
+        header -> JobVersions.mayWrite(claim.job(), task, header.version(), header.piece()));
+    return Done.DONE;
+  }
+
+  /// A handler for the workers of a job that has not ended.
+  private <Q, A> Procedures.Handler<KeyCalls.Permitted<Q>, A> ofJob(BiFunction<Job, Q, A> answer) {
+    return (caller, asked) -> answer.apply(jobOf(caller, asked.permit()), asked.request());
+  }
+
+  private Job jobOf(NodeId caller, Permit permit) {
+    requireIssued(caller, permit);
+    Job job = jobs.require(permit.job());
+    if (!permit.isAsNewAs(job.sessionKey())) {
+      throw ChunkAudit.refusal("job " + job.id(), "the permit is older than the job");
+    }
+    return job;
+  }
+
+  private void requireIssued(NodeId caller, Permit permit) {
+    if (!permit.wasIssuedTo(caller, keys)) {
+      LOG.warn("event=permit-refused node={} version={}", caller, permit.version());
+      throw ChunkAudit.refusal(
+          "version " + permit.version(), "node " + caller.brief() + " has no permit for it");
+    }
+  }
+
+  private StoredVersion input(Job job, long input) {
+    if (input < 0 || input >= job.spec().inputs().size()) {
+      throw ChunkAudit.refusal("job " + job.id(), "it has no input " + input);
+    }
+    return JobSources.input(catalog, job.spec().inputs().get((int) input));
+  }
+
+  private StoredVersion shipped(Job job, ObjectRef file) {
+    if (job.spec().program() instanceof Program.Executable program
+        && program.shipped().stream().anyMatch(shipped -> shipped.content().equals(file))) {
+      return JobSources.shipped(catalog, file);
+    }
+    throw ChunkAudit.refusal("job " + job.id(), "this file was not shipped with it");
+  }
+
+  private KeyCalls.Source source(StoredVersion version) {
+    if (version.bucket().equals(BucketName.CATALOG)) {
+      throw ChunkAudit.refusal("copy of the catalog", "no worker may read it");
+    }
+    return new KeyCalls.Source(version, keys.unwrap(version.stored().key()));
+  }
+
+  private TaskKeys beginLog(NodeId caller, KeyCalls.Permitted<Done> asked) {
+    jobOf(caller, asked.permit());
+    return grant(
+        caller, BucketName.LOGS, new VersionId(ids.timeOrdered()), Set.of(keys.newDataKey()));
+  }
+
+  private Done commitLog(NodeId caller, KeyCalls.Permitted<KeyCalls.WrittenLog> asked) {
+    KeyCalls.WrittenLog log = asked.request();
+    LogName name = new LogName(jobOf(caller, asked.permit()).id(), log.task(), log.tried());
+    String what = "log " + name.key();
+    requireIssued(caller, log.permit());
+    if (!log.permit().bucket().equals(BucketName.LOGS)
+        || !log.stored().producer().equals(Optional.of(name.job()))) {
+      throw ChunkAudit.refusal(what, "it was not begun as a log of this job");
+    }
+    keys.unwrap(log.stored().key()); // A damaged key would stop every rotation.
+    if (log.stored().content() instanceof Content.Chunked(Manifest manifest)) {
+      audit.require(what, manifest, log.permit()::covers);
+    }
+    catalog.execute(name.commit(log.permit().version(), log.stored()));
+    return Done.DONE;
+  }
+
+  /// The catalog condemns only chunks that nothing names, and no command can name them afterwards.
+  private Done discard(NodeId caller, KeyCalls.Permitted<List<ChunkId>> asked) {
+    requireIssued(caller, asked.permit());
+    List<ChunkId> own = audit.select(asked.request(), asked.permit()::covers);
+    if (!own.isEmpty()) {
+      transfers.delete(List.copyOf(catalog.execute(new CatalogCommand.CondemnChunks(own))));
+    }
+    return Done.DONE;
+  }
+
+  @Override
+  public void close() {
+    served.close();
+  }
+}

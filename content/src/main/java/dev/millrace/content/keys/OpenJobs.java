@@ -1,0 +1,54 @@
+package dev.millrace.content.keys;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The rows of jobs that have not ended. Each is kept for a moment, because it can have a hundred
+/// thousand inputs, and a worker may ask for each of them. Thread-safe.
+final class OpenJobs {
+  /// So long after its end a job may still count as open.
+  static final Duration KEPT_FOR = Duration.ofSeconds(5);
+
+  private record Row(Job job, long readNanos) {}
+
+  private final Catalog catalog;
+  private final Clock clock;
+  private final Map<JobId, Row> rows = new ConcurrentHashMap<>();
+
+  OpenJobs(Catalog catalog, Clock clock) {
+    this.catalog = catalog;
+    this.clock = clock;
+  }
+
+  /// @throws MillraceException NO_SUCH_JOB; CANCELLED when it has ended
+  Job require(JobId id) {
+    Row known = rows.get(id);
+    if (known != null && !isOld(known)) {
+      return known.job();
+    }
+    Job job = catalog.query(new CatalogQuery.GetJob(id));
+    if (job.state().ended()) {
+      throw new MillraceException(
+          ErrorCode.CANCELLED,
+          "job " + id + ": it has ended, so its tasks get no keys: run it again");
+    }
+    rows.put(id, new Row(job, clock.nanoTime()));
+    return job;
+  }
+
+  void dropOld() {
+    rows.values().removeIf(this::isOld);
+  }
+
+  private boolean isOld(Row row) {
+    return clock.nanoTime() - row.readNanos() >= KEPT_FOR.toNanos();
+  }
+}

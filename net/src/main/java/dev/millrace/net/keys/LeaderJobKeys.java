@@ -1,0 +1,95 @@
+package dev.millrace.net.keys;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Recent;
+import dev.millrace.model.JobId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.WrappedKey;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.task.InputPart;
+import dev.millrace.model.task.TaskOrder;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.JobKeys;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.wire.keys.KeyCalls;
+import java.time.Duration;
+import java.util.Optional;
+
+/// The keys of jobs from the leading master, for one epoch of the primary balancer. Tasks that read
+/// the same inputs at the same worker share one answer. Thread-safe.
+public final class LeaderJobKeys implements JobKeys {
+  /// How long sealed keys are used. The worker keeps the key of an earlier session for longer.
+  public static final Duration KEPT_FOR = Duration.ofSeconds(15);
+
+  private static final int KEPT = 1024;
+
+  /// A piece of more inputs shares few of them with another, so its keys are not kept.
+  private static final int MOST_INPUTS_KEPT = 2;
+
+  /// @param generation of the host
+  private record Sealed(Bytes keys, int generation, long askedNanos) {}
+
+  private final ClusterView view;
+  private final Peers peers;
+  private final long epoch;
+  private final Clock clock;
+  private final Recent<KeyCalls.SealRequest, Sealed> kept = new Recent<>(KEPT);
+
+  public LeaderJobKeys(ClusterView view, Peers peers, long epoch, Clock clock) {
+    this.view = view;
+    this.peers = peers;
+    this.epoch = epoch;
+    this.clock = clock;
+  }
+
+  @Override
+  public WrappedKey newSessionKey() {
+    return peers.callLeader(KeyCalls.NEW_KEY, Done.DONE, KeyCalls.PATIENCE);
+  }
+
+  @Override
+  public Bytes sealedFor(NodeId host, TaskOrder order) {
+    var inputs = order.parts().stream().flatMap(part -> carried(part).stream()).toList();
+    var request = new KeyCalls.SealRequest(epoch, order.job().job(), host, inputs);
+    int generation = view.map().member(host).map(Member::generation).orElse(0);
+    long now = clock.nanoTime();
+    Sealed known = kept.get(request).orElse(null);
+    if (known != null
+        && known.generation() == generation
+        && now - known.askedNanos() < KEPT_FOR.toNanos()) {
+      return known.keys();
+    }
+    Bytes keys = peers.callLeader(KeyCalls.SEAL, request, KeyCalls.PATIENCE);
+    if (inputs.size() <= MOST_INPUTS_KEPT) {
+      kept.put(request, new Sealed(keys, generation, now));
+    }
+    return keys;
+  }
+
+  private static Optional<KeyCalls.CarriedInput> carried(InputPart part) {
+    return part.stored().map(stored -> new KeyCalls.CarriedInput(part.input(), stored.key()));
+  }
+
+  @Override
+  public void verify(JobId job, TaskResult result) {
+    if (result.output().extents().isEmpty()) {
+      return;
+    }
+    try {
+      peers.callLeader(
+          KeyCalls.VERIFY,
+          new KeyCalls.Claim(job, result.id(), result.output()),
+          KeyCalls.PATIENCE);
+    } catch (MillraceException e) {
+      // The leader can't say UNAVAILABLE: that would send its caller to look for another leader.
+      throw e.code() == ErrorCode.CHUNK_GONE
+          ? new MillraceException(ErrorCode.UNAVAILABLE, String.valueOf(e.getMessage()), e)
+          : e;
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package dev.millrace.wire.keys;
+
+import com.google.protobuf.ByteString;
+import dev.millrace.base.Bytes;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.JobId;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.Volume;
+import dev.millrace.model.WrappedKey;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.wire.catalog.NounCodec;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.peer.Service;
+import dev.millrace.wire.proto.KeyMessages;
+import dev.millrace.wire.proto.ObjectRefRow;
+import dev.millrace.wire.proto.WrappedKeyRow;
+import dev.millrace.wire.seal.DataKey;
+import dev.millrace.wire.seal.Permit;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// What balancers and workers ask the leading master because they have no master keys.
+public final class KeyCalls {
+  /// An input whose content an order carries.
+  ///
+  /// @param input its number in the job
+  public record CarriedInput(int input, WrappedKey key) {}
+
+  /// Asks for the keys of a task.
+  ///
+  /// @param epoch of the balancer
+  /// @param host the node that runs the task
+  public record SealRequest(long epoch, JobId job, NodeId host, List<CarriedInput> inputs) {}
+
+  /// What a worker says that a task has written.
+  public record Claim(JobId job, TaskId task, Manifest output) {}
+
+  /// A request of a worker, with the permit that came with its keys.
+  public record Permitted<Q>(Permit permit, Q request) {}
+
+  /// A version that a job reads, with its data key.
+  public record Source(StoredVersion version, DataKey key) {}
+
+  /// A log whose bytes are stored.
+  ///
+  /// @param permit from [#BEGIN_LOG]
+  public record WrittenLog(Permit permit, TaskId task, int tried, Stored stored) {}
+
+  /// How long callers wait. It covers an election, and a request about thousands of files.
+  public static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private static final Codec<Long> NUMBER =
+      Codec.of(
+          KeyMessages.Numeral.parser(),
+          value -> KeyMessages.Numeral.newBuilder().setValue(value).build(),
+          KeyMessages.Numeral::getValue);
+
+  private static final Codec<Source> SOURCE =
+      Codec.of(KeyMessages.Source.parser(), KeyNouns::write, KeyNouns::read);
+
+  public static final Procedure<Done, WrappedKey> NEW_KEY =
+      new Procedure<>(
+          Service.BALANCERS,
+          "new-session-key",
+          Codec.NOTHING,
+          Codec.of(WrappedKeyRow.parser(), NounCodec::write, NounCodec::read));
+
+  /// The answer is [TaskKeys] under a [dev.millrace.wire.seal.SessionSeal].
+  public static final Procedure<SealRequest, Bytes> SEAL =
+      new Procedure<>(
+          Service.BALANCERS,
+          "seal-keys",
+          Codec.of(KeyMessages.SealRequest.parser(), KeyNouns::write, KeyNouns::read),
+          Codec.BYTES);
+
+  public static final Procedure<Claim, Done> VERIFY =
+      new Procedure<>(
+          Service.BALANCERS,
+          "verify-output",
+          Codec.of(KeyMessages.Claim.parser(), KeyNouns::write, KeyNouns::read),
+          Codec.NOTHING);
+
+  /// From the number of a volume to its row.
+  public static final Procedure<Long, Optional<Volume>> VOLUME =
+      new Procedure<>(
+          Service.TASK_DATA,
+          "volume-row",
+          NUMBER,
+          Codec.of(KeyMessages.FoundVolume.parser(), KeyNouns::found, KeyNouns::read));
+
+  /// The request is the number of the input in its job.
+  public static final Procedure<Permitted<Long>, Source> INPUT = permitted("input", NUMBER, SOURCE);
+
+  public static final Procedure<Permitted<ObjectRef>, Source> SHIPPED =
+      permitted(
+          "shipped", Codec.of(ObjectRefRow.parser(), NounCodec::write, NounCodec::read), SOURCE);
+
+  /// The recorded results after a task, or from the first one on.
+  public static final Procedure<Permitted<Optional<TaskId>>, Page<TaskResult>> RESULTS =
+      permitted(
+          "results",
+          Codec.of(KeyMessages.After.parser(), KeyNouns::after, KeyNouns::read),
+          Codec.of(KeyMessages.Results.parser(), KeyNouns::write, KeyNouns::read));
+
+  /// A new version in the bucket of logs, with one new data key.
+  public static final Procedure<Permitted<Done>, TaskKeys> BEGIN_LOG =
+      permitted("begin-log", Codec.NOTHING, TaskKeys.CODEC);
+
+  public static final Procedure<Permitted<WrittenLog>, Done> COMMIT_LOG =
+      permitted(
+          "commit-log",
+          Codec.of(KeyMessages.WrittenLog.parser(), KeyNouns::write, KeyNouns::read),
+          Codec.NOTHING);
+
+  /// Frees those of at most [Limits#PAGE_ENTRIES] chunks that the permit covers and nothing names.
+  public static final Procedure<Permitted<List<ChunkId>>, Done> DISCARD =
+      permitted(
+          "discard",
+          Codec.of(KeyMessages.Chunks.parser(), KeyNouns::write, KeyNouns::read),
+          Codec.NOTHING);
+
+  private KeyCalls() {}
+
+  private static <Q, A> Procedure<Permitted<Q>, A> permitted(
+      String name, Codec<Q> request, Codec<A> answer) {
+    Codec<Permitted<Q>> codec =
+        Codec.of(
+            KeyMessages.Permitted.parser(),
+            asked ->
+                KeyMessages.Permitted.newBuilder()
+                    .setPermit(KeyNouns.write(asked.permit()))
+                    .setRequest(ByteString.copyFrom(request.write(asked.request())))
+                    .build(),
+            message ->
+                new Permitted<>(
+                    KeyNouns.read(message.getPermit()),
+                    request.read(message.getRequest().toByteArray())));
+    return new Procedure<>(Service.TASK_DATA, name, codec, answer);
+  }
+}

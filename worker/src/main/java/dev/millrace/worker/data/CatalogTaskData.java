@@ -1,0 +1,86 @@
+package dev.millrace.worker.data;
+
+import dev.millrace.base.IdSource;
+import dev.millrace.content.ContentReader;
+import dev.millrace.content.ContentStore;
+import dev.millrace.content.ContentWriter;
+import dev.millrace.model.Content;
+import dev.millrace.model.JobId;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.task.InputPart;
+import dev.millrace.model.task.LogName;
+import dev.millrace.model.task.TaskOrder;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.JobSources;
+import java.util.Optional;
+
+/// The data of an attempt outside a cluster, where one process has the catalog and all keys.
+public final class CatalogTaskData implements TaskData {
+  /// The store of this process.
+  public record Source(Catalog catalog, ContentStore store, IdSource ids)
+      implements TaskData.Source {
+    @Override
+    public TaskData of(TaskOrder order) {
+      return new CatalogTaskData(this, order);
+    }
+
+    @Override
+    public void discard(JobId job, Content content) {
+      store.discard(content);
+    }
+  }
+
+  private final CatalogTaskData.Source node;
+  private final TaskOrder order;
+
+  private CatalogTaskData(CatalogTaskData.Source node, TaskOrder order) {
+    this.node = node;
+    this.order = order;
+  }
+
+  @Override
+  public ContentReader open(Stored stored) {
+    return node.store().open(stored);
+  }
+
+  @Override
+  public ContentWriter write(WriteOrder output) {
+    return node.store().write(output);
+  }
+
+  @Override
+  public void discard(Content content) {
+    node.store().discard(content);
+  }
+
+  @Override
+  public Stored input(InputPart part) {
+    return JobSources.input(node.catalog(), part.version()).stored();
+  }
+
+  @Override
+  public StoredVersion shipped(ObjectRef file) {
+    return JobSources.shipped(node.catalog(), file);
+  }
+
+  @Override
+  public Page<TaskResult> resultsAfter(Optional<TaskId> after) {
+    return node.catalog().query(new CatalogQuery.GetTasks(order.job().job(), after));
+  }
+
+  @Override
+  public void keepLog(byte[] log) {
+    LogName name = LogName.of(order);
+    VersionId version = new VersionId(node.ids().timeOrdered());
+    Stored stored = new LogObject(name, version, node.store().newDataKey()).write(this::write, log);
+    node.catalog().execute(name.commit(version, stored));
+  }
+}

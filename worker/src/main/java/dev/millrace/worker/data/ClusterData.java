@@ -1,0 +1,244 @@
+package dev.millrace.worker.data;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Recent;
+import dev.millrace.content.ContentReader;
+import dev.millrace.content.ContentWriter;
+import dev.millrace.content.Custody;
+import dev.millrace.content.Transfers;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
+import dev.millrace.model.JobId;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.WrappedKey;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.task.InputPart;
+import dev.millrace.model.task.LogName;
+import dev.millrace.model.task.TaskOrder;
+import dev.millrace.net.BufferPool;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.net.member.SessionSeals;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.net.storage.RemoteLeases;
+import dev.millrace.wire.keys.KeyCalls;
+import dev.millrace.wire.keys.TaskKeys;
+import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.seal.DataKey;
+import dev.millrace.wire.seal.Permit;
+import dev.millrace.wire.seal.Recovery;
+import dev.millrace.wire.seal.RecoveryCodec;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The store as the workers of a cluster node see it. It has no master key and no catalog. Data
+/// keys come sealed in each order, and only its attempt holds them. Thread-safe.
+public final class ClusterData implements TaskData.Source {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterData.class);
+
+  /// The latest jobs whose output can be discarded. That of older ones is swept as orphans.
+  private static final int PERMITS_KEPT = 4096;
+
+  private final Peers peers;
+  private final SessionSeals seals;
+  private final Transfers transfers;
+  private final SecureRandom random;
+  private final Recent<JobId, Permit> permits = new Recent<>(PERMITS_KEPT);
+
+  /// @param pool the memory of readers and writers
+  public ClusterData(
+      ClusterView view,
+      Peers peers,
+      SessionSeals seals,
+      StorageNodes nodes,
+      BufferPool pool,
+      SecureRandom random,
+      Clock clock) {
+    this.peers = peers;
+    this.seals = seals;
+    this.random = random;
+    this.transfers =
+        new Transfers(
+            volume -> peers.callLeader(KeyCalls.VOLUME, volume.value(), KeyCalls.PATIENCE),
+            nodes,
+            new RemoteLeases(view, peers),
+            pool,
+            new IdSource(clock, random),
+            clock);
+  }
+
+  @Override
+  public TaskData of(TaskOrder order) {
+    return new OfAttempt(order);
+  }
+
+  @Override
+  public void discard(JobId job, Content content) {
+    if (content instanceof Content.Chunked(Manifest manifest)) {
+      permits.get(job).ifPresent(permit -> discard(permit, manifest.chunks()));
+    }
+  }
+
+  /// A worker may not delete chunks, so the leading master does it.
+  private void discard(Permit permit, List<ChunkId> chunks) {
+    Thread.ofVirtual()
+        .name("millrace-discard")
+        .start(() -> {
+          try {
+            chunks.stream()
+                .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
+                .forEach(page -> ask(KeyCalls.DISCARD, permit, page));
+          } catch (MillraceException e) {
+            LOG.info(
+                "event=output-left version={} reason=\"{}\"", permit.version(), e.getMessage());
+          }
+        });
+  }
+
+  private <Q, A> A ask(Procedure<KeyCalls.Permitted<Q>, A> procedure, Permit permit, Q request) {
+    return peers.callLeader(
+        procedure, new KeyCalls.Permitted<>(permit, request), KeyCalls.PATIENCE);
+  }
+
+  /// What the leading master has granted, and the keys that were asked for since.
+  private final class Granted implements Custody {
+    private final TaskKeys keys;
+    private final Map<WrappedKey, DataKey> dataKeys;
+
+    Granted(TaskKeys keys) {
+      this.keys = keys;
+      this.dataKeys = new ConcurrentHashMap<>(keys.dataKeys());
+    }
+
+    @Override
+    public DataKey unwrap(WrappedKey name) {
+      DataKey key = dataKeys.get(name);
+      if (key == null) {
+        throw notGranted("this data key");
+      }
+      return key;
+    }
+
+    @Override
+    public Bucket bucket(BucketName name) {
+      if (!name.equals(keys.bucket().name())) {
+        throw notGranted("bucket '" + name + "'");
+      }
+      return keys.bucket();
+    }
+
+    @Override
+    public Bytes header(ChunkId chunk, Recovery recovery) {
+      return RecoveryCodec.seal(keys.recovery(), chunk, recovery, random);
+    }
+
+    @Override
+    public void free(List<ChunkId> chunks) {
+      discard(keys.permit(), chunks);
+    }
+
+    private MillraceException notGranted(String what) {
+      return new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "job "
+              + keys.permit().job()
+              + ": its task was not given "
+              + what
+              + ": check the primary balancer");
+    }
+  }
+
+  private final class OfAttempt implements TaskData {
+    private final TaskOrder order;
+
+    @GuardedBy("this")
+    private @Nullable Granted granted;
+
+    OfAttempt(TaskOrder order) {
+      this.order = order;
+    }
+
+    private synchronized Granted granted() {
+      if (granted == null) {
+        granted = new Granted(seals.open(order.job().job(), order.keys()));
+        permits.put(order.job().job(), granted.keys.permit());
+      }
+      return granted;
+    }
+
+    private Permit permit() {
+      return granted().keys.permit();
+    }
+
+    @Override
+    public ContentReader open(Stored stored) {
+      return transfers.open(stored, granted());
+    }
+
+    @Override
+    public ContentWriter write(WriteOrder output) {
+      return transfers.write(output, granted());
+    }
+
+    @Override
+    public void discard(Content content) {
+      ClusterData.this.discard(order.job().job(), content);
+    }
+
+    @Override
+    public Stored input(InputPart part) {
+      return learn(ask(KeyCalls.INPUT, permit(), (long) part.input())).stored();
+    }
+
+    @Override
+    public StoredVersion shipped(ObjectRef file) {
+      return learn(ask(KeyCalls.SHIPPED, permit(), file));
+    }
+
+    private StoredVersion learn(KeyCalls.Source source) {
+      granted().dataKeys.put(source.version().stored().key(), source.key());
+      return source.version();
+    }
+
+    @Override
+    public Page<TaskResult> resultsAfter(Optional<TaskId> after) {
+      return ask(KeyCalls.RESULTS, permit(), after);
+    }
+
+    @Override
+    public void keepLog(byte[] log) {
+      TaskKeys keys = ask(KeyCalls.BEGIN_LOG, permit(), Done.DONE);
+      LogName name = LogName.of(order);
+      WrappedKey only = keys.dataKeys().keySet().iterator().next();
+      Stored stored =
+          new LogObject(name, keys.permit().version(), only)
+              .write(output -> transfers.write(output, new Granted(keys)), log);
+      ask(
+          KeyCalls.COMMIT_LOG,
+          permit(),
+          new KeyCalls.WrittenLog(keys.permit(), name.task(), name.tried(), stored));
+    }
+  }
+}

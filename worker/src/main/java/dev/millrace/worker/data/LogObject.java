@@ -1,0 +1,35 @@
+package dev.millrace.worker.data;
+
+import dev.millrace.content.ContentWriter;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Stored;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.WrappedKey;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.task.LogName;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// The object that gets what an attempt wrote to standard error. It has a data key of its own.
+record LogObject(LogName name, VersionId version, WrappedKey dataKey) {
+  /// Writes its bytes. The caller commits them.
+  Stored write(Function<WriteOrder, ContentWriter> writers, byte[] log) {
+    ContentWriter writer =
+        writers.apply(new WriteOrder(BucketName.LOGS, name.key(), version, dataKey, 0, true, true));
+    try {
+      writer.write(log, 0, log.length);
+      ContentWriter.Written written = writer.finish(true);
+      return new Stored(
+          written.sizeBytes(),
+          written.md5().orElseThrow(),
+          written.content(),
+          dataKey,
+          Map.of(),
+          Optional.of(name.job()));
+    } catch (RuntimeException e) {
+      writer.abort();
+      throw e;
+    }
+  }
+}

@@ -1,0 +1,64 @@
+package dev.millrace.worker.data;
+
+import dev.millrace.content.ContentReader;
+import dev.millrace.content.ContentWriter;
+import dev.millrace.model.Content;
+import dev.millrace.model.JobId;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.task.InputPart;
+import dev.millrace.model.task.TaskOrder;
+import dev.millrace.net.Pages;
+import java.util.List;
+import java.util.Optional;
+
+/// All that one attempt of a task can reach of the store. Thread-safe; calls block, and fail with a
+/// `MillraceException`.
+public interface TaskData {
+  /// Gives attempts their data. Thread-safe.
+  interface Source {
+    /// Neither blocks nor fails. An order with bad keys fails when its data is used.
+    TaskData of(TaskOrder order);
+
+    /// Frees what an attempt wrote and no command will name, also after the job has ended. What
+    /// can't be freed now is swept later.
+    void discard(JobId job, Content content);
+  }
+
+  /// Opens an input, a shipped file, or what another task of the job wrote.
+  ContentReader open(Stored stored);
+
+  /// Begins to write output.
+  ContentWriter write(WriteOrder output);
+
+  /// As [Source#discard], for the job of this attempt.
+  void discard(Content content);
+
+  /// Finds an input that the order only names.
+  Stored input(InputPart part);
+
+  /// Finds a file that was shipped with the job's program.
+  StoredVersion shipped(ObjectRef file);
+
+  /// A page of the job's recorded results, by stage and task.
+  Page<TaskResult> resultsAfter(Optional<TaskId> after);
+
+  /// The recorded results of one stage, in order.
+  default List<TaskResult> results(int stage) {
+    Optional<TaskId> before =
+        stage == 0 ? Optional.empty() : Optional.of(new TaskId(stage - 1, TaskId.TASKS - 1));
+    return Pages.all(
+            (Optional<TaskId> after) -> resultsAfter(after.or(() -> before)), TaskResult::id)
+        .stream()
+        .filter(result -> result.stage() == stage)
+        .toList();
+  }
+
+  /// Stores what the attempt wrote to standard error.
+  void keepLog(byte[] log);
+}

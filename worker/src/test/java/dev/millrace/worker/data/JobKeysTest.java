@@ -1,0 +1,394 @@
+package dev.millrace.worker.data;
+
+import static dev.millrace.base.ErrorCode.ACCESS_DENIED;
+import static dev.millrace.base.ErrorCode.UNAVAILABLE;
+import static dev.millrace.content.ChunkCluster.assertFails;
+import static dev.millrace.worker.data.KeylessCluster.BUCKET;
+import static dev.millrace.worker.data.KeylessCluster.carried;
+import static dev.millrace.worker.data.KeylessCluster.named;
+import static dev.millrace.worker.data.KeylessCluster.stored;
+import static dev.millrace.worker.data.KeylessCluster.text;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.Waits;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobState;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.WrappedKey;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.task.TaskOrder;
+import dev.millrace.net.JobKeys;
+import dev.millrace.net.keys.LeaderJobKeys;
+import dev.millrace.wire.access.Access;
+import dev.millrace.wire.access.ChunkUse;
+import dev.millrace.wire.access.Grant;
+import dev.millrace.wire.access.TransferCalls;
+import dev.millrace.wire.keys.KeyCalls;
+import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.seal.Permit;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What the leading master gives to balancers and workers, and what it refuses them.
+final class JobKeysTest {
+  private static final Program PROGRAM = new Program.Instruction("count", List.of());
+  private static final TaskId TASK = new TaskId(0, 0);
+
+  @AutoClose private final KeylessCluster cluster;
+  private final KeylessCluster.Host worker;
+  private final StoredVersion input;
+  private final StoredVersion secret;
+  private final Job job;
+  private final Job otherJob;
+  private final TaskOrder order;
+
+  JobKeysTest(@TempDir Path folder) {
+    cluster = new KeylessCluster(folder);
+    worker = cluster.worker;
+    input = cluster.put(BUCKET, "input");
+    secret = cluster.put(BUCKET, "secret");
+    job = cluster.accept(PROGRAM, input);
+    otherJob = cluster.accept(PROGRAM, secret);
+    order = cluster.order(job, TASK, carried(input));
+  }
+
+  private Manifest write(TaskOrder task, String text) {
+    return KeylessCluster.write(cluster.data(worker, task).write(task.output()), text);
+  }
+
+  private TaskResult result(List<Extent> extents) {
+    return new TaskResult(
+        TASK, 0, 5, new Manifest(extents), Map.of(), Bytes.EMPTY, worker.node().self(), 1);
+  }
+
+  private Permit permit() {
+    return worker.seals().open(job.id(), cluster.sealed(worker, order).keys()).permit();
+  }
+
+  private static <Q, A> A ask(
+      KeylessCluster.Host host,
+      Procedure<KeyCalls.Permitted<Q>, A> procedure,
+      Permit permit,
+      Q request) {
+    return host.node()
+        .callLeader(procedure, new KeyCalls.Permitted<>(permit, request), KeyCalls.PATIENCE);
+  }
+
+  private static Manifest manifest(StoredVersion version) {
+    return ((Content.Chunked) version.stored().content()).manifest();
+  }
+
+  private void cancelJob() {
+    cluster.catalog.execute(new CatalogCommand.EndJob(job.id(), JobState.CANCELLED, "cancelled"));
+    cluster.clock.advanceMillis(LeaderJobKeys.KEPT_FOR.toMillis());
+  }
+
+  private void assertWorks(TaskData data) {
+    assertThat(text(data.open(input.stored()))).isEqualTo("input");
+    assertThat(text(data.open(data.input(named(0, input))))).isEqualTo("input");
+    Manifest output = KeylessCluster.write(data.write(order.output()), "output");
+    cluster.jobKeys.verify(job.id(), result(output.extents()));
+    assertThat(cluster.read(stored(output, job.sessionKey()))).isEqualTo("output");
+  }
+
+  @Test
+  void furtherTasksOnTheSameInputNeedNoMaster() {
+    text(cluster.data(worker, order).open(input.stored()));
+    cluster.members.cut(cluster.first.self());
+
+    TaskData next = cluster.data(worker, cluster.order(job, new TaskId(0, 1), carried(input)));
+
+    assertThat(text(next.open(input.stored()))).isEqualTo("input");
+  }
+
+  @Test
+  void keysOpenOnlyForTheirWorkerAndTheirJob() {
+    TaskOrder sealed = cluster.sealed(worker, order);
+    TaskOrder ofOtherJob = cluster.order(otherJob, TASK).withKeys(sealed.keys());
+    byte[] changed = sealed.keys().toArray();
+    changed[changed.length / 2] ^= 1;
+
+    assertFails(UNAVAILABLE, () -> cluster.other.data().of(sealed).open(input.stored()));
+    assertFails(UNAVAILABLE, () -> worker.data().of(ofOtherJob).open(input.stored()));
+    assertFails(
+        UNAVAILABLE,
+        () -> worker.data().of(order.withKeys(Bytes.copyOf(changed))).open(input.stored()));
+  }
+
+  @Test
+  void aTaskReachesNothingButItsJob() {
+    // The worker does not keep the key of another attempt either.
+    text(
+        cluster.data(worker, cluster.order(otherJob, TASK, carried(secret))).open(secret.stored()));
+    TaskData data = cluster.data(worker, order);
+
+    assertFails(ACCESS_DENIED, () -> data.open(secret.stored()));
+    assertFails(ACCESS_DENIED, () -> data.write(cluster.order(otherJob, TASK).output()));
+    assertFails(ACCESS_DENIED, () -> data.shipped(ObjectRef.of(secret)));
+    assertFails(ACCESS_DENIED, () -> data.input(named(1, secret)));
+    assertFails(ACCESS_DENIED, () -> ask(worker, KeyCalls.INPUT, permit(), Long.MIN_VALUE));
+    assertThat(data.input(named(0, secret))).isEqualTo(input.stored());
+  }
+
+  @Test
+  void noJobReadsACopyOfTheCatalog() {
+    StoredVersion copy = cluster.put(BucketName.CATALOG, "all rows");
+    TaskData data = cluster.data(worker, cluster.order(cluster.accept(PROGRAM, copy), TASK));
+
+    assertFails(ACCESS_DENIED, () -> data.input(named(0, copy)));
+  }
+
+  @Test
+  void aPermitHoldsForOneNodeAndOneJob() {
+    Permit renamed = new Permit(BUCKET, JobVersions.answer(otherJob.id()), 1, permit().proof());
+
+    assertFails(ACCESS_DENIED, () -> ask(worker, KeyCalls.INPUT, renamed, 0L));
+    assertFails(ACCESS_DENIED, () -> ask(worker, KeyCalls.DISCARD, renamed, List.of()));
+    assertFails(
+        ACCESS_DENIED, () -> ask(cluster.other, KeyCalls.RESULTS, permit(), Optional.empty()));
+    assertFails(ACCESS_DENIED, () -> ask(cluster.other, KeyCalls.BEGIN_LOG, permit(), Done.DONE));
+  }
+
+  @Test
+  void onlyThePrimaryGetsKeysSealedAndOnlyThoseOfTheJob() {
+    NodeId host = worker.node().self();
+    JobKeys deposed =
+        new LeaderJobKeys(
+            cluster.primary, cluster.primary, KeylessCluster.EPOCH - 1, cluster.clock);
+    JobKeys ofWorker =
+        new LeaderJobKeys(worker.node(), worker.node(), KeylessCluster.EPOCH, cluster.clock);
+
+    assertFails(ErrorCode.STALE_EPOCH, () -> deposed.sealedFor(host, order));
+    assertFails(ACCESS_DENIED, () -> ofWorker.sealedFor(host, order));
+    assertFails(
+        ACCESS_DENIED, () -> cluster.sealed(worker, cluster.order(job, TASK, carried(secret))));
+  }
+
+  @Test
+  void aWorkerGetsTokensToWriteButNotToDelete() {
+    Function<Access.Operation, List<Grant>> tokens =
+        operation ->
+            worker
+                .node()
+                .callLeader(
+                    TransferCalls.GRANTS,
+                    List.of(
+                        new ChunkUse(
+                            cluster.other.node().self(),
+                            Access.toAll(operation, new VolumeId(1), 0))),
+                    KeyCalls.PATIENCE);
+
+    assertThat(tokens.apply(Access.Operation.WRITE)).hasSize(1);
+    assertFails(ACCESS_DENIED, () -> assertThat(tokens.apply(Access.Operation.DELETE)).isEmpty());
+  }
+
+  @Test
+  void keysOutlastANewSessionAndANewLeader() {
+    TaskData data = cluster.data(worker, order);
+
+    cluster.openSession(worker, cluster.first);
+    IntStream.range(0, 20).forEach(_ -> cluster.openSession(worker, cluster.second));
+    cluster.lead(cluster.second);
+
+    assertWorks(data);
+  }
+
+  @Test
+  void theKeysOfOldSessionsAreForgottenAndTheBalancerAsksAgain() {
+    TaskData old = cluster.data(worker, order);
+
+    IntStream.range(0, 20).forEach(_ -> cluster.openSession(worker, cluster.first));
+    cluster.clock.advanceMillis(LeaderJobKeys.KEPT_FOR.toMillis());
+
+    assertFails(UNAVAILABLE, () -> old.open(input.stored()));
+    assertWorks(cluster.data(worker, order));
+  }
+
+  @Test
+  void aWorkerThatStartsAgainGetsNewKeysAtOnce() {
+    cluster.sealed(cluster.start(23, 1), order);
+
+    assertWorks(cluster.data(cluster.start(23, 2), order));
+  }
+
+  @Test
+  void aJobOutlastsARotationOfTheMasterKey() {
+    TaskData before = cluster.data(worker, order);
+
+    cluster.keys.addKey();
+    WrappedKey old = input.stored().key();
+    cluster.catalog.execute(
+        new CatalogCommand.RewrapKeys(
+            List.of(
+                new CatalogCommand.Rewrap(ObjectRef.of(input), old, cluster.keys.rewrap(old)))));
+
+    assertWorks(before);
+    assertWorks(cluster.data(cluster.other, order));
+  }
+
+  @Test
+  void aStolenMasterKeyOpensNoJobThatBeganAfterTheRotation(@TempDir Path folder) {
+    MasterKeys stolen =
+        MasterKeys.receive(folder.resolve("stolen"), cluster.keys.export(), new SecureRandom());
+    cluster.keys.addKey();
+    Job later = cluster.accept(PROGRAM, secret);
+
+    Permit forged =
+        Permit.issue(stolen, worker.node().self(), BUCKET, JobVersions.answer(later.id()));
+
+    assertFails(ACCESS_DENIED, () -> ask(worker, KeyCalls.INPUT, forged, 0L));
+  }
+
+  @Test
+  void aJobOutlastsTheVersionOfItsInput() {
+    cluster.catalog.execute(new CatalogCommand.DestroyVersion(BUCKET, input.key(), input.id()));
+
+    assertThat(text(cluster.data(worker, order).open(input.stored()))).isEqualTo("input");
+  }
+
+  @Test
+  void aJobThatHasEndedGivesNoKeys() {
+    TaskData data = cluster.data(worker, order);
+
+    cancelJob();
+
+    assertFails(ErrorCode.CANCELLED, () -> cluster.sealed(worker, order));
+    assertFails(ErrorCode.CANCELLED, () -> data.input(named(0, input)));
+  }
+
+  @Test
+  void aResultNamesOnlyChunksThatItsTaskHasWritten() {
+    TaskOrder neighbour = cluster.order(job, new TaskId(0, 1));
+    WriteOrder itsFile =
+        new WriteOrder(
+            BUCKET,
+            new ObjectKey("answer/a"),
+            JobVersions.ofFile(job.id(), 1, 1, 0),
+            job.sessionKey(),
+            0,
+            false,
+            true);
+    for (Manifest foreign :
+        List.of(
+            manifest(secret),
+            write(cluster.order(otherJob, TASK), "another job"),
+            write(neighbour, "another task"),
+            KeylessCluster.write(cluster.data(worker, neighbour).write(itsFile), "its file"))) {
+      assertRefused("was not written for it", foreign.extents().getFirst());
+    }
+    assertRefused("a volume that does not exist", new Extent(new ChunkId(999, 1), 1));
+  }
+
+  @Test
+  void aResultNamesAllItsChunksInOrderWithTheirLengths() {
+    List<Extent> own = write(order, "x".repeat(Limits.CHUNK_BYTES + 5)).extents();
+    Extent head = own.getFirst();
+    Extent tail = own.getLast();
+
+    cluster.jobKeys.verify(job.id(), result(own));
+    assertRefused("has 5 bytes, not 4", head, new Extent(tail.chunk(), 4));
+    assertRefused("out of order", tail, head);
+    assertRefused("out of order", head, head, tail);
+    assertRefused("out of order", head, tail, head, tail);
+    assertRefused("last chunk is left out", head);
+  }
+
+  private void assertRefused(String why, Extent... extents) {
+    assertThat(
+            assertFails(
+                ACCESS_DENIED, () -> cluster.jobKeys.verify(job.id(), result(List.of(extents)))))
+        .hasMessageContaining(why);
+  }
+
+  @Test
+  void aResultWhoseChunkIsGoneCountsAsLost() {
+    Manifest output = write(order, "output");
+
+    cluster.disks.node(1).lose(output.chunks().getFirst());
+
+    assertFails(UNAVAILABLE, () -> cluster.jobKeys.verify(job.id(), result(output.extents())));
+  }
+
+  @Test
+  void aWorkerFreesOnlyUnrecordedOutputOfItsJob() {
+    Manifest recorded = write(order, "recorded");
+    cluster.catalog.execute(
+        new CatalogCommand.RecordTasks(job.id(), List.of(result(recorded.extents()))));
+    write(cluster.order(otherJob, TASK), "not recorded yet");
+    Set<ChunkId> needed = cluster.disks.node(1).all();
+    write(order, "refused");
+
+    ask(worker, KeyCalls.DISCARD, permit(), List.copyOf(cluster.disks.node(1).all()));
+
+    assertThat(cluster.disks.node(1).all()).isEqualTo(needed);
+  }
+
+  @Test
+  void outputIsFreedAlsoAfterItsJobHasEnded() {
+    Set<ChunkId> needed = cluster.disks.node(1).all();
+    Manifest late = write(order, "late");
+    cancelJob();
+
+    worker.data().discard(job.id(), new Content.Chunked(late));
+
+    while (cluster.disks.node(1).hasGood(late.chunks().getFirst())) {
+      Waits.pause("test", Duration.ofMillis(5));
+    }
+    assertThat(cluster.disks.node(1).all()).isEqualTo(needed);
+  }
+
+  @Test
+  void aLogNamesNoForeignChunkVersionOrDamagedKey() {
+    Permit begun = ask(worker, KeyCalls.BEGIN_LOG, permit(), Done.DONE).permit();
+    Permit invented = new Permit(BucketName.LOGS, secret.id(), 1, begun.proof());
+    Manifest empty = new Manifest(List.of());
+
+    assertFails(ACCESS_DENIED, () -> commitLog(begun, manifest(secret), secret.stored().key()));
+    assertFails(ACCESS_DENIED, () -> commitLog(permit(), empty, job.sessionKey()));
+    assertFails(ACCESS_DENIED, () -> commitLog(invented, empty, job.sessionKey()));
+    assertFails(ErrorCode.CORRUPT_DATA, () -> commitLog(begun, empty, WrappedKey.NONE));
+    commitLog(begun, empty, job.sessionKey());
+  }
+
+  private void commitLog(Permit version, Manifest manifest, WrappedKey key) {
+    Stored log =
+        new Stored(
+            manifest.sizeBytes(),
+            "",
+            new Content.Chunked(manifest),
+            key,
+            Map.of(),
+            Optional.of(job.id()));
+    ask(worker, KeyCalls.COMMIT_LOG, permit(), new KeyCalls.WrittenLog(version, TASK, 1, log));
+  }
+}
