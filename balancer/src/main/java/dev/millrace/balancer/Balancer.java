@@ -83,7 +83,7 @@ public final class Balancer implements Jobs, AutoCloseable {
     this.partial = new PartialReuse(catalog, store);
     this.origins = new Origins(catalog);
     this.node = worker.offer().node();
-    this.live = new LiveJobs(catalog, worker, ids, clock);
+    this.live = new LiveJobs(catalog, Workers.of(worker), 0, ids, clock);
   }
 
   /// Continues all jobs that have not ended.
@@ -99,6 +99,7 @@ public final class Balancer implements Jobs, AutoCloseable {
   /// @return the number of jobs that continue
   public int resumeAll(ResumeRule rule) {
     this.rule = rule;
+    live.askWorkers();
     int resumed = 0;
     Optional<JobId> before = Optional.empty();
     Page<Job> page;
@@ -113,6 +114,7 @@ public final class Balancer implements Jobs, AutoCloseable {
       }
       before = page.last() ? before : Optional.of(page.entries().getLast().id());
     } while (!page.last());
+    live.resumed();
     rule.allAsked();
     return resumed;
   }
@@ -199,7 +201,7 @@ public final class Balancer implements Jobs, AutoCloseable {
     Admitted admitted = admission.admit(asked);
     Optional<PartialReuse.Found> found =
         request.reuse() == JobRequest.Reuse.ALLOWED
-            ? partial.find(admitted, layout -> live.cutter(admitted, layout).cut())
+            ? partial.find(admitted, layout -> live.cutter(id, admitted, layout).cut())
             : Optional.empty();
     Optional<Sha256> record =
         request.reuse() == JobRequest.Reuse.APART ? Optional.empty() : Optional.of(asked.result());

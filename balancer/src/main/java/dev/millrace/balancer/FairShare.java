@@ -1,16 +1,15 @@
 package dev.millrace.balancer;
 
 import dev.millrace.base.ByteUnits;
-import dev.millrace.base.Check;
 import dev.millrace.model.Priority;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.SequencedCollection;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.function.Function;
 
-/// Decides which job gets the worker's next place. This is the job with the fewest running tasks
-/// for its priority; if several are equal, the oldest.
+/// Decides which job gets a worker's next place. This is the job with the fewest running tasks on
+/// all workers for its priority; if several are equal, the oldest.
 ///
 /// A worker has more places than slots; tasks beyond the slots take turns there. While a slot is
 /// free, any job may begin a task. Of the places beyond
@@ -21,35 +20,23 @@ import java.util.stream.Stream;
 ///   are not held up by long tasks that can't be cut.
 ///
 /// So no job has more tasks than there are slots, and no job can use all the memory of a worker.
-final class FairShare {
+/// The exception is a job in a cluster whose tasks take less time than their messages. It may fill
+/// the places, so that the slots don't wait for the network.
+///
+/// @param allSlots of all workers
+record FairShare(WorkerLoad worker, int allSlots, long now) {
   /// How long a job is young.
   static final long YOUNG_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /// A job is small when it has no more input for each slot.
   private static final long SMALL_BYTES_PER_SLOT = 64 * ByteUnits.MIB;
 
+  /// A task is brief when it is expected to take less.
+  private static final long BRIEF_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
   private static final Comparator<LiveJob> ORDER =
       Comparator.<LiveJob>comparingInt(live -> (live.run.stage().runningTasks() + 1) * weight(live))
           .thenComparing(live -> live.run.job().id());
-
-  private FairShare() {}
-
-  /// How many tasks the worker has.
-  ///
-  /// @param taken places, of which there are at least two for each slot
-  record Load(int taken, int slots, int places) {
-    Load {
-      Check.that(places >= 2 * slots, "%d places for %d slots", places, slots);
-    }
-
-    boolean slotFree() {
-      return taken < slots;
-    }
-
-    boolean onlyKeptLeft() {
-      return taken >= places - slots;
-    }
-  }
 
   /// How much a running task counts for its job's share. Each step of priority makes it a quarter.
   private static int weight(LiveJob live) {
@@ -60,38 +47,48 @@ final class FairShare {
     };
   }
 
-  /// Absent when no job has a piece that may begin now.
+  /// The piece that gets the place; absent when no job has one that may begin now.
   ///
   /// @param jobs in the order in which they began
-  static Optional<LiveJob> next(SequencedCollection<LiveJob> jobs, Load load, long now) {
-    if (load.taken() >= load.places()) {
-      return Optional.empty();
+  /// @param piece what a job would begin on this worker
+  <T> Optional<T> next(SequencedCollection<LiveJob> jobs, Function<LiveJob, Optional<T>> piece) {
+    Optional<T> next = Optional.empty();
+    if (!worker.placeFree()) {
+      return next;
     }
-    Stream<LiveJob> candidates =
-        load.onlyKeptLeft()
-            ? jobs.reversed().stream().takeWhile(live -> young(live, now))
-            : jobs.stream();
-    return candidates
-        .filter(live -> load.slotFree() || mayTakeTurns(live, load, now))
-        .filter(live -> live.run.next(now).isPresent())
-        .min(ORDER);
+    LiveJob best = null;
+    for (LiveJob live :
+        worker.onlyKeptLeft() ? jobs.reversed().stream().takeWhile(this::young).toList() : jobs) {
+      if ((worker.slotFree() || mayTakeTurns(live))
+          && (best == null || ORDER.compare(live, best) < 0)) {
+        Optional<T> found = piece.apply(live);
+        if (found.isPresent()) {
+          best = live;
+          next = found;
+        }
+      }
+    }
+    return next;
   }
 
-  private static boolean mayTakeTurns(LiveJob live, Load load, long now) {
-    int running = live.run.stage().runningTasks();
-    if (running >= load.slots()) {
+  private boolean mayTakeTurns(LiveJob live) {
+    if (live.run.rule().clustered() && brief(live.run.stage())) {
+      return true;
+    }
+    if (worker.attemptsOf(live) >= worker.offer.slots()) {
       return false;
     }
     boolean urgent = live.run.job().spec().options().priority() == Priority.HIGH;
-    boolean rest = !load.onlyKeptLeft() && (running == 0 || urgent);
-    return rest || (young(live, now) && small(live, load));
+    boolean rest = !worker.onlyKeptLeft() && (live.run.stage().runningTasks() == 0 || urgent);
+    return rest || (young(live) && live.layout.totalBytes() <= SMALL_BYTES_PER_SLOT * allSlots);
   }
 
-  private static boolean young(LiveJob live, long now) {
+  private boolean brief(StageRun stage) {
+    return stage.measured()
+        && stage.next(now).filter(piece -> stage.expectedNanos(piece) < BRIEF_NANOS).isPresent();
+  }
+
+  private boolean young(LiveJob live) {
     return now - live.beganNanos < YOUNG_NANOS;
-  }
-
-  private static boolean small(LiveJob live, Load load) {
-    return live.layout.totalBytes() <= SMALL_BYTES_PER_SLOT * load.slots();
   }
 }

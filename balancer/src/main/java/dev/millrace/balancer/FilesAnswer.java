@@ -53,6 +53,14 @@ final class FilesAnswer {
     }
   }
 
+  /// Forgets what a task wrote, because it will run again.
+  void remove(TaskResult result) {
+    for (TaskFile file : FileTable.read(result.state())) {
+      tasks.remove(file.name());
+      keyBytes -= key(prefix, file).utf8().length;
+    }
+  }
+
   private void take(TaskResult result) {
     for (TaskFile file : FileTable.read(result.state())) {
       Integer other = tasks.putIfAbsent(file.name(), result.task());

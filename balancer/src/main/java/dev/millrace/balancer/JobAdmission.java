@@ -19,6 +19,7 @@ import dev.millrace.model.Program;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.task.JobProgram;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.JobSources;
 import dev.millrace.program.Call;
@@ -58,6 +59,10 @@ final class JobAdmission {
   /// @param contents of the inputs
   record Admitted(
       JobSpec spec, Call call, Sha256 digest, InputLayout layout, InputContents contents) {
+    JobProgram program(JobId job) {
+      return new JobProgram(job, spec.program(), digest, spec.options(), layout.inputs());
+    }
+
     /// What it has in common with jobs that can take over parts of its answer.
     Sha256 kin() {
       boolean several = spec.inputs().size() > 1 && call.tellsOneInputFromSeveral();

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /// The life of one job that has not ended, as a state machine without threads or clock. It goes
 /// through these phases:
@@ -29,23 +30,27 @@ import java.util.function.Function;
 /// | `Planning` | `Publishing` | none does |
 /// | `Running`, `Planning` | `Stopping` | it was cancelled or can't succeed |
 /// | `Publishing` | `Stopping` | the answer can't be made or published, or is cancelled before |
+/// | `Planning`, `Publishing` | `Running` | the output of a task was lost |
 /// | `Publishing`, `Stopping` | `Ended` | the catalog says so |
 ///
 /// A job that goes on after a restart begins with `Running`, or with the phase after it when all
 /// tasks of its first stage are recorded.
 ///
-/// The tasks of the present stage are in [StageRun]. A finished task stays so; its result is
-/// recorded in the catalog in batches, for a balancer that goes on after a restart. `Stopping`
-/// lasts until the running attempts have stopped, or for two seconds. What follows from a task that
-/// fails is up to the [FailureRule]. Files of an answer that can't be published together end the
-/// job, too.
+/// The tasks of the present stage are in [StageRun]. The result of a finished task is recorded in
+/// the catalog in batches, for a balancer that goes on after a restart. `Stopping` lasts until the
+/// running attempts have stopped, or for two seconds. What follows from a task that fails is up to
+/// the [FailureRule]. Files of an answer that can't be published together end the job, too.
 ///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class JobRun {
   /// How long attempts may take to stop before a job ends without them.
   private static final long STOP_NANOS = 2_000_000_000L;
 
+  /// How often publishing is tried again while the volume map doesn't show which output was lost.
+  private static final int UNEXPLAINED_REFUSALS = 8;
+
   private final Combine combine;
+  private final AttemptLog attempts = new AttemptLog();
   private final Optional<FilesAnswer> files;
   private final Unrecorded unrecorded = new Unrecorded();
   private final Backoff backoff = new Backoff();
@@ -55,8 +60,13 @@ final class JobRun {
   private Job job;
   private StageRun stage;
 
-  /// Results of the first stage, once another one has begun.
-  private List<TaskResult> pieces = List.of();
+  /// All stages that have begun. The present one is the last, except while lost outputs of an
+  /// earlier one are computed again.
+  private final List<StageRun> stages = new ArrayList<>();
+
+  private FailureRule rule = FailureRule.ONE_MACHINE;
+  private boolean outputsLost;
+  private int refusals;
 
   /// The stage that people see. A reduction is shown as the end of the stage before it.
   private StageRun shown;
@@ -77,6 +87,7 @@ final class JobRun {
             : Optional.empty();
     this.stage = new StageRun(0, rest, done);
     this.shown = stage;
+    stages.add(stage);
     this.phase = stage.complete() ? afterStage() : new Phase.Running(Optional.empty());
     files.ifPresent(answer -> done.forEach(answer::add));
     if (unpublishable().isPresent()) {
@@ -110,6 +121,42 @@ final class JobRun {
 
   StageRun stage() {
     return stage;
+  }
+
+  AttemptLog attempts() {
+    return attempts;
+  }
+
+  FailureRule rule() {
+    return rule;
+  }
+
+  /// Sets the rule for failures, before the first task begins.
+  void follow(FailureRule other) {
+    rule = other;
+  }
+
+  boolean publishing() {
+    return phase instanceof Phase.Publishing;
+  }
+
+  /// Whether a later stage waits for lost outputs of the present one.
+  boolean wentBack() {
+    return stage.stage() < stages.size() - 1;
+  }
+
+  /// Whether its results may have to replace recorded ones.
+  boolean outputsLost() {
+    return outputsLost;
+  }
+
+  int unrecordedTasks() {
+    return unrecorded.size();
+  }
+
+  /// Something that people see has changed outside of this.
+  void touch() {
+    revision++;
   }
 
   boolean ended() {
@@ -171,10 +218,10 @@ final class JobRun {
   void failed(Piece piece, TaskFailure how, long now) {
     stage.stopped(piece.task());
     if (phase instanceof Phase.Running running) {
-      FailureRule.again(stage.attempt(piece.task()), how.kind())
+      stage.note(piece.task(), past -> past.failed(how));
+      rule.pauseNanos(stage.past(piece.task()), how.kind())
           .ifPresentOrElse(
-              again -> stage.waitAgain(piece, again.tried(), now + again.pauseNanos()),
-              () -> setAside(running, how, now));
+              pause -> stage.waitAgain(piece, now + pause), () -> setAside(running, how, now));
     }
     revision++;
   }
@@ -208,6 +255,42 @@ final class JobRun {
     }
   }
 
+  /// Runs the tasks again whose outputs are lost and still needed. When the present stage reads
+  /// such an output, its running tasks wait again, and the job goes back to the stage before.
+  void repeat(Predicate<TaskResult> lost) {
+    unrecorded.removeIf(lost);
+    if (stopping() || ended() || cancelled()) {
+      return;
+    }
+    boolean any = repeat(stage, lost);
+    stages.subList(stage.stage() + 1, stages.size()).forEach(later -> later.repeat(lost));
+    while (!stage.complete()
+        && stage.setAsideTasks() == 0
+        && stage.stage() > 0
+        && repeat(stages.get(stage.stage() - 1), lost)) {
+      stage.interrupt();
+      turnTo(stage.stage() - 1);
+      any = true;
+    }
+    if (any) {
+      outputsLost = true;
+      refusals = 0;
+      enter(phase instanceof Phase.Running ? phase : new Phase.Running(Optional.empty()));
+      revision++;
+    }
+  }
+
+  private boolean repeat(StageRun of, Predicate<TaskResult> lost) {
+    List<TaskResult> gone = of.repeat(lost);
+    files.ifPresent(answer -> gone.forEach(answer::remove));
+    return !gone.isEmpty();
+  }
+
+  private void turnTo(int number) {
+    stage = stages.get(number);
+    shown = reducing() ? shown : stage;
+  }
+
   private void enter(Phase next) {
     phase = next;
     backoff.reset();
@@ -229,11 +312,8 @@ final class JobRun {
         "stage %d in %s",
         number,
         phase);
-    if (number == 1) {
-      pieces = stage.results();
-    }
-    stage = new StageRun(number, rest, done);
-    shown = reducing() ? shown : stage;
+    stages.add(new StageRun(number, rest, done));
+    turnTo(number);
     if (!stage.complete()) {
       enter(new Phase.Running(Optional.empty()));
     }
@@ -281,10 +361,8 @@ final class JobRun {
                       && ReductionInput.carries(stage.results()))
               ? new Duty.Plan(stage.stage(), stage.results())
               : new Duty.Save(batch());
-      case Phase.Publishing _ -> {
-        List<TaskResult> results = stage.results();
-        yield new Duty.Publish(job, results, stage.stage() == 0 ? results : pieces);
-      }
+      case Phase.Publishing _ ->
+          new Duty.Publish(job, stage.results(), stages.getFirst().results());
       case Phase.Stopping stopping -> {
         if (stage.runningTasks() > 0 && now - stopping.sinceNanos() < STOP_NANOS) {
           yield await;
@@ -340,6 +418,11 @@ final class JobRun {
   void recorded(int count, long now) {
     unrecorded.recorded(count, now);
     backoff.reset();
+    if (planning() && wentBack() && unrecorded.isEmpty()) {
+      turnTo(stage.stage() + 1);
+      enter(new Phase.Running(Optional.empty()));
+      revision++;
+    }
   }
 
   /// Recording failed. While the job runs it is tried again later: it only saves work.
@@ -357,6 +440,11 @@ final class JobRun {
     if (cancelled()) {
       stop(Optional.empty(), now);
     } else if (why.code().kind() == ErrorCode.Kind.RETRYABLE) {
+      backoff.begin(now);
+    } else if (why.code() == ErrorCode.CHUNK_GONE
+        && rule.clustered()
+        && refusals < UNEXPLAINED_REFUSALS) {
+      refusals++;
       backoff.begin(now);
     } else {
       stop(Optional.of(String.valueOf(why.getMessage())), now);

@@ -1,63 +1,51 @@
 package dev.millrace.balancer;
 
 import dev.millrace.balancer.JobAdmission.Admitted;
+import dev.millrace.balancer.TaskPlacement.Choice;
 import dev.millrace.balancer.plan.LearnedCosts;
 import dev.millrace.balancer.plan.PieceCutter;
 import dev.millrace.balancer.plan.PieceSizes;
-import dev.millrace.model.FailureKind;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Program;
-import dev.millrace.model.TaskFailure;
-import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
-import dev.millrace.model.task.AttemptId;
-import dev.millrace.model.task.TaskOrder;
+import dev.millrace.model.task.HeldAttempt;
+import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
+import dev.millrace.model.task.WorkerOffer;
+import dev.millrace.plugin.Split;
 import dev.millrace.program.InputLayout;
 import dev.millrace.program.Piece;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/// The jobs that have not ended, and the attempts of their tasks that the worker has: which tasks
-/// it gets next, and what follows from its reports. Not thread-safe. Times are nanoseconds of one
-/// monotonic clock.
+/// The jobs that have not ended, and the workers: which task goes where, and what follows when
+/// workers report, come and go. It takes events and yields [Directive]s. After any event, [#place]
+/// begins what can begin.
+///
+/// Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class JobTable {
   /// Ended jobs whose last progress is remembered.
   private static final int ENDED_JOBS = 1000;
 
-  /// How often the worker is asked how far tasks have come.
+  /// How often the workers are asked how far tasks have come.
   private static final long STATUS_NANOS = 100_000_000L;
 
-  /// An attempt that the worker has.
-  private static final class Attempt {
-    private final LiveJob live;
-    private final Piece piece;
-    private final int tried;
-    private boolean inPlace = true;
-    private boolean wanted = true;
-
-    /// @param tried which of the task's tries it is
-    Attempt(LiveJob live, Piece piece, int tried) {
-      this.live = live;
-      this.piece = piece;
-      this.tried = tried;
-    }
-  }
-
-  private final NodeId node;
-  private final int slots;
-  private final int places;
+  private final long epoch;
+  private final Consumer<Directive> directives;
+  private final AttemptTable attempts;
+  private final WorkerPool pool = new WorkerPool();
+  private final Inheritance inheritance = new Inheritance();
   private final SequencedMap<JobId, LiveJob> jobs = new LinkedHashMap<>();
-  private final Map<AttemptId, Attempt> attempts = new HashMap<>();
   private final LearnedCosts costs = new LearnedCosts();
   private final Map<JobId, JobProgress> ended =
       new LinkedHashMap<>() {
@@ -66,24 +54,35 @@ final class JobTable {
           return size() > ENDED_JOBS;
         }
       };
-  private int takenPlaces;
-  private long lastAttempt;
+
   private long statusAsked;
+
+  /// Whether the next [#place] looks for tasks that need [SecondAttempts].
+  private boolean reviewDue;
+
+  private boolean inheriting = true;
   private boolean closed;
 
-  /// @param node of the worker
-  /// @param slots of the worker
-  /// @param places of the worker
-  JobTable(NodeId node, int slots, int places, long now) {
-    this.node = node;
-    this.slots = slots;
-    this.places = places;
+  /// @param epoch of the balancer; 0 outside a cluster
+  JobTable(long epoch, Consumer<Directive> directives, long now) {
+    this.epoch = epoch;
+    this.directives = directives;
+    this.attempts = new AttemptTable(epoch, directives);
     this.statusAsked = now;
   }
 
-  void add(LiveJob live) {
+  private boolean clustered() {
+    return epoch > 0;
+  }
+
+  void add(LiveJob live, long now) {
     costs.pace(live.job.spec().program().displayName()).ifPresent(live.run::expect);
+    if (clustered()) {
+      live.run.follow(FailureRule.inCluster(live.admitted));
+    }
+    live.cutForSlots = pool.slots(live.program);
     jobs.put(live.job.id(), live);
+    changed(live, now);
   }
 
   Optional<LiveJob> find(JobId id) {
@@ -94,13 +93,21 @@ final class JobTable {
     return jobs.values();
   }
 
-  /// Begins no more tasks. Those that stop now are run again after a restart.
-  void close() {
+  /// Begins no more tasks. In a cluster the attempts go on, for the next balancer. Elsewhere they
+  /// stop, and are run again after a restart.
+  void close(long now) {
     closed = true;
+    if (!clustered()) {
+      jobs.values().forEach(live -> attempts.cancel(live, now));
+    }
   }
 
   boolean closed() {
     return closed;
+  }
+
+  long refusedReports() {
+    return attempts.refusedReports();
   }
 
   /// What a job has come to, when it is here or ended lately.
@@ -110,135 +117,227 @@ final class JobTable {
   }
 
   JobProgress progress(LiveJob live, long now) {
-    int share = Math.max(1, slots / Math.max(1, jobs.size()));
-    return live.run.progress(now, share);
+    int slots = pool.slots(live.program);
+    int share = Math.min(slots, Math.max(1, pool.slots() / Math.max(1, jobs.size())));
+    JobProgress progress = live.run.progress(now, share);
+    return clustered()
+        ? progress.with(
+            live.run
+                .attempts()
+                .spread(live.run.ended() ? 0 : share, WaitReason.of(live, pool, now)))
+        : progress;
   }
 
-  /// Puts a job that has ended among those that are only remembered.
-  void removeEnded(LiveJob live, long now) {
-    if (live.run.ended() && jobs.remove(live.job.id()) != null) {
+  /// A worker has joined or returned, or its offer has changed.
+  ///
+  /// @param held what it has from before it joined or returned
+  void offered(WorkerOffer offer, List<HeldAttempt> held, long now) {
+    pool.offered(offer);
+    for (HeldAttempt attempt : held) {
+      Inheritance.Item item = new Inheritance.Item(offer.node(), attempt);
+      if (inheriting && attempt.attempt().epoch() < epoch && !jobs.containsKey(attempt.job())) {
+        inheritance.add(item);
+      } else {
+        directives.accept(item.refusal());
+      }
+    }
+    workersChanged(now);
+  }
+
+  void suspected(NodeId node, boolean suspect, long now) {
+    pool.find(node).ifPresent(worker -> attempts.suspected(worker, suspect, now));
+    workersChanged(now);
+  }
+
+  void lost(NodeId node, long now) {
+    inheritance.take(item -> item.worker().equals(node));
+    pool.remove(node, now).ifPresent(worker -> attempts.lost(worker, now));
+    workersChanged(now);
+  }
+
+  private void workersChanged(long now) {
+    reviewDue = true;
+    for (LiveJob live : List.copyOf(jobs.values())) {
+      if (pool.slots(live.program) > live.cutForSlots) {
+        cutAgain(live);
+      }
+      live.run.touch();
+      changed(live, now);
+    }
+  }
+
+  /// The pieces of a job that workers have from earlier balancers, the best first.
+  List<Piece> inherited(JobId job) {
+    return inheritance.pieces(job);
+  }
+
+  /// All jobs that go on were added. What workers hold of others is not needed.
+  void resumed() {
+    inheriting = false;
+    inheritance
+        .take(item -> !jobs.containsKey(item.held().job()))
+        .forEach(item -> directives.accept(item.refusal()));
+  }
+
+  /// Does what follows from a change of a job's [JobRun].
+  void changed(LiveJob live, long now) {
+    adopt(live, now);
+    if (live.run.stopping()) {
+      attempts.cancel(live, now);
+    }
+    if (!live.run.ended()) {
+      attempts.release(live);
+    } else if (jobs.remove(live.job.id(), live)) {
+      attempts.discardAll(live, TaskAttempt.Outcome.CANCELLED, "", now);
+      live.workers.forEach(node -> directives.accept(new Directive.Forget(node, live.job.id())));
       ended.put(live.job.id(), JobViews.ended(progress(live, now)));
     }
   }
 
-  /// The tasks that the worker has room for; they count as begun.
-  List<TaskOrder> place(long now) {
-    List<TaskOrder> orders = new ArrayList<>();
-    while (!closed) {
-      FairShare.Load load = new FairShare.Load(takenPlaces, slots, places);
-      Optional<LiveJob> next = FairShare.next(jobs.sequencedValues(), load, now);
-      if (next.isEmpty()) {
-        break;
+  /// Adopts each inherited attempt of the present stage whose piece waits, and refuses the others.
+  private void adopt(LiveJob live, long now) {
+    StageRun stage = live.run.stage();
+    List<Inheritance.Item> adopted = new ArrayList<>();
+    for (Inheritance.Item item :
+        inheritance.take(one ->
+            one.held().job().equals(live.job.id())
+                && (one.held().task().stage() <= stage.stage() || live.run.ended()))) {
+      if (item.held().task().stage() == stage.stage() && stage.waits(item.piece())) {
+        WorkerLoad worker = pool.find(item.worker()).orElseThrow();
+        attempts.add(
+            item.held().attempt(),
+            new Choice(live, item.piece(), worker, TaskAttempt.Cause.ADOPTED),
+            now);
+        adopted.add(item);
+      } else {
+        directives.accept(item.refusal());
       }
-      LiveJob live = next.get();
-      Piece piece = live.run.next(now).orElseThrow();
-      TaskOrder order = live.order(new AttemptId(0, ++lastAttempt), piece);
-      orders.add(order);
-      attempts.put(order.attempt(), new Attempt(live, piece, order.tried().number()));
-      takenPlaces++;
-      live.run.started(piece.task(), now);
     }
-    return orders;
+    // Only now, because a result can have the waiting pieces cut again.
+    for (Inheritance.Item item : adopted) {
+      item.held()
+          .result()
+          .ifPresent(result ->
+              report(item.worker(), new TaskReport.Finished(item.held().attempt(), result), now));
+    }
   }
 
-  /// The attempts of a job, or of all, that were not asked to stop yet and now have to.
-  List<AttemptId> unwanted() {
-    List<AttemptId> unwanted = new ArrayList<>();
-    attempts.forEach((id, attempt) -> {
-      if (attempt.wanted && (closed || attempt.live.run.stopping())) {
-        attempt.wanted = false;
-        unwanted.add(id);
+  /// Orders the attempts that the workers have room for.
+  void place(long now) {
+    boolean review = reviewDue && pool.size() > 1;
+    reviewDue = false;
+    if (review) {
+      startAll(() -> SecondAttempts.forSuspect(attempts.all(), pool), now);
+    }
+    startAll(() -> nextWaiting(now), now);
+    if (review) {
+      startAll(() -> SecondAttempts.forStraggler(attempts.all(), pool, now), now);
+    }
+  }
+
+  private void startAll(Supplier<Optional<Choice>> choices, long now) {
+    for (Optional<Choice> next = choices.get(); next.isPresent() && !closed; next = choices.get()) {
+      attempts.start(next.get(), now);
+    }
+  }
+
+  private Optional<Choice> nextWaiting(long now) {
+    int slots = pool.slots();
+    for (WorkerLoad worker : pool.withRoom()) {
+      Optional<Choice> choice =
+          new FairShare(worker, slots, now)
+              .next(jobs.sequencedValues(), live -> live.placement.choose(worker, pool, now));
+      if (choice.isPresent()) {
+        return choice;
       }
-    });
-    return unwanted;
+    }
+    return Optional.empty();
   }
 
-  /// Whether it is time to ask the worker for [#read]; then it counts as asked.
+  /// Whether it is time to ask the workers for [#read]; then they count as asked.
   boolean asksForStatus(long now) {
-    boolean due = !attempts.isEmpty() && now - statusAsked >= STATUS_NANOS;
+    boolean due = !attempts.all().isEmpty() && now - statusAsked >= STATUS_NANOS;
     statusAsked = due ? now : statusAsked;
+    reviewDue |= due;
     return due;
   }
 
-  /// Takes note of what running tasks have read.
-  void read(List<TaskStatus> statuses, long now) {
-    for (TaskStatus status : statuses) {
-      Attempt attempt = attempts.get(status.attempt());
-      if (attempt != null) {
-        attempt.live.run.stage().read(attempt.piece.task(), status.bytesRead(), now);
-      }
-    }
+  /// Takes note of what the running tasks of a worker have read.
+  void read(NodeId from, List<TaskStatus> statuses, long now) {
+    statuses.forEach(status -> attempts.read(from, status, now));
   }
 
   /// Takes what a worker reports.
   ///
-  /// @return the job that has changed, if one has
-  Optional<LiveJob> report(TaskReport report, long now) {
-    Attempt attempt =
-        switch (report) {
-          case TaskReport.LeftSlot left -> attempts.get(left.attempt());
-          case TaskReport.Finished _, TaskReport.Failed _ -> attempts.remove(report.attempt());
-        };
-    if (attempt == null) {
+  /// @return the job for which [#changed] must be called, if there is one
+  Optional<LiveJob> report(NodeId from, TaskReport report, long now) {
+    if (closed && report instanceof TaskReport.Failed) {
       return Optional.empty();
     }
-    if (attempt.inPlace) {
-      attempt.inPlace = false;
-      takenPlaces--;
-    }
-    LiveJob live = attempt.live;
-    switch (report) {
-      case TaskReport.LeftSlot _ -> {
-        return Optional.empty();
-      }
-      case TaskReport.Finished finished -> finish(live, finished.result(), now);
-      case TaskReport.Failed failed -> {
-        if (!closed) {
-          live.run.failed(attempt.piece, failure(attempt, failed), now);
-        }
-      }
-    }
-    return Optional.of(live);
+    inheritance.report(from, report);
+    return attempts.report(from, report, this::learn, now);
   }
 
-  private TaskFailure failure(Attempt attempt, TaskReport.Failed report) {
-    return new TaskFailure(
-        new TaskId(attempt.live.run.stage().stage(), attempt.piece.task()),
-        attempt.tried,
-        node,
-        attempt.piece.offset(),
-        attempt.piece.lengthBytes(),
-        FailureKind.of(report.code()),
-        report.message(),
-        report.log());
+  /// Takes the volume map for a job, and repeats its tasks whose outputs are lost. No [Duty] of the
+  /// job may be under way.
+  void survey(LiveJob live, VolumeSites sites, long now) {
+    if (sites.equals(live.locality.sites())) {
+      return;
+    }
+    live.locality.use(sites);
+    if (sites.anyLost()) {
+      int stage = live.run.stage().stage();
+      live.run.repeat(sites::lost);
+      live.unreleased.removeIf(won -> sites.lost(won.result()));
+      if (live.run.stage().stage() != stage) {
+        attempts.discardAll(
+            live, TaskAttempt.Outcome.LOST, "an output of the stage before was lost", now);
+      }
+    }
   }
 
-  private void finish(LiveJob live, TaskResult result, long now) {
-    if (result.stage() == 0) {
-      String program = live.job.spec().program().displayName();
-      costs.learn(program, result.inputBytes(), result.elapsedMillis() * 1_000_000);
-    }
-    live.run.finished(result, now);
-    cutAgain(live);
+  /// What a job needs done in the catalog now.
+  Duty duty(LiveJob live, long now) {
+    return live.outputInDoubt(pool, now) ? new Duty.Await() : live.run.duty(now);
   }
 
   /// Cuts the rest of a job again, when its finished pieces tell that others would do better.
-  private void cutAgain(LiveJob live) {
-    PieceSizes sizes = sizes(live.job.spec().program());
+  private void learn(LiveJob live, TaskResult result) {
+    Program program = live.job.spec().program();
+    if (result.stage() == 0) {
+      costs.learn(program.displayName(), result.inputBytes(), result.elapsedMillis() * 1_000_000);
+    }
+    PieceSizes sizes = sizes(program);
     if (!sizes.probe() && !sizes.isLike(live.sizes)) {
       live.sizes = sizes;
-      PieceCutter cutter =
-          new PieceCutter(live.layout, live.call.split(), slots, sizes.afterFirst());
-      live.run.recut(from -> cutter.tail(from.offset(), from.task()));
+      cutAgain(live);
     }
+  }
+
+  private void cutAgain(LiveJob live) {
+    live.cutForSlots = pool.slots(live.program);
+    PieceCutter cutter =
+        cutter(
+            live.layout,
+            live.call.split(),
+            live.cutForSlots,
+            live.sizes.probe() ? live.sizes : live.sizes.afterFirst());
+    live.run.recut(from -> cutter.tail(from.offset(), from.task()));
   }
 
   /// How inputs are cut for a job.
   ///
   /// @param layout of some of its inputs, as if they were all there are
-  PieceCutter cutter(Admitted admitted, InputLayout layout) {
-    return new PieceCutter(
-        layout, admitted.call().split(), slots, sizes(admitted.spec().program()));
+  PieceCutter cutter(JobId job, Admitted admitted, InputLayout layout) {
+    return cutter(
+        layout,
+        admitted.call().split(),
+        pool.slots(admitted.program(job)),
+        sizes(admitted.spec().program()));
+  }
+
+  private PieceCutter cutter(InputLayout layout, Split split, int slots, PieceSizes sizes) {
+    return new PieceCutter(layout, split, Math.max(1, slots), sizes, pool.size() > 1);
   }
 
   /// What an instruction's start costs is next to nothing, and noise: left alone, the bytes of

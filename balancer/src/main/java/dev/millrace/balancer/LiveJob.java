@@ -6,6 +6,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.model.Content;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobSpec;
+import dev.millrace.model.NodeId;
 import dev.millrace.model.Stored;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
@@ -20,7 +21,11 @@ import dev.millrace.program.InputLayout;
 import dev.millrace.program.Piece;
 import dev.millrace.program.Segment;
 import dev.millrace.program.Stage;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,12 +58,29 @@ final class LiveJob {
   /// What its pieces were cut by.
   PieceSizes sizes;
 
-  private final JobProgram program;
+  /// For how many slots its pieces were cut.
+  int cutForSlots;
+
+  final JobProgram program;
+  final Locality locality = new Locality();
+  final TaskPlacement placement = new TaskPlacement(this);
+
+  /// The attempts that the running tasks of the present stage wait for, by task.
+  final Map<Integer, List<LiveAttempt>> attempts = new HashMap<>();
+
+  /// The results that workers keep, in the order in which they are recorded.
+  final Deque<Won> unreleased = new ArrayDeque<>();
+
+  /// The workers that have had an attempt.
+  final Set<NodeId> workers = new HashSet<>();
+
+  /// An attempt whose result was accepted.
+  record Won(AttemptId attempt, TaskResult result) {}
 
   /// Recorded results of stages that have not begun since the node started.
   private final List<TaskResult> recorded;
 
-  /// Whether what the tasks of the present stage write is the answer.
+  /// Whether what the tasks of the latest stage write is the answer.
   private boolean answers;
 
   /// The results of all pieces, once their reduction has begun.
@@ -85,13 +107,7 @@ final class LiveJob {
     this.sizes = sizes;
     this.recorded = List.copyOf(recorded);
     this.answers = !(call.combine() instanceof Combine.Stages);
-    this.program =
-        new JobProgram(
-            job.id(),
-            admitted.spec().program(),
-            admitted.digest(),
-            admitted.spec().options(),
-            layout.inputs());
+    this.program = admitted.program(job.id());
   }
 
   private static long nameBytes(JobSpec spec) {
@@ -102,13 +118,47 @@ final class LiveJob {
     return bytes;
   }
 
-  /// What the worker is told of a piece that waits.
+  List<LiveAttempt> attemptsOf(int task) {
+    return attempts.getOrDefault(task, List.of());
+  }
+
+  List<LiveAttempt> allAttempts() {
+    return attempts.values().stream().flatMap(List::stream).toList();
+  }
+
+  /// The nodes that hold a piece of the present stage. What a later stage reads is its own matter.
+  Set<NodeId> holders(Piece piece) {
+    return run.stage().stage() == 0 ? locality.holders(piece) : Set.of();
+  }
+
+  /// How many more workers may end with a task. Suspect ones count as ended.
+  int deathsLeft(int task) {
+    int left = run.rule().deaths() - run.stage().past(task).deaths();
+    for (LiveAttempt attempt : attemptsOf(task)) {
+      left -= attempt.blamed ? 1 : 0;
+    }
+    return left;
+  }
+
+  /// Whether the answer is complete, but a part of it may be about to be lost.
+  boolean outputInDoubt(WorkerPool pool, long now) {
+    if (!run.publishing() || run.cancelled()) {
+      return false;
+    }
+    Set<NodeId> nodes = pool.inDoubt(now);
+    return !nodes.isEmpty()
+        && run.stage().results().stream()
+            .anyMatch(result -> locality.sites().onlyOn(nodes, result));
+  }
+
+  /// What a worker is told of a piece of the present stage.
   TaskOrder order(AttemptId attempt, Piece piece) {
     TaskId task = new TaskId(run.stage().stage(), piece.task());
     if (run.reducing()) {
       return reductionOrder(attempt, task);
     }
     boolean first = task.stage() == 0;
+    boolean ofAnswer = answers && !run.wentBack();
     return new TaskOrder(
         attempt,
         program,
@@ -117,9 +167,9 @@ final class LiveJob {
         piece.offset(),
         piece.lengthBytes(),
         first ? parts(piece) : List.of(),
-        answers ? Publisher.orderOf(job, piece.task(), false) : Publisher.orderOfStage(job, task),
+        ofAnswer ? Publisher.orderOf(job, piece.task(), false) : Publisher.orderOfStage(job, task),
         OutputBound.of(admitted.spec(), first ? piece.lengthBytes() : layout.totalBytes()),
-        answers && piece.task() == run.stage().tasks() - 1);
+        ofAnswer && piece.task() == run.stage().tasks() - 1);
   }
 
   private TaskOrder reductionOrder(AttemptId attempt, TaskId task) {
@@ -172,7 +222,7 @@ final class LiveJob {
     begin(next.tasks(), next.last(), parts);
   }
 
-  private void begin(int tasks, boolean lastStage, List<TaskResult> parts) {
+  void begin(int tasks, boolean lastStage, List<TaskResult> parts) {
     int number = run.stage().stage() + 1;
     List<TaskResult> done = recorded.stream().filter(task -> task.stage() == number).toList();
     Set<Integer> finished = done.stream().map(TaskResult::task).collect(Collectors.toSet());

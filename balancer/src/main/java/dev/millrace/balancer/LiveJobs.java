@@ -3,6 +3,7 @@ package dev.millrace.balancer;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.balancer.JobAdmission.Admitted;
 import dev.millrace.balancer.plan.PieceCutter;
+import dev.millrace.balancer.plan.PieceSizes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
@@ -10,32 +11,44 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.Registration;
 import dev.millrace.net.Worker;
+import dev.millrace.net.Workers;
 import dev.millrace.program.InputLayout;
 import dev.millrace.program.Piece;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 
 /// The jobs that run here: adds the lock, the waiting and the threads to [JobTable]. One virtual
-/// thread for each job does what it needs in the catalog ([JobDriver]); tasks run at the worker.
+/// thread for each job does what it needs in the catalog ([JobDriver]); tasks run at the workers.
 /// Thread-safe.
 final class LiveJobs implements AutoCloseable {
   private static final long CANCEL_WAIT_NANOS = 10_000_000_000L;
   private static final int REVISIONS_PER_MILLI_SHIFT = 10;
 
+  /// A revision in a cluster is the epoch, followed by a counter of so many bits.
+  static final int REVISION_COUNTER_BITS = 29;
+
   private final Catalog catalog;
 
-  private final Worker worker;
+  private final Workers workers;
+  private final Map<NodeId, Worker> present = new ConcurrentHashMap<>();
+  private final Registration watch;
+  private final VolumeWatch volumes;
+  private final long epoch;
   private final IdSource ids;
   private final Clock clock;
   private final Outbox outbox = new Outbox();
@@ -46,18 +59,75 @@ final class LiveJobs implements AutoCloseable {
   @GuardedBy("lock")
   private final JobTable table;
 
-  LiveJobs(Catalog catalog, Worker worker, IdSource ids, Clock clock) {
+  /// @param epoch of the balancer; 0 outside a cluster
+  LiveJobs(Catalog catalog, Workers workers, long epoch, IdSource ids, Clock clock) {
     this.ids = ids;
     this.catalog = catalog;
-
-    this.worker = worker;
+    this.workers = workers;
+    this.epoch = epoch;
     this.clock = clock;
-    WorkerOffer offer = worker.offer();
-    this.table = new JobTable(offer.node(), offer.slots(), offer.places(), clock.nanoTime());
-    worker.reportTo(this::report);
+    this.volumes = new VolumeWatch(catalog, clock);
+    this.table = new JobTable(epoch, this::send, clock.nanoTime());
+    this.watch = workers.watch(new WorkerEvents());
   }
 
-  /// Does something with the table under the lock, and then tells the worker what was decided.
+  private final class WorkerEvents implements Workers.Listener {
+    @Override
+    public void offered(Worker worker) {
+      WorkerOffer offer = worker.offer();
+      apply((jobs, now) -> {
+        boolean joins = present.put(offer.node(), worker) == null;
+        // Under the lock, so that no report overtakes the list of what it holds.
+        worker.reportTo(report -> report(offer.node(), report));
+        jobs.offered(offer, joins ? worker.held() : List.of(), now);
+      });
+    }
+
+    @Override
+    public void suspected(NodeId node, boolean suspect) {
+      apply((jobs, now) -> jobs.suspected(node, suspect, now));
+    }
+
+    @Override
+    public void lost(NodeId node) {
+      apply((jobs, now) -> {
+        present.remove(node);
+        jobs.lost(node, now);
+      });
+    }
+
+    private void apply(ObjLongConsumer<JobTable> event) {
+      locked(jobs -> {
+        if (!jobs.closed()) {
+          event.accept(jobs, clock.nanoTime());
+          decide(jobs);
+          jobs.all().forEach(live -> live.changed.signalAll());
+        }
+        return true;
+      });
+    }
+  }
+
+  /// Waits for at most a second until the workers have said what they hold. The jobs that begin
+  /// before [#resumed] adopt it.
+  void askWorkers() {
+    workers.awaitKnown();
+  }
+
+  /// All jobs of earlier balancers that go on have begun.
+  void resumed() {
+    locked(jobs -> {
+      jobs.resumed();
+      return true;
+    });
+  }
+
+  /// How many reports of workers were not valid, or came too late.
+  long refusedReports() {
+    return locked(JobTable::refusedReports) + workers.refusedReports();
+  }
+
+  /// Does something with the table under the lock, and then tells the workers what was decided.
   private <T> T locked(Function<JobTable, T> step) {
     lock.lock();
     try {
@@ -68,22 +138,35 @@ final class LiveJobs implements AutoCloseable {
     }
   }
 
-  /// Decides what the worker is to do now.
+  /// Decides what the workers are to do now.
   private void decide(JobTable jobs) {
-    for (TaskOrder order : jobs.place(clock.nanoTime())) {
-      outbox.add(() -> start(order));
+    jobs.place(clock.nanoTime());
+  }
+
+  /// A lost worker is told nothing. When it returns, what it still holds is refused.
+  private void send(Directive directive) {
+    Worker worker = present.get(directive.worker());
+    if (worker != null) {
+      outbox.add(() -> tell(worker, directive));
     }
   }
 
-  private void cancelUnwanted(JobTable jobs) {
-    jobs.unwanted().forEach(attempt -> outbox.add(() -> worker.cancel(attempt)));
+  private void tell(Worker worker, Directive directive) {
+    switch (directive) {
+      case Directive.Start start -> start(worker, start.worker(), start.order());
+      case Directive.Cancel cancel -> worker.cancel(cancel.attempt());
+      case Directive.Discard discard -> worker.discard(List.of(discard.attempt()));
+      case Directive.Release release -> worker.release(release.attempts());
+      case Directive.Forget forget -> worker.endJob(forget.job());
+    }
   }
 
-  private void start(TaskOrder order) {
+  private void start(Worker worker, NodeId node, TaskOrder order) {
     switch (worker.start(order)) {
       case TAKEN -> {}
       case CLOSED ->
           report(
+              node,
               new TaskReport.Failed(
                   order.attempt(),
                   ErrorCode.UNAVAILABLE,
@@ -109,8 +192,8 @@ final class LiveJobs implements AutoCloseable {
   /// How inputs are cut for a job.
   ///
   /// @param layout of some of its inputs, as if they were all there are
-  PieceCutter cutter(Admitted admitted, InputLayout layout) {
-    return locked(jobs -> jobs.cutter(admitted, layout));
+  PieceCutter cutter(JobId job, Admitted admitted, InputLayout layout) {
+    return locked(jobs -> jobs.cutter(job, admitted, layout));
   }
 
   /// Begins to run a job that the catalog has.
@@ -122,7 +205,9 @@ final class LiveJobs implements AutoCloseable {
             .filter(task -> task.stage() == 0)
             .map(task -> new Piece(task.task(), task.inputOffset(), task.inputBytes()))
             .toList();
-    return begin(job, admitted, done, cutter(admitted, admitted.layout()).rest(finished));
+    List<Piece> begun = locked(jobs -> jobs.inherited(job.id()));
+    return begin(
+        job, admitted, done, cutter(job.id(), admitted, admitted.layout()).rest(finished, begun));
   }
 
   /// Begins to run a job that the catalog has.
@@ -133,23 +218,22 @@ final class LiveJobs implements AutoCloseable {
     List<TaskResult> pieces = done.stream().filter(task -> task.stage() == 0).toList();
     List<TaskResult> later = done.stream().filter(task -> task.stage() > 0).toList();
     // Above any revision of an earlier run of the same job, also when the clock was set back.
-    long revision = IdSource.millis(ids.timeOrdered()) << REVISIONS_PER_MILLI_SHIFT;
+    long revision =
+        epoch > 0
+            ? epoch << REVISION_COUNTER_BITS
+            : IdSource.millis(ids.timeOrdered()) << REVISIONS_PER_MILLI_SHIFT;
     JobRun run = new JobRun(job, admitted.call().combine(), rest, pieces, revision);
+    PieceSizes sizes = locked(jobs -> jobs.sizes(job.spec().program()));
     LiveJob live =
-        locked(jobs -> {
-          LiveJob added =
-              new LiveJob(
-                  job,
-                  run,
-                  admitted,
-                  clock.nanoTime(),
-                  lock.newCondition(),
-                  jobs.sizes(job.spec().program()),
-                  later);
-          jobs.add(added);
-          decide(jobs);
-          return added;
-        });
+        new LiveJob(job, run, admitted, clock.nanoTime(), lock.newCondition(), sizes, later);
+    if (epoch > 0) {
+      live.locality.use(volumes.read(live.locality.locate(live.layout, admitted.contents())));
+    }
+    locked(jobs -> {
+      jobs.add(live, clock.nanoTime());
+      decide(jobs);
+      return true;
+    });
     drive(new JobDriver(this, live, catalog));
     return progress(job.id()).orElseThrow();
   }
@@ -171,9 +255,9 @@ final class LiveJobs implements AutoCloseable {
     thread.start();
   }
 
-  private void report(TaskReport report) {
+  private void report(NodeId from, TaskReport report) {
     locked(jobs -> {
-      Optional<LiveJob> changed = jobs.report(report, clock.nanoTime());
+      Optional<LiveJob> changed = jobs.report(from, report, clock.nanoTime());
       changed.ifPresent(live -> changed(jobs, live));
       if (changed.isEmpty()) {
         decide(jobs);
@@ -197,10 +281,7 @@ final class LiveJobs implements AutoCloseable {
   }
 
   private void changed(JobTable jobs, LiveJob live) {
-    if (live.run.stopping()) {
-      cancelUnwanted(jobs);
-    }
-    jobs.removeEnded(live, clock.nanoTime());
+    jobs.changed(live, clock.nanoTime());
     decide(jobs);
     live.changed.signalAll();
   }
@@ -220,6 +301,9 @@ final class LiveJobs implements AutoCloseable {
         JobRun run = live.get().run;
         long left = atMost.toNanos();
         while (run.revision() <= revision && !run.ended() && left > 0) {
+          if (epoch > 0) {
+            requireOpen(jobs); // the next balancer knows more
+          }
           left = awaitChange(live.get(), left);
         }
       }
@@ -301,9 +385,10 @@ final class LiveJobs implements AutoCloseable {
     Optional<Duty> next = duty(live);
     while (next.isPresent() && next.get() instanceof Duty.Await) {
       locked(jobs -> {
-        boolean still = live.run.duty(clock.nanoTime()) instanceof Duty.Await;
+        long now = clock.nanoTime();
+        boolean still = jobs.duty(live, now) instanceof Duty.Await;
         if (still && !jobs.closed()) {
-          awaitChange(live, tickNanos);
+          awaitChange(live, live.placement.nanosToNextLook(now, tickNanos));
         }
         return true;
       });
@@ -313,18 +398,20 @@ final class LiveJobs implements AutoCloseable {
   }
 
   private Optional<Duty> duty(LiveJob live) {
+    VolumeSites sites = epoch > 0 ? volumes.read(List.of()) : VolumeSites.NONE;
     return locked(jobs -> {
       if (jobs.closed()) {
         return Optional.empty();
       }
       long now = clock.nanoTime();
       if (jobs.asksForStatus(now)) {
-        jobs.read(worker.status(), now);
+        present.forEach((node, worker) -> jobs.read(node, worker.status(), now));
       }
+      jobs.survey(live, sites, now);
       live.run.tick(now);
       decide(jobs);
       live.changed.signalAll();
-      return Optional.of(live.run.duty(now));
+      return Optional.of(jobs.duty(live, now));
     });
   }
 
@@ -341,9 +428,9 @@ final class LiveJobs implements AutoCloseable {
   /// Stops all; jobs stay as they are in the catalog.
   @Override
   public void close() {
+    watch.close();
     locked(jobs -> {
-      jobs.close();
-      cancelUnwanted(jobs);
+      jobs.close(clock.nanoTime());
       jobs.all().forEach(live -> live.changed.signalAll());
       return true;
     });

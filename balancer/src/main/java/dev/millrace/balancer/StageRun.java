@@ -3,11 +3,13 @@ package dev.millrace.balancer;
 import dev.millrace.balancer.plan.Estimate.Pace;
 import dev.millrace.base.Check;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskOrder.Try;
 import dev.millrace.program.Piece;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -16,6 +18,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The tasks of one stage of a job. Each is in one of these:
@@ -27,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 ///                                    └────── failed ────► set aside
 /// ```
 ///
+/// A running task has one attempt or several. A finished task waits again when its output is lost.
+///
 /// Not thread-safe. Times are nanoseconds of one monotonic clock.
 final class StageRun {
   private static final int PACES = 64;
@@ -36,28 +42,37 @@ final class StageRun {
   /// For how long a task may read nothing before people are told.
   static final long STALL_NANOS = 60_000_000_000L;
 
+  /// What a piece is expected to take before anything is known.
+  private static final long USUAL_PIECE_NANOS = 2_000_000_000L;
+
   private static final class Running {
+    private final Piece piece;
     private final long startedNanos;
     private long bytesRead;
     private long readNanos;
 
-    Running(long startedNanos) {
+    Running(Piece piece, long startedNanos) {
+      this.piece = piece;
       this.startedNanos = startedNanos;
       this.readNanos = startedNanos;
     }
   }
-
-  /// What a task that has failed waits for.
-  private record Past(Try next, long notBefore) {}
 
   private final int stage;
   private final long totalBytes;
   private @Nullable TaskResult[] results;
   private final NavigableMap<Integer, Piece> waiting = new TreeMap<>();
   private final Map<Integer, Running> running = new HashMap<>();
-  private final Map<Integer, Past> past = new HashMap<>();
+  private final Map<Integer, TaskPast> past = new HashMap<>();
+  private final Map<Integer, Long> notBeforeNanos = new HashMap<>();
   private final Deque<Pace> paces = new ArrayDeque<>();
-  private boolean expected;
+
+  /// The pace of earlier jobs.
+  private Optional<Pace> expected = Optional.empty();
+
+  /// The sum of `paces`.
+  private Pace together = new Pace(0, 0);
+
   private int finished;
   private int setAside;
   private int inOrder;
@@ -140,29 +155,52 @@ final class StageRun {
   /// The first piece that can run now; it stays waiting until [#started].
   Optional<Piece> next(long now) {
     for (Piece piece : waiting.values()) {
-      Past before = past.get(piece.task());
-      if (before == null || now - before.notBefore() >= 0) {
+      if (!paused(piece.task(), now)) {
         return Optional.of(piece);
       }
     }
     return Optional.empty();
   }
 
+  /// In the order of their bytes.
+  Collection<Piece> waiting() {
+    return waiting.values();
+  }
+
+  boolean waits(Piece piece) {
+    return piece.equals(waiting.get(piece.task()));
+  }
+
+  /// Whether a task has failed, and it is too early for its next try.
+  boolean paused(int task, long now) {
+    return now - notBeforeNanos.getOrDefault(task, now) < 0;
+  }
+
   /// Which try of a task is its next, or is running.
   Try attempt(int task) {
-    Past before = past.get(task);
-    return before == null ? Try.FIRST : before.next();
+    return past(task).tried();
+  }
+
+  TaskPast past(int task) {
+    return past.getOrDefault(task, TaskPast.NONE);
+  }
+
+  void note(int task, UnaryOperator<TaskPast> change) {
+    past.put(task, change.apply(past(task)));
   }
 
   void started(int task, long now) {
-    Check.that(waiting.remove(task) != null, "task %d was not waiting", task);
-    running.put(task, new Running(now));
+    Piece piece = waiting.remove(task);
+    if (piece == null) {
+      throw new IllegalStateException("bug: task " + task + " was not waiting");
+    }
+    running.put(task, new Running(piece, now));
   }
 
   /// How much of its piece a task has read by now.
   void read(int task, long bytes, long now) {
     Running reader = running.get(task);
-    if (reader != null && bytes != reader.bytesRead) {
+    if (reader != null && bytes > reader.bytesRead) {
       reader.bytesRead = bytes;
       reader.readNanos = now;
     }
@@ -182,6 +220,10 @@ final class StageRun {
     results[result.task()] = result;
     finished++;
     finishedBytes += result.inputBytes();
+    countInOrder();
+  }
+
+  private void countInOrder() {
     for (; inOrder < results.length; inOrder++) {
       TaskResult next = results[inOrder];
       if (next == null) {
@@ -192,9 +234,42 @@ final class StageRun {
   }
 
   /// A task that has ended waits for its next try.
-  void waitAgain(Piece piece, Try next, long notBefore) {
+  void waitAgain(Piece piece, long notBefore) {
+    waitAgain(piece, TaskAttempt.Cause.RETRY);
+    notBeforeNanos.put(piece.task(), notBefore);
+  }
+
+  private void waitAgain(Piece piece, TaskAttempt.Cause cause) {
     waiting.put(piece.task(), piece);
-    past.put(piece.task(), new Past(next, notBefore));
+    note(piece.task(), before -> before.next(cause));
+  }
+
+  /// All running tasks wait again.
+  void interrupt() {
+    running.values().forEach(task -> waitAgain(task.piece, TaskAttempt.Cause.RETRY));
+    running.clear();
+  }
+
+  /// The finished tasks whose outputs are lost wait again.
+  ///
+  /// @return their results
+  List<TaskResult> repeat(Predicate<TaskResult> lost) {
+    List<TaskResult> gone = new ArrayList<>();
+    for (TaskResult result : results) {
+      if (result != null && lost.test(result)) {
+        gone.add(result);
+        results[result.task()] = null;
+        finished--;
+        finishedBytes -= result.inputBytes();
+        waitAgain(
+            new Piece(result.task(), result.inputOffset(), result.inputBytes()),
+            TaskAttempt.Cause.OUTPUT_LOST);
+      }
+    }
+    inOrder = 0;
+    bytesInOrder = 0;
+    countInOrder();
+    return gone;
   }
 
   /// A task that has ended is not tried again.
@@ -266,28 +341,54 @@ final class StageRun {
 
   /// Sets the pace that earlier jobs had.
   void expect(Pace pace) {
-    paces.add(pace);
-    expected = true;
+    expected = Optional.of(pace);
   }
 
   void learnPace(TaskResult result) {
     if (result.inputBytes() > 0) {
-      if (paces.size() == PACES) {
-        paces.removeFirst();
-      }
-      paces.add(new Pace(result.inputBytes(), result.elapsedMillis() * NANOS_PER_MILLI));
+      Pace oldest = paces.size() == PACES ? paces.removeFirst() : new Pace(0, 0);
+      Pace pace = new Pace(result.inputBytes(), result.elapsedMillis() * NANOS_PER_MILLI);
+      paces.add(pace);
+      together =
+          new Pace(
+              together.bytes() + pace.bytes() - oldest.bytes(),
+              together.nanos() + pace.nanos() - oldest.nanos());
     }
+  }
+
+  /// Whether the pace of one of its own tasks is known.
+  boolean measured() {
+    return !paces.isEmpty();
+  }
+
+  /// How long a piece takes at the mean pace.
+  long expectedNanos(Piece piece) {
+    return (measured() ? Optional.of(together) : expected)
+        .map(pace -> pace.nanosFor(piece.lengthBytes()))
+        .orElse(USUAL_PIECE_NANOS);
+  }
+
+  /// The median time of the tasks that finished last, once it is [#measured]. Smaller tasks count
+  /// as if they had been as large as this piece.
+  long medianNanos(Piece piece) {
+    return paces.stream()
+        .mapToLong(pace -> Math.max(pace.nanos(), pace.nanosFor(piece.lengthBytes())))
+        .sorted()
+        .toArray()[paces.size() / 2];
   }
 
   /// How many paces there can be to estimate from; one is enough when it is known from earlier
   /// jobs.
   int pacesToCome() {
-    return expected ? 1 : results.length;
+    return expected.isPresent() ? 1 : results.length;
   }
 
   /// The paces of the tasks that finished last, and of those that have run for a second or more.
   List<Pace> paces(long now) {
     List<Pace> all = new ArrayList<>(paces);
+    if (all.size() < PACES) {
+      expected.ifPresent(all::add);
+    }
     for (Running task : running.values()) {
       long elapsed = now - task.startedNanos;
       if (elapsed >= PACE_AFTER_NANOS && task.bytesRead > 0) {

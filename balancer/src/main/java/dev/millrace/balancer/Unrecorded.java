@@ -4,6 +4,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.model.TaskResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Results that the catalog doesn't have yet. They are recorded in batches: what is lost with the
 /// node is little, and so is the number of log entries. Not thread-safe.
@@ -29,6 +30,14 @@ final class Unrecorded {
       sinceNanos = now;
     }
     results.add(result);
+  }
+
+  int size() {
+    return results.size();
+  }
+
+  void removeIf(Predicate<TaskResult> lost) {
+    results.removeIf(lost);
   }
 
   boolean isEmpty() {

@@ -2,7 +2,6 @@ package dev.millrace.balancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.balancer.FairShare.Load;
 import dev.millrace.balancer.JobAdmission.Admitted;
 import dev.millrace.balancer.plan.PieceSizes;
 import dev.millrace.base.ByteUnits;
@@ -13,12 +12,15 @@ import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobSpec;
+import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
 import dev.millrace.model.Stored;
 import dev.millrace.model.WrappedKey;
+import dev.millrace.model.cluster.Equipment;
+import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.program.Call;
 import dev.millrace.program.Combine;
 import dev.millrace.program.InputLayout;
@@ -42,6 +44,9 @@ final class FairShareTest {
 
   private final Call call = Instructions.load().find("count").parse(List.of());
   private final List<LiveJob> jobs = new ArrayList<>();
+  private final NodeId node = new NodeId(new Id128(0, 1));
+  private final WorkerLoad worker =
+      new WorkerLoad(new WorkerOffer(node, node, SLOTS, PLACES, Equipment.UNKNOWN, 0));
   private long now = 1000 * SECOND;
 
   private LiveJob begin(Priority priority, long bytes) {
@@ -95,7 +100,8 @@ final class FairShareTest {
   }
 
   private Optional<LiveJob> next(int taken) {
-    return FairShare.next(jobs, new Load(taken, SLOTS, PLACES), now);
+    worker.takenPlaces = taken;
+    return new FairShare(worker, SLOTS, now).next(jobs, live -> live.run.next(now).map(_ -> live));
   }
 
   /// Starts what may start, as long as something may.
@@ -104,6 +110,7 @@ final class FairShareTest {
     for (Optional<LiveJob> next = next(filled); next.isPresent(); next = next(filled)) {
       JobRun run = next.get().run;
       run.started(run.next(now).orElseThrow().task(), now);
+      worker.countAttempts(next.get(), 1);
       filled++;
     }
     return filled;

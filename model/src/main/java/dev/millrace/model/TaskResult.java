@@ -1,5 +1,6 @@
 package dev.millrace.model;
 
+import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
 import java.util.Map;
 
@@ -33,6 +34,9 @@ public record TaskResult(
       long elapsedMillis) {
     this(id, inputOffset, inputBytes, output, counters, state, node, elapsedMillis, 0);
   }
+
+  /// The largest state. It is stored in a row of the catalog.
+  public static final long STATE_BYTES = ByteUnits.MIB;
 
   public TaskResult {
     counters = Map.copyOf(counters);

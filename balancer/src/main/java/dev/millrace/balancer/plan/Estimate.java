@@ -16,6 +16,11 @@ public final class Estimate {
 
   /// What a piece has read, and how long it took.
   public record Pace(long bytes, long nanos) {
+    /// The time for so many bytes at this pace.
+    public long nanosFor(long otherBytes) {
+      return (long) ((double) nanos * otherBytes / bytes);
+    }
+
     double bytesPerSecond() {
       return bytes * 1e9 / Math.max(1, nanos);
     }

@@ -9,6 +9,10 @@ import dev.millrace.program.Piece;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// Cuts a job's input into pieces by guided self-scheduling (Polychronopoulos and Kuck, 1987). The
 /// size of each piece is a quarter of the remaining input divided by the number of slots, within
@@ -46,10 +50,19 @@ public final class PieceCutter {
   private final int slots;
   private final long firstBytes;
   private final int firstPieces;
+  private final boolean withinRuns;
+
+  /// Cuts for one worker.
+  public PieceCutter(InputLayout layout, Split split, int slots, PieceSizes sizes) {
+    this(layout, split, slots, sizes, false);
+  }
 
   /// @param slots how many tasks can run at once
   /// @param sizes raised to what the split needs at least
-  public PieceCutter(InputLayout layout, Split split, int slots, PieceSizes sizes) {
+  /// @param withinRuns whether a piece that begins in a run must end in it, so that one node holds
+  ///   all of it. This is ignored when only larger pieces are efficient.
+  public PieceCutter(
+      InputLayout layout, Split split, int slots, PieceSizes sizes, boolean withinRuns) {
     Check.that(slots > 0, "%d slots", slots);
     this.layout = layout;
     this.slots = slots;
@@ -70,6 +83,7 @@ public final class PieceCutter {
     this.mostBytes = Math.clamp(sizes.mostBytes(), leastBytes, MOST_BYTES);
     this.firstBytes = Math.clamp(sizes.firstBytes(), least, mostBytes);
     this.firstPieces = sizes.probe() ? slots : 1;
+    this.withinRuns = withinRuns && leastBytes <= Limits.RUN_BYTES;
   }
 
   /// The pieces of the whole input, in order.
@@ -108,6 +122,52 @@ public final class PieceCutter {
     return pieces;
   }
 
+  /// As [#rest(List)], and as many as possible of the `begun` pieces are among those that are left.
+  ///
+  /// @param begun from any earlier cuts; of two that don't fit together, the first is taken
+  public List<Piece> rest(List<Piece> done, List<Piece> begun) {
+    NavigableMap<Integer, Piece> fixed = new TreeMap<>();
+    done.forEach(piece -> fixed.put(piece.task(), piece));
+    List<Piece> pieces = new ArrayList<>();
+    for (Piece piece : begun) {
+      if (fits(piece, fixed)) {
+        fixed.put(piece.task(), piece);
+        pieces.add(piece);
+      }
+    }
+    pieces.addAll(rest(List.copyOf(fixed.values())));
+    pieces.sort(Comparator.comparingInt(Piece::task));
+    return pieces;
+  }
+
+  private boolean fits(Piece piece, NavigableMap<Integer, Piece> fixed) {
+    if (piece.lengthBytes() == 0
+        || piece.end() > layout.totalBytes()
+        || (wholeInputs && !(isEdge(piece.offset()) && isEdge(piece.end())))) {
+      return false;
+    }
+    Map.Entry<Integer, Piece> before = fixed.floorEntry(piece.task());
+    Map.Entry<Integer, Piece> after = fixed.higherEntry(piece.task());
+    return (before == null
+            ? canCut(0, piece.offset(), piece.task())
+            : canCut(before.getValue().end(), piece.offset(), piece.task() - before.getKey() - 1))
+        && (after == null
+            || canCut(piece.end(), after.getValue().offset(), after.getKey() - piece.task() - 1));
+  }
+
+  /// Whether [#cutInto] can make so many pieces of a gap.
+  private boolean canCut(long from, long to, int count) {
+    if (count <= 0 || to <= from) {
+      return count == 0 && to == from;
+    }
+    return count
+        <= (wholeInputs
+            ? IntStream.range(layout.inputAt(from), layout.inputAt(to))
+                .filter(input -> layout.sizeBytes(input) > 0)
+                .count()
+            : to - from);
+  }
+
   /// The pieces from `offset` on, numbered from `task`: to cut again what was not begun.
   public List<Piece> tail(long offset, int task) {
     List<Piece> pieces = new ArrayList<>();
@@ -132,10 +192,21 @@ public final class PieceCutter {
       if (task < firstPieces) {
         wanted = Math.min(wanted, task == 0 ? firstBytes : PROBE_FACTOR * firstBytes);
       }
-      long end = wholeInputs ? packInputs(at, wanted) : cutBytes(at, wanted);
+      long end = wholeInputs ? packInputs(at, wanted) : withinRun(at, cutBytes(at, wanted));
       pieces.add(new Piece(task, at, end - at));
       at = end;
     }
+  }
+
+  /// Moves the end of a piece to the end of its run, if it would pass that or leave only a little.
+  private long withinRun(long at, long end) {
+    int input = layout.inputAt(at);
+    if (!withinRuns || layout.sizeBytes(input) < Limits.RUN_BYTES) {
+      return end;
+    }
+    long runs = (at - layout.start(input)) / Limits.RUN_BYTES + 1;
+    long runEnd = layout.start(input) + Math.min(layout.sizeBytes(input), runs * Limits.RUN_BYTES);
+    return runEnd - end < leastBytes / 2 ? runEnd : end;
   }
 
   /// Exactly `count` pieces, of about the same size.

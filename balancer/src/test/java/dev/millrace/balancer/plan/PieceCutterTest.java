@@ -271,6 +271,30 @@ final class PieceCutterTest {
   }
 
   @Test
+  void begunPiecesOfOtherCutsAreKeptWhereTheyFit() {
+    PieceCutter cutter = new PieceCutter(layout(100L), BYTES, 2, PieceSizes.upTo(100));
+    Piece done = new Piece(1, 10, 10);
+    Piece kept = new Piece(3, 30, 10);
+    Piece overlapping = new Piece(4, 35, 10);
+    Piece leavingAGap = new Piece(2, 20, 5);
+    Piece beyondTheEnd = new Piece(5, 90, 11);
+
+    assertThat(
+            cutter.rest(List.of(done), List.of(done, kept, overlapping, leavingAGap, beyondTheEnd)))
+        .containsExactly(new Piece(0, 0, 10), new Piece(2, 20, 10), kept, new Piece(4, 40, 60));
+  }
+
+  @Test
+  void aBegunPieceOfWholeInputsNeedsEnoughInputsBeforeIt() {
+    PieceCutter cutter =
+        new PieceCutter(layout(10L, 0L, 10L, 10L), new Split.WholeFile(), 2, PieceSizes.upTo(100));
+    Piece kept = new Piece(2, 20, 10);
+
+    assertThat(cutter.rest(List.of(), List.of(new Piece(3, 20, 10), new Piece(0, 0, 5), kept)))
+        .containsExactly(new Piece(0, 0, 10), new Piece(1, 10, 10), kept);
+  }
+
+  @Test
   void aPieceEndsWithARunWhereOneIsNear() {
     long before = 12_345;
     List<Piece> pieces = cut(layout(before, 1000 * ByteUnits.MIB), BYTES, 2);
