@@ -26,6 +26,9 @@ public enum Service {
   ORDERS(Port.CONTROL, false),
   /// Calls of the leading master to a node that are too large or too long for [#ORDERS].
   BULK_ORDERS(Port.DATA, false),
+  /// What the primary balancer wants of workers. Its callers may also send `worker_request` to the
+  /// control port.
+  TASKS(Port.DATA, false),
   /// Requests to the API that a gateway passes on to the node that can answer them. A node also
   /// takes them under its own certificate, from the commands on its home.
   API(Port.DATA, false);
@@ -58,6 +61,7 @@ public enum Service {
   /// Whether a member with these roles may call it.
   public boolean admits(Set<Role> roles) {
     return switch (this) {
+      case TASKS -> roles.contains(Role.MASTER) || roles.contains(Role.BALANCER);
       case MEMBERS -> true;
       case BALANCERS -> roles.contains(Role.MASTER) || roles.contains(Role.BALANCER);
       case LEASES, TASK_DATA -> roles.contains(Role.WORKER) || KEYS.admits(roles);

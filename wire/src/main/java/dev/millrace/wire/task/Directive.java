@@ -1,0 +1,31 @@
+package dev.millrace.wire.task;
+
+import dev.millrace.model.JobId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.TaskOrder;
+import java.util.List;
+
+/// What a balancer wants of one worker. There is one kind for each method of the worker's port that
+/// changes something.
+public sealed interface Directive {
+  NodeId worker();
+
+  record Start(NodeId worker, TaskOrder order) implements Directive {}
+
+  record Cancel(NodeId worker, AttemptId attempt) implements Directive {}
+
+  record Release(NodeId worker, List<AttemptId> attempts) implements Directive {
+    public Release {
+      attempts = List.copyOf(attempts);
+    }
+  }
+
+  record Discard(NodeId worker, List<AttemptId> attempts) implements Directive {
+    public Discard {
+      attempts = List.copyOf(attempts);
+    }
+  }
+
+  record EndJob(NodeId worker, JobId job) implements Directive {}
+}

@@ -1,0 +1,45 @@
+package dev.millrace.wire.task;
+
+import com.google.protobuf.Message;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.io.IOException;
+
+/// The two encodings of the body of a worker message.
+public enum Encoding {
+  PROTOBUF,
+  /// One object, whose members are named as the fields in the `.proto` file.
+  JSON;
+
+  /// JSON begins with a brace. In Protocol Buffers that byte would begin a group, and no message
+  /// has one.
+  public static Encoding of(Bytes body) {
+    return body.length() > 0 && body.toArray()[0] == '{' ? JSON : PROTOBUF;
+  }
+
+  public Bytes write(Message message) {
+    return Bytes.copyOf(this == JSON ? ProtoJson.write(message) : message.toByteArray());
+  }
+
+  /// Fills the builder, and returns it. Unknown fields are ignored.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT when the body is not such a message
+  public <B extends Message.Builder> B read(Bytes body, B builder) {
+    try {
+      switch (this) {
+        case PROTOBUF -> builder.mergeFrom(body.toArray());
+        case JSON -> ProtoJson.read(body.toArray(), builder);
+      }
+      return builder;
+    } catch (IOException | IllegalArgumentException e) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "message: its body can't be read ("
+              + Text.printable(String.valueOf(e.getMessage()))
+              + "): see docs/protocol.md",
+          e);
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package dev.millrace.wire.task;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+
+/// Any message of Protocol Buffers as JSON. Integers are numbers, bytes are Base64, a value of an
+/// enumeration is its number, and a map is a list of objects with `key` and `value`. A field that
+/// has its default value is left out.
+final class ProtoJson {
+  private static final JsonFactory JSON = new JsonFactory();
+
+  private ProtoJson() {}
+
+  static byte[] write(Message message) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (JsonGenerator out = JSON.createGenerator(bytes)) {
+      writeObject(out, message);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteArray();
+  }
+
+  private static void writeObject(JsonGenerator out, Message message) throws IOException {
+    out.writeStartObject();
+    for (Map.Entry<FieldDescriptor, Object> entry : message.getAllFields().entrySet()) {
+      FieldDescriptor field = entry.getKey();
+      out.writeFieldName(field.getName());
+      if (entry.getValue() instanceof List<?> values) {
+        out.writeStartArray();
+        for (Object value : values) {
+          writeValue(out, field, value);
+        }
+        out.writeEndArray();
+      } else {
+        writeValue(out, field, entry.getValue());
+      }
+    }
+    out.writeEndObject();
+  }
+
+  private static void writeValue(JsonGenerator out, FieldDescriptor field, Object value)
+      throws IOException {
+    switch (field.getType()) {
+      case UINT32, FIXED32 -> out.writeNumber(Integer.toUnsignedString((Integer) value));
+      case UINT64, FIXED64 -> out.writeNumber(Long.toUnsignedString((Long) value));
+      case INT32, SINT32, SFIXED32, INT64, SINT64, SFIXED64, FLOAT, DOUBLE, BOOL, STRING ->
+          out.writeObject(value);
+      case BYTES -> out.writeBinary(((ByteString) value).toByteArray());
+      case ENUM -> out.writeNumber(((EnumValueDescriptor) value).getNumber());
+      case MESSAGE, GROUP -> writeObject(out, (Message) value);
+    }
+  }
+
+  /// Fills the builder.
+  ///
+  /// @throws IllegalArgumentException when a number is out of range
+  static void read(byte[] json, Message.Builder builder) throws IOException {
+    try (JsonParser in = JSON.createParser(json)) {
+      in.nextToken();
+      readObject(in, builder);
+      if (in.nextToken() != null) {
+        throw new IOException("more text follows the object");
+      }
+    }
+  }
+
+  private static Message readObject(JsonParser in, Message.Builder builder) throws IOException {
+    expect(in, JsonToken.START_OBJECT);
+    while (in.nextToken() == JsonToken.FIELD_NAME) {
+      FieldDescriptor field = builder.getDescriptorForType().findFieldByName(in.currentName());
+      if (in.nextToken() == JsonToken.VALUE_NULL || field == null) {
+        in.skipChildren();
+      } else if (field.isRepeated()) {
+        expect(in, JsonToken.START_ARRAY);
+        while (in.nextToken() != JsonToken.END_ARRAY) {
+          builder.addRepeatedField(field, readValue(in, field, builder));
+        }
+      } else {
+        builder.setField(field, readValue(in, field, builder));
+      }
+    }
+    return builder.build();
+  }
+
+  private static Object readValue(JsonParser in, FieldDescriptor field, Message.Builder parent)
+      throws IOException {
+    return switch (field.getType()) {
+      case UINT32, FIXED32 -> Integer.parseUnsignedInt(in.getText());
+      case UINT64, FIXED64 -> Long.parseUnsignedLong(in.getText());
+      case INT32, SINT32, SFIXED32 -> Integer.parseInt(in.getText());
+      case INT64, SINT64, SFIXED64 -> Long.parseLong(in.getText());
+      case FLOAT -> in.getFloatValue();
+      case DOUBLE -> in.getDoubleValue();
+      case BOOL -> in.getBooleanValue();
+      case STRING -> expect(in, JsonToken.VALUE_STRING).getText();
+      case BYTES -> ByteString.copyFrom(in.getBinaryValue());
+      case ENUM -> field.getEnumType().findValueByNumberCreatingIfUnknown(in.getIntValue());
+      case MESSAGE, GROUP -> readObject(in, parent.newBuilderForField(field));
+    };
+  }
+
+  private static JsonParser expect(JsonParser in, JsonToken token) throws IOException {
+    if (in.currentToken() != token) {
+      throw new IOException("'" + in.currentName() + "' has the wrong type");
+    }
+    return in;
+  }
+}

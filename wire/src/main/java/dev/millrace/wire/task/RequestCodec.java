@@ -1,0 +1,215 @@
+package dev.millrace.wire.task;
+
+import com.google.protobuf.ByteString;
+import dev.millrace.base.Check;
+import dev.millrace.model.JobId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.InputPart;
+import dev.millrace.model.task.JobProgram;
+import dev.millrace.model.task.ReductionInput;
+import dev.millrace.model.task.TaskOrder;
+import dev.millrace.wire.catalog.NounCodec;
+import dev.millrace.wire.catalog.ProgramCodec;
+import dev.millrace.wire.proto.TaskProto;
+import java.util.List;
+import java.util.Optional;
+
+/// A [WorkerRequest] as a message of Protocol Buffers.
+final class RequestCodec {
+  private RequestCodec() {}
+
+  static TaskProto.WorkerRequest write(WorkerRequest request) {
+    TaskProto.WorkerRequest.Builder message =
+        TaskProto.WorkerRequest.newBuilder()
+            .setEpoch(request.epoch())
+            .setSession(request.session())
+            .setProcess(request.process())
+            .setHeard(request.heard())
+            .setBatch(request.batch())
+            .setWaitMillis(request.waitMillis());
+    request.job().ifPresent(job -> message.setJob(write(job)));
+    request.directives().forEach(directive -> message.addDirectives(write(directive)));
+    return message.build();
+  }
+
+  static TaskProto.Attempt write(AttemptId attempt) {
+    return TaskProto.Attempt.newBuilder()
+        .setEpoch(attempt.epoch())
+        .setNumber(attempt.number())
+        .build();
+  }
+
+  private static TaskProto.Attempts.Builder write(List<AttemptId> attempts) {
+    return TaskProto.Attempts.newBuilder()
+        .addAllAttempts(attempts.stream().map(RequestCodec::write).toList());
+  }
+
+  private static TaskProto.Job.Builder write(JobProgram job) {
+    return TaskProto.Job.newBuilder()
+        .setId(NounCodec.write(job.job().value()))
+        .setProgram(ProgramCodec.write(job.program()))
+        .setDigest(NounCodec.write(job.digest().value()))
+        .setOptions(ProgramCodec.write(job.options()))
+        .setInputs(job.inputs());
+  }
+
+  private static TaskProto.Directive.Builder write(Directive directive) {
+    TaskProto.Directive.Builder message =
+        TaskProto.Directive.newBuilder().setWorker(NounCodec.write(directive.worker().value()));
+    return switch (directive) {
+      case Directive.Start start -> message.setStart(write(start.order()));
+      case Directive.Cancel cancel -> message.setCancel(write(cancel.attempt()));
+      case Directive.Release release -> message.setRelease(write(release.attempts()));
+      case Directive.Discard discard -> message.setDiscard(write(discard.attempts()));
+      case Directive.EndJob end -> message.setEndJob(NounCodec.write(end.job().value()));
+    };
+  }
+
+  private static TaskProto.Order.Builder write(TaskOrder order) {
+    TaskProto.Order.Builder message =
+        TaskProto.Order.newBuilder()
+            .setAttempt(write(order.attempt()))
+            .setStage(order.task().stage())
+            .setTask(order.task().task())
+            .setTried(order.tried().number())
+            .setLimitFactor(order.tried().limitFactor())
+            .setInputOffset(order.inputOffset())
+            .setInputBytes(order.inputBytes())
+            .setOutput(write(order.output()))
+            .setMostBytes(order.mostBytes())
+            .setLast(order.last())
+            .setKeys(NounCodec.write(order.keys()));
+    order
+        .reduction()
+        .map(ProgramCodecs.REDUCTION::write)
+        .map(ByteString::copyFrom)
+        .ifPresent(message::setReduction);
+    order.parts().forEach(part -> message.addParts(write(part)));
+    return message;
+  }
+
+  private static TaskProto.Part.Builder write(InputPart part) {
+    TaskProto.Part.Builder message =
+        TaskProto.Part.newBuilder()
+            .setInput(part.input())
+            .setLabel(part.label())
+            .setVersion(NounCodec.write(part.version()))
+            .setOffset(part.offset())
+            .setLengthBytes(part.lengthBytes());
+    part.stored().ifPresent(stored -> message.setStored(NounCodec.write(stored)));
+    return message;
+  }
+
+  private static TaskProto.Output.Builder write(WriteOrder output) {
+    ObjectRef version = new ObjectRef(output.bucket(), output.key(), Optional.of(output.version()));
+    return TaskProto.Output.newBuilder()
+        .setVersion(NounCodec.write(version))
+        .setKey(NounCodec.write(output.dataKey()))
+        .setPiece(output.piece())
+        .setAllowInline(output.allowInline())
+        .setMd5(output.md5())
+        .setRequireFull(output.requireFull());
+  }
+
+  static WorkerRequest read(TaskProto.WorkerRequest message) {
+    Optional<JobProgram> job =
+        message.hasJob() ? Optional.of(read(message.getJob())) : Optional.empty();
+    return new WorkerRequest(
+        message.getEpoch(),
+        message.getSession(),
+        message.getProcess(),
+        message.getHeard(),
+        message.getBatch(),
+        message.getWaitMillis(),
+        message.getDirectivesList().stream().map(directive -> read(directive, job)).toList());
+  }
+
+  static AttemptId read(TaskProto.Attempt message) {
+    return new AttemptId(message.getEpoch(), message.getNumber());
+  }
+
+  private static List<AttemptId> read(TaskProto.Attempts message) {
+    return message.getAttemptsList().stream().map(RequestCodec::read).toList();
+  }
+
+  private static JobProgram read(TaskProto.Job message) {
+    long inputs = message.getInputs();
+    Check.that(
+        inputs > 0 && inputs <= Integer.MAX_VALUE,
+        "a job of %s inputs",
+        Long.toUnsignedString(inputs));
+    return new JobProgram(
+        new JobId(NounCodec.read(message.getId())),
+        ProgramCodec.read(message.getProgram()),
+        new Sha256(NounCodec.read(message.getDigest())),
+        ProgramCodec.read(message.getOptions()),
+        (int) inputs);
+  }
+
+  private static Directive read(TaskProto.Directive message, Optional<JobProgram> job) {
+    NodeId worker = new NodeId(NounCodec.read(message.getWorker()));
+    return switch (message.getKindCase()) {
+      case START -> new Directive.Start(worker, read(message.getStart(), job.orElseThrow()));
+      case CANCEL -> new Directive.Cancel(worker, read(message.getCancel()));
+      case RELEASE -> new Directive.Release(worker, read(message.getRelease()));
+      case DISCARD -> new Directive.Discard(worker, read(message.getDiscard()));
+      case END_JOB -> new Directive.EndJob(worker, new JobId(NounCodec.read(message.getEndJob())));
+      case KIND_NOT_SET -> throw new IllegalArgumentException("an unknown kind of directive");
+    };
+  }
+
+  private static TaskOrder read(TaskProto.Order message, JobProgram job) {
+    Check.that(
+        message.getInputOffset() >= 0 && message.getInputBytes() >= 0, "a piece out of range");
+    Check.that(message.getTried() > 0 && message.getLimitFactor() > 0, "a try out of range");
+    List<InputPart> parts = message.getPartsList().stream().map(RequestCodec::read).toList();
+    Check.that(
+        parts.stream().allMatch(part -> part.input() < job.inputs()),
+        "an input that the job lacks");
+    Optional<ReductionInput> reduction =
+        message.hasReduction()
+            ? Optional.of(ProgramCodecs.REDUCTION.read(message.getReduction().toByteArray()))
+            : Optional.empty();
+    return new TaskOrder(
+        read(message.getAttempt()),
+        job,
+        new TaskId(message.getStage(), message.getTask()),
+        new TaskOrder.Try(message.getTried(), message.getLimitFactor()),
+        message.getInputOffset(),
+        message.getInputBytes(),
+        parts,
+        read(message.getOutput()),
+        message.getMostBytes(),
+        message.getLast(),
+        reduction,
+        NounCodec.read(message.getKeys()));
+  }
+
+  private static InputPart read(TaskProto.Part message) {
+    return new InputPart(
+        message.getInput(),
+        message.getLabel(),
+        NounCodec.read(message.getVersion()),
+        message.hasStored() ? Optional.of(NounCodec.read(message.getStored())) : Optional.empty(),
+        message.getOffset(),
+        message.getLengthBytes());
+  }
+
+  private static WriteOrder read(TaskProto.Output message) {
+    ObjectRef version = NounCodec.read(message.getVersion());
+    return new WriteOrder(
+        version.bucket(),
+        version.key(),
+        version.version().orElseThrow(),
+        NounCodec.read(message.getKey()),
+        message.getPiece(),
+        message.getAllowInline(),
+        message.getMd5(),
+        message.getRequireFull());
+  }
+}

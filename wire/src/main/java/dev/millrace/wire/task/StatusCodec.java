@@ -1,0 +1,155 @@
+package dev.millrace.wire.task;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.model.JobId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.cluster.Equipment;
+import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.HeldAttempt;
+import dev.millrace.model.task.TaskReport;
+import dev.millrace.model.task.TaskStatus;
+import dev.millrace.model.task.WorkerOffer;
+import dev.millrace.wire.catalog.NounCodec;
+import dev.millrace.wire.catalog.RowCodec;
+import dev.millrace.wire.proto.TaskProto;
+import java.util.Optional;
+
+/// A [WorkerStatus] as a message of Protocol Buffers.
+final class StatusCodec {
+  private StatusCodec() {}
+
+  static TaskProto.WorkerStatus write(WorkerStatus status) {
+    TaskProto.WorkerStatus.Builder message =
+        TaskProto.WorkerStatus.newBuilder()
+            .setProcess(status.process())
+            .setTaken(status.taken())
+            .setSkipped(status.skipped())
+            .setMore(status.more());
+    status
+        .events()
+        .forEach(event ->
+            message.addEvents(write(event).setWorker(NounCodec.write(event.worker().value()))));
+    for (TaskStatus one : status.progress()) {
+      message.addProgress(
+          TaskProto.Progress.newBuilder()
+              .setAttempt(RequestCodec.write(one.attempt()))
+              .setBytesRead(one.bytesRead())
+              .setSlot(one.slot()));
+    }
+    return message.build();
+  }
+
+  private static TaskProto.Event.Builder write(WorkerEvent event) {
+    return switch (event) {
+      case WorkerEvent.Held(_, HeldAttempt held) -> about(held.attempt()).setHeld(write(held));
+      case WorkerEvent.Offered(WorkerOffer offer) ->
+          TaskProto.Event.newBuilder().setOffered(write(offer));
+      case WorkerEvent.Reported(_, TaskReport report) -> write(report);
+      case WorkerEvent.Gone _ -> TaskProto.Event.newBuilder().setGone(true);
+    };
+  }
+
+  private static TaskProto.Event.Builder write(TaskReport report) {
+    TaskProto.Event.Builder message = about(report.attempt());
+    return switch (report) {
+      case TaskReport.LeftSlot _ -> message.setLeftSlot(true);
+      case TaskReport.Finished finished -> message.setFinished(RowCodec.message(finished.result()));
+      case TaskReport.Failed failed ->
+          message.setFailed(
+              TaskProto.Failure.newBuilder()
+                  .setCode(failed.code().number())
+                  .setMessage(failed.message())
+                  .setLog(failed.log()));
+    };
+  }
+
+  private static TaskProto.Held.Builder write(HeldAttempt held) {
+    TaskProto.Held.Builder message =
+        TaskProto.Held.newBuilder()
+            .setJob(NounCodec.write(held.job().value()))
+            .setStage(held.task().stage())
+            .setTask(held.task().task())
+            .setInputOffset(held.inputOffset())
+            .setInputBytes(held.inputBytes());
+    held.result().ifPresent(result -> message.setResult(RowCodec.message(result)));
+    return message;
+  }
+
+  private static TaskProto.Offer.Builder write(WorkerOffer offer) {
+    Equipment equipment = offer.equipment();
+    return TaskProto.Offer.newBuilder()
+        .setHost(NounCodec.write(offer.host().value()))
+        .setSlots(offer.slots())
+        .setPlaces(offer.places())
+        .setScratchBytes(offer.scratchBytes())
+        .setCores(equipment.cores())
+        .setMemoryBytes(equipment.memoryBytes())
+        .putAllPrograms(equipment.programs())
+        .putAllSandbox(equipment.sandbox());
+  }
+
+  private static TaskProto.Event.Builder about(AttemptId attempt) {
+    return TaskProto.Event.newBuilder().setAttempt(RequestCodec.write(attempt));
+  }
+
+  static WorkerStatus read(TaskProto.WorkerStatus message) {
+    return new WorkerStatus(
+        message.getProcess(),
+        message.getTaken(),
+        message.getSkipped(),
+        message.getEventsList().stream().map(StatusCodec::read).toList(),
+        message.getMore(),
+        message.getProgressList().stream().map(StatusCodec::read).toList());
+  }
+
+  private static TaskStatus read(TaskProto.Progress message) {
+    return new TaskStatus(
+        RequestCodec.read(message.getAttempt()), message.getBytesRead(), message.getSlot());
+  }
+
+  private static WorkerEvent read(TaskProto.Event message) {
+    NodeId worker = new NodeId(NounCodec.read(message.getWorker()));
+    AttemptId attempt = RequestCodec.read(message.getAttempt());
+    return switch (message.getKindCase()) {
+      case HELD -> new WorkerEvent.Held(worker, read(attempt, message.getHeld()));
+      case OFFERED -> new WorkerEvent.Offered(read(worker, message.getOffered()));
+      case GONE -> new WorkerEvent.Gone(worker);
+      case LEFT_SLOT -> new WorkerEvent.Reported(worker, new TaskReport.LeftSlot(attempt));
+      case FINISHED ->
+          new WorkerEvent.Reported(
+              worker, new TaskReport.Finished(attempt, RowCodec.noun(message.getFinished())));
+      case FAILED -> new WorkerEvent.Reported(worker, read(attempt, message.getFailed()));
+      case KIND_NOT_SET -> throw new IllegalArgumentException("an unknown kind of event");
+    };
+  }
+
+  private static TaskReport read(AttemptId attempt, TaskProto.Failure message) {
+    return new TaskReport.Failed(
+        attempt, ErrorCode.ofNumber(message.getCode()), message.getMessage(), message.getLog());
+  }
+
+  private static HeldAttempt read(AttemptId attempt, TaskProto.Held message) {
+    return new HeldAttempt(
+        attempt,
+        new JobId(NounCodec.read(message.getJob())),
+        new TaskId(message.getStage(), message.getTask()),
+        message.getInputOffset(),
+        message.getInputBytes(),
+        message.hasResult() ? Optional.of(RowCodec.noun(message.getResult())) : Optional.empty());
+  }
+
+  private static WorkerOffer read(NodeId worker, TaskProto.Offer message) {
+    return new WorkerOffer(
+        worker,
+        new NodeId(NounCodec.read(message.getHost())),
+        message.getSlots(),
+        message.getPlaces(),
+        new Equipment(
+            message.getCores(),
+            message.getMemoryBytes(),
+            message.getProgramsMap(),
+            message.getSandboxMap()),
+        message.getScratchBytes());
+  }
+}

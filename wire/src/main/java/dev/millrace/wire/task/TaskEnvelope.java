@@ -1,0 +1,105 @@
+package dev.millrace.wire.task;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.JobId;
+import dev.millrace.model.Program;
+import dev.millrace.wire.message.Header;
+import dev.millrace.wire.message.Message;
+import dev.millrace.wire.proto.TaskProto;
+import java.util.function.Supplier;
+
+/// The structs and the bodies of `worker_request` and `worker_status` between members. Reading
+/// takes either [Encoding], and fails with INVALID_ARGUMENT for whatever is wrong.
+public final class TaskEnvelope {
+  private static final Header.WorkerRequest WITHOUT_JOB =
+      new Header.WorkerRequest(new JobId(new Id128(0, 0)), 0, 0);
+
+  /// The state of a `worker_status` whose body says what became of each attempt.
+  private static final int TAKEN = 0;
+
+  private TaskEnvelope() {}
+
+  /// The struct that describes a request.
+  public static Header.WorkerRequest header(WorkerRequest request) {
+    return request
+        .job()
+        .map(job -> new Header.WorkerRequest(job.job(), programBytes(job.program()), job.inputs()))
+        .orElse(WITHOUT_JOB);
+  }
+
+  private static int programBytes(Program program) {
+    String text =
+        switch (program) {
+          case Program.Instruction instruction -> instruction.name();
+          case Program.Executable executable -> executable.command();
+        };
+    return text.getBytes(UTF_8).length;
+  }
+
+  /// The struct of the answer to a request.
+  public static Header.WorkerStatus answerHeader(WorkerRequest request) {
+    return new Header.WorkerStatus(header(request).job(), TAKEN);
+  }
+
+  public static Bytes body(WorkerRequest request, Encoding encoding) {
+    return encoding.write(RequestCodec.write(request));
+  }
+
+  public static Bytes body(WorkerStatus status, Encoding encoding) {
+    return encoding.write(StatusCodec.write(status));
+  }
+
+  public static WorkerRequest request(Bytes body) {
+    TaskProto.WorkerRequest message =
+        Encoding.of(body).read(body, TaskProto.WorkerRequest.newBuilder()).build();
+    return checked(() -> RequestCodec.read(message));
+  }
+
+  /// Reads a request whose struct must agree with its body.
+  public static WorkerRequest request(Message message) {
+    WorkerRequest request = request(message.body());
+    require(header(request), message);
+    return request;
+  }
+
+  public static WorkerStatus status(Bytes body) {
+    TaskProto.WorkerStatus message =
+        Encoding.of(body).read(body, TaskProto.WorkerStatus.newBuilder()).build();
+    return checked(() -> StatusCodec.read(message));
+  }
+
+  /// Reads an answer whose struct must agree with the request.
+  public static WorkerStatus status(Message answer, WorkerRequest request) {
+    require(answerHeader(request), answer);
+    return status(answer.body());
+  }
+
+  private static void require(Header expected, Message message) {
+    if (!expected.equals(message.header())) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "message: its struct is "
+              + message.header()
+              + ", not "
+              + expected
+              + ": see docs/protocol.md");
+    }
+  }
+
+  /// The constructors of values check them, each with an error of its own.
+  private static <T> T checked(Supplier<T> reader) {
+    try {
+      return reader.get();
+    } catch (RuntimeException e) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "message: a field is wrong (" + e.getMessage() + "): see docs/protocol.md",
+          e);
+    }
+  }
+}

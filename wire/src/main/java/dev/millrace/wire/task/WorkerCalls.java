@@ -1,0 +1,51 @@
+package dev.millrace.wire.task;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import dev.millrace.base.Bytes;
+import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ProgramShape;
+import dev.millrace.wire.catalog.NounCodec;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.peer.Service;
+import dev.millrace.wire.proto.TaskProto;
+
+/// What a balancer asks a host of workers on the data port.
+public final class WorkerCalls {
+  /// A question for one of the host's workers.
+  public record Addressed<Q>(NodeId worker, Q question) {}
+
+  /// The bodies of [TaskEnvelope], when the control port can't carry them.
+  public static final Procedure<Bytes, Bytes> EXCHANGE =
+      new Procedure<>(Service.TASKS, "exchange", Codec.BYTES, Codec.BYTES);
+
+  public static final Procedure<Addressed<ProgramCodecs.Question>, ProgramShape> DESCRIBE =
+      new Procedure<>(
+          Service.TASKS, "describe", addressed(ProgramCodecs.QUESTION), ProgramCodecs.SHAPE);
+
+  public static final Procedure<Addressed<String>, InstructionInfo> INSTRUCTION =
+      new Procedure<>(
+          Service.TASKS,
+          "instruction",
+          addressed(new Codec<>(name -> name.getBytes(UTF_8), bytes -> new String(bytes, UTF_8))),
+          ProgramCodecs.INSTRUCTION);
+
+  private WorkerCalls() {}
+
+  private static <Q> Codec<Addressed<Q>> addressed(Codec<Q> question) {
+    return Codec.of(
+        TaskProto.Addressed.parser(),
+        value ->
+            TaskProto.Addressed.newBuilder()
+                .setWorker(NounCodec.write(value.worker().value()))
+                .setQuestion(ByteString.copyFrom(question.write(value.question())))
+                .build(),
+        message ->
+            new Addressed<>(
+                new NodeId(NounCodec.read(message.getWorker())),
+                question.read(message.getQuestion().toByteArray())));
+  }
+}
