@@ -22,6 +22,9 @@ public record TaskResult(
     NodeId node,
     long elapsedMillis,
     int slot) {
+  private static final int OBJECT_BYTES = 512;
+  private static final int ENTRY_BYTES = 64;
+
   /// A result whose slot is not known.
   public TaskResult(
       TaskId id,
@@ -40,6 +43,12 @@ public record TaskResult(
 
   public TaskResult {
     counters = Map.copyOf(counters);
+  }
+
+  /// What it takes on the heap, about. It takes less in a message.
+  public long weightBytes() {
+    long entries = (long) output.extents().size() + counters.size();
+    return OBJECT_BYTES + entries * ENTRY_BYTES + state.length();
   }
 
   public int stage() {

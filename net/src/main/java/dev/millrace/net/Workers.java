@@ -17,8 +17,7 @@ public interface Workers {
     void lost(NodeId node);
   }
 
-  /// Offers the known workers to the listener at once, and then tells it of every change. There is
-  /// one listener at a time.
+  /// Offers the known workers to the listener at once, and then tells it of every change.
   Registration watch(Listener listener);
 
   /// Waits until every live worker has been offered, but at most for a second.

@@ -35,6 +35,7 @@ final class ClusterNode implements AutoCloseable {
   private final Network network;
   private final StorageRole storage;
   private final Compute compute;
+  private final WorkerRole workers;
   private final NodeAdmin admin;
   private final PeerApi peerApi;
   private final Closing gateway = new Closing();
@@ -53,6 +54,7 @@ final class ClusterNode implements AutoCloseable {
     this.storage = StorageRole.open(basis, network, closing);
     this.compute =
         closing.add(new Compute(basis.home(), basis.config(), basis.ids(), basis.clock()));
+    this.workers = closing.add(new WorkerRole(basis, network, compute, storage.taskData()));
     var tasks =
         new NodeAdmin.Tasks(
             storage.scrubber(),
@@ -69,7 +71,9 @@ final class ClusterNode implements AutoCloseable {
         .start(
             network.procedures(),
             new NodeFacts(
-                () -> storage.usage(compute.slots()), compute.equipment(), storage.routes()::busy),
+                () -> storage.usage(compute.slots()),
+                compute.equipment(),
+                () -> storage.routes().busy() + workers.busy()),
             refused);
   }
 
@@ -106,6 +110,7 @@ final class ClusterNode implements AutoCloseable {
       present.close();
     }
     Set<Role> roles = network.roles();
+    workers.step(roles);
     if (Service.KEYS.admits(roles)) {
       if (holder == null) {
         holder = new KeyHolder(basis, network, storage, closing);

@@ -14,6 +14,7 @@ import dev.millrace.sandbox.BubblewrapSandbox;
 import dev.millrace.sandbox.Sandbox;
 import dev.millrace.worker.LocalWorker;
 import dev.millrace.worker.data.CatalogTaskData;
+import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.executable.LocalPrograms;
 import dev.millrace.worker.executable.ShippedFiles;
 import dev.millrace.worker.plugin.Plugins;
@@ -74,8 +75,7 @@ final class Compute implements AutoCloseable {
   ///
   /// @param closing stops both
   Balancer start(Catalog catalog, ContentStore content, Closing closing) {
-    ShippedFiles shipped = new ShippedFiles(home.folder().resolve("programs"));
-    LocalPrograms programs = new LocalPrograms(plugins.instructions(), sandbox, shipped);
+    LocalPrograms programs = programs();
     LocalWorker worker =
         closing.add(
             new LocalWorker(
@@ -85,6 +85,16 @@ final class Compute implements AutoCloseable {
                 slots,
                 clock));
     return closing.add(new Balancer(catalog, content, worker, programs, ids, clock));
+  }
+
+  /// Starts a worker for the balancers of a cluster. The caller closes it.
+  LocalWorker worker(TaskData.Source data) {
+    return new LocalWorker(data, programs(), home.node(), slots, clock);
+  }
+
+  private LocalPrograms programs() {
+    return new LocalPrograms(
+        plugins.instructions(), sandbox, new ShippedFiles(home.folder().resolve("programs")));
   }
 
   /// Decides which jobs of an earlier balancer continue.

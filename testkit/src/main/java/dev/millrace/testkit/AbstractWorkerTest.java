@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
+import dev.millrace.base.Waits;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Content;
 import dev.millrace.model.JobId;
@@ -28,6 +29,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.JobProgram;
 import dev.millrace.model.task.TaskOrder;
@@ -37,6 +39,7 @@ import dev.millrace.model.task.TaskStatus;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Worker;
 import dev.millrace.wire.task.ResultKey;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -190,6 +193,7 @@ public abstract class AbstractWorkerTest {
     assertThat(result.id()).isEqualTo(order.task());
     assertThat(result.inputOffset()).isEqualTo(700);
     assertThat(result.inputBytes()).isEqualTo(4);
+    assertThat(result.slot()).isEqualTo(1);
     assertThat(result.node()).isEqualTo(house.worker().offer().node());
     assertThat(house.worker().status()).isEmpty();
   }
@@ -266,7 +270,7 @@ public abstract class AbstractWorkerTest {
     while (house.worker().status().stream()
         .noneMatch(status ->
             status.attempt().equals(order.attempt()) && status.bytesRead() == order.inputBytes())) {
-      Thread.onSpinWait();
+      Waits.pause("status", Duration.ofMillis(5));
     }
   }
 
@@ -316,6 +320,46 @@ public abstract class AbstractWorkerTest {
             report instanceof TaskReport.Failed failed && failed.code() == ErrorCode.CANCELLED);
     assertThat(house.worker().start(endless())).isEqualTo(Acknowledgement.CLOSED);
     house.worker().close();
+  }
+
+  @Test
+  void aResultIsKeptUntilItIsReleasedOrDiscarded() throws InterruptedException {
+    TaskOrder first = order(command("cat"), input("a\n"));
+    TaskOrder second = order(command("cat"), input("b\n"));
+    TaskResult recorded = finish(first);
+    HeldAttempt other = HeldAttempt.of(second, Optional.of(finish(second)));
+    assertThat(house.worker().held())
+        .containsExactly(HeldAttempt.of(first, Optional.of(recorded)), other);
+    house.worker().release(List.of(first.attempt()));
+    assertThat(house.worker().held()).containsExactly(other);
+    house.worker().discard(List.of(first.attempt(), second.attempt()));
+    assertThat(house.worker().held()).isEmpty();
+  }
+
+  @Test
+  void theEndOfAJobStopsItsAttemptsAndForgetsItsResults() throws InterruptedException {
+    Program waitsForB = command("grep a || exec sleep 1000");
+    finish(order(waitsForB, input("a\n")));
+    TaskOrder running = order(waitsForB, input("b\n"));
+    start(running);
+    house.worker().endJob(new JobId(new Id128(9, 9)));
+    assertThat(house.worker().held())
+        .hasSize(2)
+        .contains(HeldAttempt.of(running, Optional.empty()));
+    house.worker().endJob(JOB);
+    assertThat(((TaskReport.Failed) reports.take()).code()).isEqualTo(ErrorCode.CANCELLED);
+    assertThat(house.worker().held()).isEmpty();
+  }
+
+  @Test
+  void anUnknownProgramFailsItsTaskAlone() throws InterruptedException {
+    Program unknown = new Program.Instruction("unknown", List.of());
+    JobProgram job =
+        new JobProgram(
+            new JobId(new Id128(9, 9)), unknown, job(unknown).digest(), JobOptions.USUAL, 1);
+    assertThat(fail(order(job, new TaskId(0, 0), List.of(input("a\n")))).message())
+        .contains("unknown");
+    assertThat(written(finish(order(command("cat"), input("b\n"))))).isEqualTo("b\n");
   }
 
   @Test

@@ -23,9 +23,6 @@ final class Attempts {
   /// balancer would order their tasks again.
   static final long KEPT_BYTES = 16 * ByteUnits.MIB;
 
-  private static final int RESULT_BYTES = 512;
-  private static final int ENTRY_BYTES = 64;
-
   @GuardedBy("this")
   private final Map<AttemptId, LocalAttempt> underWay = new HashMap<>();
 
@@ -60,7 +57,7 @@ final class Attempts {
     }
     release(order.attempt());
     kept.put(order.attempt(), HeldAttempt.of(order, Optional.of(result)));
-    keptBytes += weight(result);
+    keptBytes += result.weightBytes();
     while (keptBytes > KEPT_BYTES) {
       release(kept.firstEntry().getKey());
     }
@@ -71,7 +68,7 @@ final class Attempts {
   synchronized Optional<HeldAttempt> release(AttemptId id) {
     HeldAttempt held = kept.remove(id);
     if (held != null) {
-      keptBytes -= weight(held.result().orElseThrow());
+      keptBytes -= held.result().orElseThrow().weightBytes();
     }
     return Optional.ofNullable(held);
   }
@@ -118,10 +115,5 @@ final class Attempts {
       }
     }
     return held;
-  }
-
-  private static long weight(TaskResult result) {
-    long entries = (long) result.output().extents().size() + result.counters().size();
-    return RESULT_BYTES + entries * ENTRY_BYTES + result.state().length();
   }
 }

@@ -6,8 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.JobId;
 import dev.millrace.model.Stored;
+import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.program.Companion;
 import dev.millrace.program.TaskContext;
 import dev.millrace.testkit.SettableClock;
@@ -18,6 +23,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -81,6 +87,45 @@ final class LocalWorkerTest {
     assertThat(large.end).isNotDone();
     stop.set(true);
     assertThat(large.end.join().task()).isZero();
+  }
+
+  private List<AttemptId> held() {
+    return worker.worker.held().stream().map(HeldAttempt::attempt).toList();
+  }
+
+  @Test
+  void onlyTheChunksOfADiscardedResultAreFreed() {
+    start(1, (_, output, _) -> output.write(TEXT)).end.join();
+    start(2, (_, output, _) -> output.write(TEXT)).end.join();
+    List<ChunkId> wanted = store.content.chunks();
+    start(3, (_, output, _) -> output.write(TEXT)).end.join();
+    List<AttemptId> all = held();
+    worker.worker.release(all.subList(0, 1));
+    worker.worker.endJob(new JobId(new Id128(0, 2)));
+    worker.worker.discard(all);
+    worker.worker.close();
+    assertThat(store.content.chunks()).isEqualTo(wanted);
+  }
+
+  @Test
+  void anAttemptThatIsDiscardedTooLateToStopLeavesNoChunk() {
+    List<ChunkId> before = store.content.chunks();
+    store.beforeFinish = () -> worker.worker.discard(held());
+    assertCancelled(start(1, (_, output, _) -> output.write(TEXT)));
+    worker.worker.close();
+    assertThat(store.content.chunks()).isEqualTo(before);
+  }
+
+  @Test
+  void theOldestResultsAreForgottenWhenNoBalancerReleasesThem() {
+    TaskProbe.Work counting =
+        (_, _, context) -> IntStream.range(0, 10_000).forEach(i -> context.add("c" + i, 1));
+    long fitting = Attempts.KEPT_BYTES / start(1, counting).end.join().weightBytes();
+    AttemptId oldest = held().getFirst();
+    for (int i = 0; i < fitting; i++) {
+      start(1, counting).end.join();
+    }
+    assertThat(held()).hasSize((int) fitting).doesNotContain(oldest);
   }
 
   @Test

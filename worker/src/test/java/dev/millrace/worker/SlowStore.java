@@ -3,6 +3,7 @@ package dev.millrace.worker;
 import dev.millrace.content.ContentReader;
 import dev.millrace.content.ContentStore;
 import dev.millrace.content.ContentWriter;
+import dev.millrace.model.Content;
 import dev.millrace.model.Stored;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
@@ -21,6 +22,11 @@ final class SlowStore implements ContentStore {
   @Override
   public WrappedKey newDataKey() {
     return content.newDataKey();
+  }
+
+  @Override
+  public void discard(Content unwanted) {
+    content.discard(unwanted);
   }
 
   @Override

@@ -21,6 +21,6 @@ public record NodeStatus(
   /// @param age counted from the start of this leader's term at most
   /// @param byPulse false when UDP does not get through, and only the control connection is heard
   /// @param roundTrip zero when not known
-  /// @param busy requests that were under way at the node
+  /// @param busy requests and tasks that were under way at the node
   public record Contact(Duration age, boolean byPulse, Duration roundTrip, int busy) {}
 }

@@ -26,4 +26,9 @@ public record HeldAttempt(
         order.inputBytes(),
         result);
   }
+
+  /// The same attempt after it has finished.
+  public HeldAttempt with(TaskResult finished) {
+    return new HeldAttempt(attempt, job, task, inputOffset, inputBytes, Optional.of(finished));
+  }
 }

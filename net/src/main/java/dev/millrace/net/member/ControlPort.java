@@ -33,6 +33,8 @@ final class ControlPort implements Registration {
     SESSIONS,
     /// No leader is heard, and other members may have a newer map.
     SEARCH,
+    /// This node is the primary balancer, and these members have workers.
+    TASKS,
     /// This node leads, and these members have not come by themselves.
     SUMMONS
   }

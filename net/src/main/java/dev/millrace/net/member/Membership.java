@@ -34,6 +34,7 @@ import dev.millrace.wire.seal.KeyMark;
 import dev.millrace.wire.seal.MasterKeys;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -256,6 +257,13 @@ public final class Membership implements ClusterView, AutoCloseable {
     return running().reception();
   }
 
+  /// Keeps the messenger connected to these members, in place of those of the last call.
+  /// UNAVAILABLE before [#start].
+  public void keepConnected(List<Member> members) {
+    // All members connect to a master by themselves.
+    running().port().want(ControlPort.Purpose.TASKS, isMaster() ? List.of() : members);
+  }
+
   private Running running() {
     Running started = running;
     if (started == null) {
@@ -334,7 +342,7 @@ public final class Membership implements ClusterView, AutoCloseable {
         case READY -> Ready.DIALOG.answer(request, ready -> reception().ready(from.node(), ready));
         case PROBE -> Probe.DIALOG.answer(request, probe -> report(from.node(), probe));
         case MAP -> SignedMap.FETCH.answer(request, maps.signed()::without);
-        case CALL -> procedures.answer(from.node(), request);
+        case CALL, WORKER_REQUEST -> procedures.answer(from.node(), request);
         default ->
             throw new MillraceException(
                 ErrorCode.UNSUPPORTED,

@@ -9,6 +9,6 @@ import java.util.function.Supplier;
 ///
 /// @param usage asked at the start, and then every second
 /// @param equipment must not block. The node opens its sessions again when it changes
-/// @param busy the number of requests under way; must not block
+/// @param busy the number of requests and tasks under way; must not block
 public record NodeFacts(
     Supplier<NodeUsage> usage, Supplier<Equipment> equipment, IntSupplier busy) {}

@@ -37,7 +37,10 @@ public final class Procedures {
     }
   }
 
+  private record Received(Service service, Handler<Message, Message> handler) {}
+
   private final ClusterView view;
+  private final Map<MessageType, Received> received = new ConcurrentHashMap<>();
   private final Map<String, Served<?, ?>> served = new ConcurrentHashMap<>();
 
   public Procedures(ClusterView view) {
@@ -52,6 +55,13 @@ public final class Procedures {
     return () -> served.remove(procedure.path(), entry);
   }
 
+  /// Answers a type of control message that has a struct of its own, for the callers of a service.
+  public Registration serve(MessageType type, Service service, Handler<Message, Message> handler) {
+    Received entry = new Received(service, handler);
+    Check.that(received.putIfAbsent(type, entry) == null, "%s twice", type);
+    return () -> received.remove(type, entry);
+  }
+
   /// Answers a call that came to a port.
   ///
   /// @param path as [Procedure#path]
@@ -61,19 +71,21 @@ public final class Procedures {
     Service service = admit(caller, port, path);
     Served<?, ?> entry = served.get(path);
     if (entry == null) {
-      throw new MillraceException(
-          service.atLeader() ? ErrorCode.NOT_LEADER : ErrorCode.UNAVAILABLE,
-          "node "
-              + view.self().brief()
-              + ": it does not serve '"
-              + Text.printable(path)
-              + "' now: try again in a moment");
+      throw notServed(service.atLeader() ? ErrorCode.NOT_LEADER : ErrorCode.UNAVAILABLE, path);
     }
     return entry.answer(caller, request);
   }
 
-  /// Answers a [MessageType#CALL] that came to the control port.
+  /// Answers a [MessageType#CALL], or a message of a served type, that came to the control port.
   public Message answer(NodeId caller, Message message) {
+    if (message.type() != MessageType.CALL) {
+      Received entry = received.get(message.type());
+      if (entry == null) {
+        throw notServed(ErrorCode.UNAVAILABLE, message.type().name());
+      }
+      admit(caller, entry.service());
+      return entry.handler().answer(caller, message);
+    }
     ControlCall call = ControlCall.read(message);
     byte[] answer = answer(caller, Service.Port.CONTROL, call.path(), call.request().toArray());
     return Message.of(MessageType.DONE, Bytes.copyOf(answer));
@@ -83,7 +95,21 @@ public final class Procedures {
   ///
   /// @throws MillraceException ACCESS_DENIED
   public void admit(NodeId caller, Service service) {
-    admit(caller, service.port(), service.name().toLowerCase(Locale.ROOT) + "/");
+    admit(caller, service.port(), prefix(service));
+  }
+
+  private MillraceException notServed(ErrorCode code, String what) {
+    return new MillraceException(
+        code,
+        "node "
+            + view.self().brief()
+            + ": it does not serve '"
+            + Text.printable(what)
+            + "' now: try again in a moment");
+  }
+
+  private static String prefix(Service service) {
+    return service.name().toLowerCase(Locale.ROOT) + "/";
   }
 
   /// The service that a path begins with, if the caller may use it on this port.
@@ -93,7 +119,7 @@ public final class Procedures {
     Optional<Member> member = view.map().member(caller);
     for (Service service : Service.values()) {
       if (service.port() == port
-          && path.startsWith(service.name().toLowerCase(Locale.ROOT) + "/")
+          && path.startsWith(prefix(service))
           && member.isPresent()
           && service.admits(member.get().roles())) {
         return service;

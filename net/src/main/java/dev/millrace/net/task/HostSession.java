@@ -1,0 +1,164 @@
+package dev.millrace.net.task;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.HeldAttempt;
+import dev.millrace.model.task.TaskReport;
+import dev.millrace.model.task.TaskStatus;
+import dev.millrace.model.task.WorkerOffer;
+import dev.millrace.wire.task.WorkerEvent;
+import dev.millrace.wire.task.WorkerRequest;
+import dev.millrace.wire.task.WorkerStatus;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/// What a host has told one balancer, and what it still has to tell. Pure; not thread-safe.
+///
+/// Events come only from requests and from attempts that are under way. So they stop growing when
+/// the balancer is gone.
+final class HostSession {
+  /// An answer takes no further event when it has about this size.
+  static final long ANSWER_BYTES = 2 * ByteUnits.MIB;
+
+  private static final int EVENT_BYTES = 512;
+  private static final int ENTRY_BYTES = 128;
+
+  private final long epoch;
+  private final long number;
+  private final Deque<WorkerEvent> unheard = new ArrayDeque<>();
+  private final Map<NodeId, WorkerOffer> offers = new HashMap<>();
+
+  /// The attempts whose end the balancer waits for, with their workers.
+  private final Map<AttemptId, NodeId> underWay = new HashMap<>();
+
+  private long heard;
+  private long sent;
+  private long taken;
+
+  HostSession(long epoch, long number) {
+    this.epoch = epoch;
+    this.number = number;
+  }
+
+  long epoch() {
+    return epoch;
+  }
+
+  /// Negative for a request of an earlier session, positive for one of a later session.
+  int place(WorkerRequest request) {
+    return request.epoch() == epoch
+        ? Long.compare(request.session(), number)
+        : Long.compare(request.epoch(), epoch);
+  }
+
+  /// Forgets the events that the balancer has heard.
+  ///
+  /// @return whether the request has a batch that was not done yet
+  boolean take(WorkerRequest request) {
+    for (; heard < Math.min(request.heard(), sent); heard++) {
+      unheard.removeFirst();
+    }
+    boolean fresh = request.batch() > taken;
+    taken = Math.max(taken, request.batch());
+    return fresh;
+  }
+
+  /// Tells of a worker that is new, or whose offer has changed.
+  ///
+  /// @param inventory asked for a new one
+  void offer(WorkerOffer offer, Supplier<List<HeldAttempt>> inventory) {
+    WorkerOffer before = offers.put(offer.node(), offer);
+    if (before == null) {
+      // The balancer has decided on its own attempts of earlier sessions: it has their results, or
+      // it has discarded them.
+      inventory.get().stream()
+          .filter(held -> held.attempt().epoch() != epoch)
+          .forEach(held -> hold(offer.node(), held));
+    }
+    if (!offer.equals(before)) {
+      unheard.add(new WorkerEvent.Offered(offer));
+    }
+  }
+
+  private void hold(NodeId worker, HeldAttempt held) {
+    unheard.add(new WorkerEvent.Held(worker, held));
+    if (held.result().isEmpty()) {
+      underWay.put(held.attempt(), worker);
+    }
+  }
+
+  void withdraw(NodeId worker) {
+    if (offers.remove(worker) != null) {
+      underWay.values().removeIf(worker::equals);
+      unheard.add(new WorkerEvent.Gone(worker));
+    }
+  }
+
+  /// Notes an order.
+  ///
+  /// @return false when the attempt is under way already, or the worker is not offered
+  boolean begin(NodeId worker, AttemptId attempt) {
+    return offers.containsKey(worker) && underWay.putIfAbsent(attempt, worker) == null;
+  }
+
+  /// Passes a report on, if the balancer waits for it.
+  void report(NodeId worker, TaskReport report) {
+    if (worker.equals(underWay.get(report.attempt()))) {
+      unheard.add(new WorkerEvent.Reported(worker, report));
+      if (!(report instanceof TaskReport.LeftSlot)) {
+        underWay.remove(report.attempt());
+      }
+    }
+  }
+
+  int underWay() {
+    return underWay.size();
+  }
+
+  /// Whether an event was in no answer yet.
+  boolean hasNews() {
+    return heard + unheard.size() > sent;
+  }
+
+  WorkerStatus answer(long process, List<TaskStatus> progress) {
+    List<WorkerEvent> events = new ArrayList<>();
+    long bytes = 0;
+    for (Iterator<WorkerEvent> rest = unheard.iterator();
+        rest.hasNext() && bytes < ANSWER_BYTES; ) {
+      events.add(rest.next());
+      bytes += EVENT_BYTES + weight(events.getLast());
+    }
+    sent = Math.max(sent, heard + events.size());
+    boolean more = events.size() < unheard.size();
+    return new WorkerStatus(
+        process,
+        taken,
+        heard,
+        events,
+        more,
+        more
+            ? List.of()
+            : progress.stream().filter(status -> underWay.containsKey(status.attempt())).toList());
+  }
+
+  private static long weight(WorkerEvent event) {
+    return switch (event) {
+      case WorkerEvent.Held(_, HeldAttempt held) ->
+          held.result().map(TaskResult::weightBytes).orElse(0L);
+      case WorkerEvent.Offered(WorkerOffer offer) ->
+          (long) ENTRY_BYTES * offer.equipment().programs().size();
+      case WorkerEvent.Reported(_, TaskReport.Finished finished) -> finished.result().weightBytes();
+      case WorkerEvent.Reported(_, TaskReport.Failed failed) ->
+          (long) failed.message().length() + failed.log().length();
+      case WorkerEvent.Reported(_, TaskReport.LeftSlot _), WorkerEvent.Gone _ -> 0;
+    };
+  }
+}

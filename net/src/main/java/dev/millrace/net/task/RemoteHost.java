@@ -1,0 +1,244 @@
+package dev.millrace.net.task;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.JobId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Standing;
+import dev.millrace.model.task.HeldAttempt;
+import dev.millrace.model.task.TaskReport;
+import dev.millrace.model.task.TaskStatus;
+import dev.millrace.model.task.WorkerOffer;
+import dev.millrace.wire.task.WorkerEvent;
+import dev.millrace.wire.task.WorkerRequest;
+import dev.millrace.wire.task.WorkerStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The workers of one member as a balancer knows them, from the host's answers and from the cluster
+/// map. Thread-safe. Its lock keeps in order what the balancer hears, and no call of the balancer
+/// needs that lock.
+///
+/// ```
+///            answer              suspect in the map, or polls fail
+///  unknown ──────────► offered ◄───────────────────────────────────► suspected
+///     ▲                   │                                              │
+///     └───────────────────┴──────────────────────────────────────────────┘
+///        lost in the map, polls fail for long, or the process is another one
+/// ```
+final class RemoteHost {
+  /// The leading master may hear a host that the balancer can't reach. So the balancer suspects a
+  /// host whose polls have failed for this long.
+  static final Duration SUSPECT_AFTER = Duration.ofSeconds(1);
+
+  /// And it gives the host up after this long.
+  static final Duration LOST_AFTER = Duration.ofSeconds(30);
+
+  /// The most workers of a host.
+  static final int WORKERS = 1024;
+
+  /// The most attempts that are taken over from a worker.
+  private static final int INVENTORY = 1 << 16;
+
+  private static final Logger LOG = LoggerFactory.getLogger(RemoteHost.class);
+
+  private final NodeId id;
+  private final Mailbox mailbox;
+  private final HostLink.Shared shared;
+  private final Audience audience;
+
+  @GuardedBy("this")
+  private final Map<NodeId, RemoteWorker> workers = new HashMap<>();
+
+  /// Of the worker whose first offer comes next.
+  @GuardedBy("this")
+  private final List<HeldAttempt> inventory = new ArrayList<>();
+
+  @GuardedBy("this")
+  private Liveness liveness = Liveness.JOINING;
+
+  @GuardedBy("this")
+  private boolean draining;
+
+  @GuardedBy("this")
+  private OptionalLong failingSinceNanos = OptionalLong.empty();
+
+  @GuardedBy("this")
+  private boolean unreachable;
+
+  RemoteHost(NodeId id, Mailbox mailbox, HostLink.Shared shared) {
+    this.id = id;
+    this.mailbox = mailbox;
+    this.shared = shared;
+    this.audience = shared.audience();
+  }
+
+  /// Takes what the map says of the host.
+  synchronized void follow(Member member) {
+    liveness = member.liveness();
+    boolean absent = liveness == Liveness.LOST || liveness == Liveness.JOINING;
+    mailbox.pause(absent);
+    if (absent) {
+      giveUp("the cluster has lost its node");
+    }
+    if (draining != (member.standing() != Standing.SERVING)) {
+      draining = !draining;
+      for (RemoteWorker worker : workers.values()) {
+        worker.drain(draining);
+        audience.offer(worker);
+      }
+    }
+    judge();
+  }
+
+  /// Takes an answer.
+  ///
+  /// @param believed whether an attempt of an earlier balancer may be adopted
+  /// @return the results that name chunks. They are to be verified, and then passed to [#report]
+  /// @throws MillraceException BAD_INPUT
+  synchronized List<Unverified> answered(
+      WorkerRequest request, WorkerStatus status, Predicate<HeldAttempt> believed) {
+    if (!mailbox.owns(request)) {
+      return List.of();
+    }
+    List<Unverified> unverified = new ArrayList<>();
+    for (WorkerEvent event : mailbox.hear(status)) {
+      switch (event) {
+        case WorkerEvent.Held(_, HeldAttempt held) -> {
+          if (inventory.size() < INVENTORY && believed.test(held)) {
+            inventory.add(held);
+          }
+        }
+        case WorkerEvent.Offered(WorkerOffer offer) -> offered(offer);
+        case WorkerEvent.Reported reported ->
+            unverified(reported)
+                .ifPresentOrElse(
+                    unverified::add, () -> report(reported.worker(), reported.report()));
+        case WorkerEvent.Gone(NodeId worker) -> lose(worker, "it has left");
+      }
+    }
+    if (mailbox.isLatest(status)) {
+      for (TaskStatus progress : status.progress()) {
+        if (workers.values().stream().noneMatch(worker -> worker.advance(progress))) {
+          audience.refuse(id, "impossible progress of attempt " + progress.attempt());
+        }
+      }
+    }
+    failingSinceNanos = OptionalLong.empty();
+    unreachable = false;
+    judge();
+    return unverified;
+  }
+
+  record Unverified(NodeId worker, JobId job, TaskReport.Finished report) {}
+
+  @GuardedBy("this")
+  private Optional<Unverified> unverified(WorkerEvent.Reported event) {
+    RemoteWorker worker = workers.get(event.worker());
+    if (worker != null
+        && event.report() instanceof TaskReport.Finished finished
+        && !finished.result().output().extents().isEmpty()) {
+      return worker
+          .jobOf(finished.attempt())
+          .map(job -> new Unverified(event.worker(), job, finished));
+    }
+    return Optional.empty();
+  }
+
+  @GuardedBy("this")
+  private void offered(WorkerOffer offer) {
+    RemoteWorker known = workers.get(offer.node());
+    RemoteWorker worker =
+        known != null ? known : new RemoteWorker(offer, inventory, shared.carrier(), mailbox::add);
+    inventory.clear();
+    boolean own =
+        offer.host().equals(id)
+            && !(offer.foreign() && shared.view().map().member(offer.node()).isPresent());
+    if (own && (known != null || workers.size() < WORKERS)) {
+      worker.offered(offer);
+      worker.drain(draining);
+      workers.put(offer.node(), worker);
+      if (audience.offer(worker)) {
+        return;
+      }
+      workers.remove(offer.node());
+    }
+    audience.refuse(id, "it may not offer worker " + offer.node());
+  }
+
+  /// Passes a report to the balancer, if the worker has this attempt under way.
+  synchronized void report(NodeId node, TaskReport report) {
+    RemoteWorker worker = workers.get(node);
+    if (worker == null || !worker.report(report)) {
+      audience.refuse(id, "unexpected report of attempt " + report.attempt());
+    }
+  }
+
+  /// Takes the failure of a request.
+  synchronized void failed(WorkerRequest request, MillraceException failure, long nowNanos) {
+    if (!mailbox.owns(request)) {
+      return;
+    }
+    String reason = String.valueOf(failure.getMessage());
+    if (failure.code() == ErrorCode.BAD_INPUT) {
+      audience.refuse(id, reason);
+      giveUp(reason); // The host would repeat the same events for ever.
+    } else if (failure.code() == ErrorCode.NO_SUCH_SESSION) {
+      giveUp("its node has started again");
+    } else if (request.isPoll()) {
+      long sinceNanos = failingSinceNanos.orElse(nowNanos);
+      failingSinceNanos = OptionalLong.of(sinceNanos);
+      unreachable = nowNanos - sinceNanos >= SUSPECT_AFTER.toNanos();
+      if (nowNanos - sinceNanos >= LOST_AFTER.toNanos()) {
+        giveUp(reason);
+      }
+      judge();
+    }
+  }
+
+  @GuardedBy("this")
+  private void judge() {
+    for (NodeId worker : workers.keySet()) {
+      audience.suspect(worker, unreachable || liveness == Liveness.SUSPECT);
+    }
+  }
+
+  /// Loses all workers, and begins another session.
+  synchronized void giveUp(String reason) {
+    for (NodeId worker : List.copyOf(workers.keySet())) {
+      lose(worker, reason);
+    }
+    inventory.clear();
+    mailbox.restart(shared.sessions().incrementAndGet());
+  }
+
+  @GuardedBy("this")
+  private void lose(NodeId node, String reason) {
+    RemoteWorker worker = workers.remove(node);
+    if (worker != null) {
+      LOG.info("event=worker-given-up node={} reason=\"{}\"", node, reason);
+      // Before the balancer can end a job, which would only forget these results.
+      worker.discard(worker.lose());
+      audience.lose(node);
+    }
+  }
+
+  /// Ends the workers here without a word to anyone, so that the next balancer finds their
+  /// attempts.
+  synchronized void detach() {
+    mailbox.close();
+    workers.values().forEach(RemoteWorker::lose);
+    workers.clear();
+  }
+}

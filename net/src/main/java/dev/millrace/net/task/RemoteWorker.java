@@ -1,0 +1,275 @@
+package dev.millrace.net.task;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Waits;
+import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.Program;
+import dev.millrace.model.ProgramShape;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.task.Acknowledgement;
+import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.HeldAttempt;
+import dev.millrace.model.task.TaskOrder;
+import dev.millrace.model.task.TaskReport;
+import dev.millrace.model.task.TaskStatus;
+import dev.millrace.model.task.WorkerOffer;
+import dev.millrace.net.Worker;
+import dev.millrace.wire.task.Directive;
+import dev.millrace.wire.task.ProgramCodecs;
+import dev.millrace.wire.task.WorkerCalls;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// A worker of another process, from its first offer until it is lost. It turns calls into
+/// directives, and knows from the host's events which attempts the worker has. Thread-safe.
+final class RemoteWorker implements Worker {
+  private static final class UnderWay {
+    private final HeldAttempt held;
+    private TaskStatus status;
+    private boolean leftSlot;
+    private boolean cancelled;
+
+    UnderWay(HeldAttempt held) {
+      this.held = held;
+      this.status = new TaskStatus(held.attempt(), 0, 0);
+    }
+  }
+
+  private final NodeId node;
+  private final TaskCarrier carrier;
+  private final Consumer<Directive> host;
+  private volatile WorkerOffer offer;
+  private volatile boolean draining;
+  private volatile Consumer<TaskReport> balancer = _ -> {};
+
+  @GuardedBy("this")
+  private final Map<AttemptId, UnderWay> underWay = new HashMap<>();
+
+  @GuardedBy("this")
+  private final Map<AttemptId, HeldAttempt> kept = new LinkedHashMap<>();
+
+  @GuardedBy("this")
+  private boolean reporting;
+
+  @GuardedBy("this")
+  private boolean closed;
+
+  /// @param host queues a directive, and does not block
+  RemoteWorker(
+      WorkerOffer offer,
+      List<HeldAttempt> inventory,
+      TaskCarrier carrier,
+      Consumer<Directive> host) {
+    this.node = offer.node();
+    this.offer = offer;
+    this.carrier = carrier;
+    this.host = host;
+    for (HeldAttempt held : inventory) {
+      if (held.result().isPresent()) {
+        kept.put(held.attempt(), held);
+      } else {
+        underWay.put(held.attempt(), new UnderWay(held));
+      }
+    }
+  }
+
+  @Override
+  public WorkerOffer offer() {
+    return draining ? offer.withoutPlaces() : offer;
+  }
+
+  @Override
+  public ProgramShape describe(Program program, JobOptions options) {
+    return carrier.ask(offer, WorkerCalls.DESCRIBE, new ProgramCodecs.Question(program, options));
+  }
+
+  @Override
+  public InstructionInfo instruction(String name) {
+    return carrier.ask(offer, WorkerCalls.INSTRUCTION, name);
+  }
+
+  @Override
+  public void reportTo(Consumer<TaskReport> other) {
+    balancer = other;
+  }
+
+  @Override
+  public synchronized Acknowledgement start(TaskOrder order) {
+    if (closed) {
+      return Acknowledgement.CLOSED;
+    }
+    if (!underWay.containsKey(order.attempt()) && !kept.containsKey(order.attempt())) {
+      underWay.put(order.attempt(), new UnderWay(HeldAttempt.of(order, Optional.empty())));
+      host.accept(new Directive.Start(node, order));
+    }
+    return Acknowledgement.TAKEN;
+  }
+
+  @Override
+  public synchronized void cancel(AttemptId attempt) {
+    if (markCancelled(attempt)) {
+      host.accept(new Directive.Cancel(node, attempt));
+    }
+  }
+
+  @GuardedBy("this")
+  private boolean markCancelled(AttemptId attempt) {
+    UnderWay found = underWay.get(attempt);
+    if (found == null || found.cancelled) {
+      return false;
+    }
+    found.cancelled = true;
+    return true;
+  }
+
+  @Override
+  public synchronized List<TaskStatus> status() {
+    return underWay.values().stream().map(attempt -> attempt.status).toList();
+  }
+
+  @Override
+  public synchronized void release(List<AttemptId> attempts) {
+    attempts.forEach(kept::remove);
+    host.accept(new Directive.Release(node, attempts));
+  }
+
+  @Override
+  public synchronized void discard(List<AttemptId> attempts) {
+    for (AttemptId attempt : attempts) {
+      kept.remove(attempt);
+      markCancelled(attempt);
+    }
+    if (!attempts.isEmpty()) {
+      host.accept(new Directive.Discard(node, attempts));
+    }
+  }
+
+  @Override
+  public synchronized void endJob(JobId job) {
+    kept.values().removeIf(held -> held.job().equals(job));
+    // Some of these may have finished there. Ending the job would leave their chunks as orphans.
+    discard(
+        underWay.values().stream()
+            .map(attempt -> attempt.held)
+            .filter(held -> held.job().equals(job))
+            .map(HeldAttempt::attempt)
+            .toList());
+    host.accept(new Directive.EndJob(node, job));
+  }
+
+  @Override
+  public synchronized List<HeldAttempt> held() {
+    return Stream.concat(
+            kept.values().stream(),
+            underWay.values().stream()
+                .filter(attempt -> !attempt.cancelled)
+                .map(attempt -> attempt.held))
+        .toList();
+  }
+
+  /// Cancels its attempts, and waits until they are reported or the worker is lost. The worker's
+  /// process goes on.
+  @Override
+  public void close() {
+    Waits.uninterrupted(this::stop);
+  }
+
+  private synchronized void stop() throws InterruptedException {
+    closed = true;
+    underWay.keySet().forEach(this::cancel);
+    while (reporting || !underWay.isEmpty()) {
+      wait();
+    }
+  }
+
+  void offered(WorkerOffer other) {
+    offer = other;
+  }
+
+  void drain(boolean drained) {
+    draining = drained;
+  }
+
+  /// The job of an attempt that is under way.
+  synchronized Optional<JobId> jobOf(AttemptId attempt) {
+    return Optional.ofNullable(underWay.get(attempt)).map(found -> found.held.job());
+  }
+
+  /// Notes how far an attempt has come.
+  ///
+  /// @return false when it is not under way here, or a figure is out of range
+  synchronized boolean advance(TaskStatus status) {
+    UnderWay found = underWay.get(status.attempt());
+    if (found == null
+        || status.bytesRead() < 0
+        || status.bytesRead() > found.held.inputBytes()
+        || status.slot() < 0
+        || status.slot() > offer.slots()) {
+      return false;
+    }
+    // Two answers can overtake each other.
+    if (status.bytesRead() >= found.status.bytesRead()) {
+      found.status = status;
+    }
+    return true;
+  }
+
+  /// Passes a report to the balancer, without holding this worker's lock. One thread at a time.
+  ///
+  /// @return false when the attempt is not under way here, or has reported this before
+  boolean report(TaskReport report) {
+    if (!beginReport(report)) {
+      return false;
+    }
+    try {
+      balancer.accept(report);
+    } finally {
+      endReport();
+    }
+    return true;
+  }
+
+  private synchronized boolean beginReport(TaskReport report) {
+    UnderWay found = underWay.get(report.attempt());
+    if (found == null || (found.leftSlot && report instanceof TaskReport.LeftSlot)) {
+      return false;
+    }
+    switch (report) {
+      case TaskReport.LeftSlot _ -> found.leftSlot = true;
+      case TaskReport.Failed _ -> underWay.remove(report.attempt());
+      case TaskReport.Finished(AttemptId attempt, TaskResult result) -> {
+        underWay.remove(attempt);
+        if (!found.cancelled) {
+          kept.put(attempt, found.held.with(result));
+        }
+      }
+    }
+    reporting = true;
+    return true;
+  }
+
+  private synchronized void endReport() {
+    reporting = false;
+    notifyAll();
+  }
+
+  /// Takes no further order and no further report.
+  ///
+  /// @return the attempts whose end was not reported
+  synchronized List<AttemptId> lose() {
+    List<AttemptId> unreported = List.copyOf(underWay.keySet());
+    closed = true;
+    underWay.clear();
+    kept.clear();
+    notifyAll();
+    return unreported;
+  }
+}

@@ -1,0 +1,312 @@
+package dev.millrace.net.task;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ProgramShape;
+import dev.millrace.model.task.Acknowledgement;
+import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.TaskReport;
+import dev.millrace.model.task.TaskStatus;
+import dev.millrace.model.task.WorkerOffer;
+import dev.millrace.net.Registration;
+import dev.millrace.net.Worker;
+import dev.millrace.net.peer.Procedures;
+import dev.millrace.wire.message.Message;
+import dev.millrace.wire.message.MessageType;
+import dev.millrace.wire.peer.Service;
+import dev.millrace.wire.task.Directive;
+import dev.millrace.wire.task.Encoding;
+import dev.millrace.wire.task.ProgramCodecs;
+import dev.millrace.wire.task.TaskEnvelope;
+import dev.millrace.wire.task.WorkerCalls;
+import dev.millrace.wire.task.WorkerRequest;
+import dev.millrace.wire.task.WorkerStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Puts the workers of this process at the service of the primary balancer. It obeys the highest
+/// epoch that it has seen. It only answers, so it has no thread and need not know where the primary
+/// is. Thread-safe.
+public final class WorkerHost implements Registration {
+  private static final Logger LOG = LoggerFactory.getLogger(WorkerHost.class);
+
+  private final NodeId self;
+  private final long process;
+  private final Map<NodeId, Worker> workers = new ConcurrentHashMap<>();
+  private final AtomicLong refused = new AtomicLong();
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /// Polls wait for this.
+  private final Condition news = lock.newCondition();
+
+  /// Batches wait a moment for this, so that short tasks cost one request and one answer together.
+  private final Condition idle = lock.newCondition();
+
+  private final Registration served;
+
+  @GuardedBy("lock")
+  private HostSession session = new HostSession(0, 0);
+
+  @GuardedBy("lock")
+  private int waitingBatches;
+
+  /// Begins to answer, with no worker yet.
+  public WorkerHost(NodeId self, Procedures procedures, RandomGenerator random) {
+    this.self = self;
+    this.process = random.nextLong() | 1;
+    this.served =
+        Registration.of(
+            procedures.serve(MessageType.WORKER_REQUEST, Service.TASKS, this::answerMessage),
+            procedures.serve(WorkerCalls.EXCHANGE, this::answerCall),
+            procedures.serve(
+                WorkerCalls.DESCRIBE, (_, asked) -> describe(asked.worker(), asked.question())),
+            procedures.serve(
+                WorkerCalls.INSTRUCTION,
+                (_, asked) -> worker(asked.worker()).instruction(asked.question())));
+  }
+
+  /// Offers a worker until the registration is closed. The balancer then takes it for lost. Close
+  /// the worker after that, so that its attempts don't count as cancelled.
+  public Registration add(Worker worker) {
+    NodeId node = worker.offer().node();
+    worker.reportTo(report -> change(current -> current.report(node, report)));
+    Check.that(workers.putIfAbsent(node, worker) == null, "worker %s twice", node);
+    wakePolls();
+    return () ->
+        change(current -> {
+          if (workers.remove(node, worker)) {
+            current.withdraw(node);
+          }
+        });
+  }
+
+  /// The attempts that are under way at its workers.
+  public List<TaskStatus> status() {
+    return workers.values().stream().flatMap(worker -> worker.status().stream()).toList();
+  }
+
+  /// How many requests were damaged or out of date.
+  public long refusedRequests() {
+    return refused.get();
+  }
+
+  private ProgramShape describe(NodeId node, ProgramCodecs.Question question) {
+    try {
+      return worker(node).describe(question.program(), question.options());
+    } finally {
+      wakePolls(); // A test of the sandbox changes the offer.
+    }
+  }
+
+  private Worker worker(NodeId node) {
+    Worker worker = workers.get(node);
+    if (worker == null) {
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE, "worker " + node.brief() + ": it has left: try again");
+    }
+    return worker;
+  }
+
+  private Message answerMessage(NodeId caller, Message message) {
+    WorkerRequest request = counting(caller, () -> TaskEnvelope.request(message));
+    Bytes body = TaskEnvelope.body(exchange(caller, request), Encoding.of(message.body()));
+    if (body.length() > Message.BODY_BYTES) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "answer: too large for the control port: ask again on the data port");
+    }
+    return new Message(TaskEnvelope.answerHeader(request), body);
+  }
+
+  private Bytes answerCall(NodeId caller, Bytes body) {
+    WorkerRequest request = counting(caller, () -> TaskEnvelope.request(body));
+    return TaskEnvelope.body(exchange(caller, request), Encoding.of(body));
+  }
+
+  private WorkerRequest counting(NodeId caller, Supplier<WorkerRequest> reader) {
+    try {
+      return reader.get();
+    } catch (MillraceException e) {
+      throw refuse(caller, e);
+    }
+  }
+
+  private MillraceException refuse(NodeId caller, MillraceException reason) {
+    long count = refused.incrementAndGet();
+    if (Long.bitCount(count) == 1) { // Ever more rarely, so that a sender can't fill the log.
+      LOG.info(
+          "event=worker-request-refused from={} count={} reason=\"{}\"",
+          caller,
+          count,
+          reason.getMessage());
+    }
+    return reason;
+  }
+
+  private WorkerStatus exchange(NodeId caller, WorkerRequest request) {
+    lock.lock();
+    try {
+      HostSession current = enter(caller, request);
+      if (current.take(request)) {
+        request.directives().forEach(directive -> obey(current, directive));
+      }
+      long waitNanos = TimeUnit.MILLISECONDS.toNanos(request.waitMillis());
+      if (request.isPoll()) {
+        awaitNews(current, waitNanos);
+      } else {
+        awaitIdle(current, waitNanos);
+      }
+      WorkerStatus answer = current.answer(process, status());
+      signal();
+      return answer;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new MillraceException(
+          ErrorCode.INTERRUPTED, "node " + self.brief() + ": interrupted: try again", e);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private HostSession enter(NodeId caller, WorkerRequest request) {
+    if (request.process() != 0 && request.process() != process) {
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_SESSION,
+          "node " + self.brief() + ": it has started again: begin a new session");
+    }
+    int place = session.place(request);
+    if (place < 0) {
+      throw refuse(
+          caller,
+          new MillraceException(
+              ErrorCode.STALE_EPOCH,
+              "request of epoch "
+                  + request.epoch()
+                  + ": a later session of epoch "
+                  + session.epoch()
+                  + " has begun: see 'millrace balancers'"));
+    }
+    if (place > 0) {
+      session = new HostSession(request.epoch(), request.session());
+      LOG.info(
+          "event=balancer-accepted node={} epoch={} session={}",
+          caller,
+          request.epoch(),
+          request.session());
+    }
+    return session;
+  }
+
+  private void obey(HostSession current, Directive directive) {
+    Worker worker = workers.get(directive.worker());
+    if (worker == null) {
+      return; // An event says that it has left.
+    }
+    switch (directive) {
+      case Directive.Start start -> start(current, worker, start);
+      case Directive.Cancel cancel -> worker.cancel(cancel.attempt());
+      case Directive.Release release -> worker.release(release.attempts());
+      case Directive.Discard discard ->
+          discard.attempts().forEach(attempt -> discard(current, worker, attempt));
+      case Directive.EndJob end -> worker.endJob(end.job());
+    }
+  }
+
+  private static void start(HostSession current, Worker worker, Directive.Start start) {
+    AttemptId attempt = start.order().attempt();
+    if (current.begin(start.worker(), attempt)
+        && (current.underWay() > WorkerOffer.PLACES
+            || worker.start(start.order()) != Acknowledgement.TAKEN)) {
+      String message =
+          "worker " + start.worker().brief() + ": it takes no more tasks: use another one";
+      current.report(
+          start.worker(), new TaskReport.Failed(attempt, ErrorCode.UNAVAILABLE, message, ""));
+    }
+  }
+
+  private static void discard(HostSession current, Worker worker, AttemptId attempt) {
+    if (attempt.epoch() == current.epoch()) {
+      worker.discard(List.of(attempt));
+    } else {
+      // Only the balancer that ordered it can know that its result never went to the catalog.
+      worker.cancel(attempt);
+      worker.release(List.of(attempt));
+    }
+  }
+
+  @GuardedBy("lock")
+  private void awaitNews(HostSession current, long nanos) throws InterruptedException {
+    long left = nanos;
+    offerAll(current);
+    while (left > 0 && (waitingBatches > 0 || !current.hasNews())) {
+      left = news.awaitNanos(left);
+      if (!current.hasNews()) {
+        offerAll(current);
+      }
+    }
+  }
+
+  private void offerAll(HostSession current) {
+    for (Worker worker : workers.values()) {
+      current.offer(worker.offer().hostedBy(self), worker::held);
+    }
+  }
+
+  @GuardedBy("lock")
+  private void awaitIdle(HostSession current, long nanos) throws InterruptedException {
+    waitingBatches++;
+    try {
+      long left = nanos;
+      while (left > 0 && current.underWay() > 0) {
+        left = idle.awaitNanos(left);
+      }
+    } finally {
+      waitingBatches--;
+    }
+  }
+
+  private void change(Consumer<HostSession> change) {
+    lock.lock();
+    try {
+      change.accept(session);
+      signal();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void wakePolls() {
+    change(_ -> news.signalAll());
+  }
+
+  @GuardedBy("lock")
+  private void signal() {
+    if (session.underWay() == 0) {
+      idle.signalAll();
+    }
+    if (waitingBatches == 0 && session.hasNews()) {
+      news.signalAll();
+    }
+  }
+
+  /// Stops answering. It does not close the workers.
+  @Override
+  public void close() {
+    served.close();
+  }
+}

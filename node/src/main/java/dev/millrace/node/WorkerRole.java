@@ -1,0 +1,45 @@
+package dev.millrace.node;
+
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.Registration;
+import dev.millrace.net.task.WorkerHost;
+import dev.millrace.worker.LocalWorker;
+import dev.millrace.worker.data.TaskData;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// The workers of a node of a cluster. Every node answers the primary balancer, but only one with
+/// the role `worker` offers its own slots. The node's thread calls [#step] and [#close].
+final class WorkerRole implements AutoCloseable {
+  private final Compute compute;
+  private final TaskData.Source data;
+  private final WorkerHost host;
+  private @Nullable Registration own;
+
+  WorkerRole(NodeBasis basis, Network network, Compute compute, TaskData.Source data) {
+    this.compute = compute;
+    this.data = data;
+    this.host = new WorkerHost(basis.home().node(), network.procedures(), basis.random());
+  }
+
+  /// Offers this node's slots as soon as it has the role. No command takes that role away.
+  void step(Set<Role> roles) {
+    if (own == null && roles.contains(Role.WORKER)) {
+      LocalWorker worker = compute.worker(data);
+      compute.advertise(worker);
+      own = Registration.of(worker::close, host.add(worker));
+    }
+  }
+
+  /// How many tasks are under way. Any thread may ask.
+  int busy() {
+    return host.status().size();
+  }
+
+  @Override
+  public void close() {
+    Optional.ofNullable(own).ifPresent(Registration::close);
+    host.close();
+  }
+}
