@@ -36,6 +36,9 @@ final class AttemptLog {
   static final int MOST_ATTEMPTS = 4000;
   static final int DETAIL_CHARS = 200;
 
+  /// How long a change waits for another command that takes it along.
+  static final long UNSAVED_NANOS = 1_000_000_000L;
+
   private final Map<AttemptId, TaskAttempt> running = new HashMap<>();
   private final NavigableMap<Integer, TaskAttempt> kept = new TreeMap<>();
   private final Map<Integer, TaskAttempt> unsaved = new TreeMap<>();
@@ -47,6 +50,7 @@ final class AttemptLog {
   private int nextIndex;
   private long beganMillis;
   private long beganNanos;
+  private long savedNanos;
 
   /// Sets the time of day, and continues what the catalog has. Call it before anything else.
   ///
@@ -54,6 +58,7 @@ final class AttemptLog {
   void begin(JobHistory earlier, List<TaskResult> recorded, long nowMillis, long now) {
     beganMillis = nowMillis;
     beganNanos = now;
+    savedNanos = now;
     nextIndex = earlier.totalAttempts();
     earlier.nodes().forEach(work -> nodes.put(work.node(), work));
     Set<TaskId> done = recorded.stream().map(TaskResult::id).collect(Collectors.toSet());
@@ -133,6 +138,28 @@ final class AttemptLog {
     }
   }
 
+  /// An adopted attempt has finished. Only its worker knows how long it took.
+  void finishedAfter(AttemptId id, long elapsedMillis) {
+    TaskAttempt attempt = running.remove(id);
+    if (attempt != null) {
+      replace(
+          attempt,
+          attempt.until(attempt.startedMillis() + elapsedMillis).with(Outcome.FINISHED, ""));
+    }
+  }
+
+  /// A worker holds an attempt that is not adopted. It is added if its balancer has not saved it,
+  /// which is certain only while all attempts are kept.
+  void passedOver(Inheritance.Item item, long now) {
+    AttemptId id = item.held().attempt();
+    if (nextIndex < USUAL_ATTEMPTS
+        && kept.values().stream().noneMatch(one -> one.id().equals(id))) {
+      started(id, item.held().task(), item.piece(), item.worker(), false, Cause.ADOPTED, now);
+      ended(id, Outcome.ABANDONED, "", now);
+      unfinished.add(kept.lastEntry().getValue());
+    }
+  }
+
   private void replace(TaskAttempt before, TaskAttempt after) {
     nodes.computeIfPresent(before.node(), (_, work) -> work.minus(before.work()));
     add(after);
@@ -151,13 +178,24 @@ final class AttemptLog {
     }
   }
 
+  /// Whether changes have waited so long that they need a command of their own. Then the wait
+  /// begins again.
+  boolean asksForSave(long now) {
+    boolean due = !unsaved.isEmpty() && now - savedNanos >= UNSAVED_NANOS;
+    if (due || unsaved.isEmpty()) {
+      savedNanos = now;
+    }
+    return due;
+  }
+
   /// What the catalog lacks.
   JobHistory unsaved() {
     return new JobHistory(List.copyOf(unsaved.values()), List.copyOf(nodes.values()));
   }
 
   /// The catalog has what [#unsaved] returned. An attempt that has changed since stays unsaved.
-  void saved(JobHistory change) {
+  void saved(JobHistory change, long now) {
+    savedNanos = now;
     change.attempts().forEach(attempt -> unsaved.remove(attempt.index(), attempt));
   }
 

@@ -81,7 +81,14 @@ final class AttemptTable {
     }
     live.run
         .attempts()
-        .started(id, attempt.task, attempt.piece, worker.node(), local, choice.cause(), now);
+        .started(
+            id,
+            attempt.task,
+            attempt.piece,
+            worker.node(),
+            local || epoch == 0,
+            choice.cause(),
+            now);
     return attempt;
   }
 
@@ -160,6 +167,9 @@ final class AttemptTable {
       return false;
     }
     live.run.attempts().slot(attempt.id, result.slot());
+    if (attempt.id.epoch() < epoch) {
+      live.run.attempts().finishedAfter(attempt.id, result.elapsedMillis());
+    }
     detach(attempt, Outcome.FINISHED, "", now);
     for (LiveAttempt loser : List.copyOf(live.attemptsOf(attempt.piece.task()))) {
       discard(loser, Outcome.SUPERSEDED, "node " + result.node().brief() + " finished first", now);

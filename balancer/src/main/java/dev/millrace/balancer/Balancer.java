@@ -10,6 +10,7 @@ import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
+import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.content.ContentStore;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.Job;
@@ -226,7 +227,7 @@ public final class Balancer implements Jobs, AutoCloseable {
     boolean taken = job.provenance().flatMap(Provenance::tookFrom).isPresent();
     return taken && found.isPresent()
         ? live.begin(job, admitted, found.get().takeOver().results(), found.get().rest())
-        : live.begin(job, admitted, List.of());
+        : live.begin(job, admitted);
   }
 
   private void disown(JobId id) {
@@ -240,13 +241,13 @@ public final class Balancer implements Jobs, AutoCloseable {
 
   @Override
   public JobProgress progress(JobId id) {
-    return live.progress(id).orElseGet(() -> fromCatalog(id));
+    return live.progress(id).orElseGet(() -> live.withSpread(fromCatalog(id)));
   }
 
   @Override
   public JobProgress await(JobId id, long revision, Duration atMost) {
     wake();
-    return live.await(id, revision, atMost).orElseGet(() -> fromCatalog(id));
+    return live.await(id, revision, atMost).orElseGet(() -> live.withSpread(fromCatalog(id)));
   }
 
   @Override
@@ -277,6 +278,10 @@ public final class Balancer implements Jobs, AutoCloseable {
 
   @Override
   public JobHistory pieces(JobId id, int from) {
+    return live.history(id, from).orElseGet(() -> recordedHistory(id, from));
+  }
+
+  private JobHistory recordedHistory(JobId id, int from) {
     boolean ended = catalog.query(new CatalogQuery.GetJob(id)).state().ended();
     return catalog
         .query(new CatalogQuery.GetHistory(id, from))

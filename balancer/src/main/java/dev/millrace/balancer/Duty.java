@@ -11,6 +11,9 @@ sealed interface Duty {
   /// Nothing before the job changes, or a while has passed.
   record Await() implements Duty {}
 
+  /// Save the changes of the [AttemptLog], although no result is due.
+  record Note() implements Duty {}
+
   /// Record these finished tasks.
   record Save(List<TaskResult> results) implements Duty {}
 

@@ -15,6 +15,7 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.task.JobHistory;
 import dev.millrace.net.Catalog;
 import dev.millrace.program.Combine;
 import dev.millrace.program.Stage;
@@ -65,6 +66,7 @@ final class JobDriver implements Runnable {
       switch (next.get()) {
         case Duty.Await _ -> {}
         case Duty.Save duty -> record(duty.results());
+        case Duty.Note _ -> note();
         case Duty.Plan duty -> plan(duty);
         case Duty.Publish duty -> publish(duty);
         case Duty.End duty -> end(duty);
@@ -75,9 +77,23 @@ final class JobDriver implements Runnable {
     }
   }
 
+  private void note() {
+    try {
+      save(List.of());
+    } catch (MillraceException e) {
+      LOG.warn("event=attempts-not-recorded job={} reason=\"{}\"", id, e.getMessage());
+    }
+  }
+
+  private void save(List<TaskResult> results) {
+    JobHistory history = jobs.unsaved(live);
+    catalog.execute(new CatalogCommand.RecordTasks(id, results, history));
+    jobs.saved(live, history);
+  }
+
   private void record(List<TaskResult> results) {
     try {
-      catalog.execute(new CatalogCommand.RecordTasks(id, results));
+      save(results);
     } catch (MillraceException e) {
       LOG.warn("event=tasks-not-recorded job={} reason=\"{}\"", id, e.getMessage());
       jobs.change(live, (run, now) -> run.recordFailed(now));
@@ -146,7 +162,7 @@ final class JobDriver implements Runnable {
       succeeded =
           catalog.execute(
               new CatalogCommand.PublishFiles(
-                  id, FilesAnswer.of(duty.job(), duty.results()), nodes(duty)));
+                  id, FilesAnswer.of(duty.job(), duty.results()), nodes(duty), jobs.unsaved(live)));
     } catch (MillraceException e) {
       refused(e);
       return;
@@ -178,7 +194,7 @@ final class JobDriver implements Runnable {
       version =
           catalog.execute(
               new CatalogCommand.PublishJob(
-                  id, JobVersions.answer(id), made.get(), nodes, kept(duty)));
+                  id, JobVersions.answer(id), made.get(), nodes, kept(duty), jobs.unsaved(live)));
     } catch (MillraceException e) {
       refused(e);
       return;
@@ -274,7 +290,12 @@ final class JobDriver implements Runnable {
       Job ended =
           catalog.execute(
               new CatalogCommand.EndJob(
-                  id, duty.state(), duty.failure(), duty.failures(), duty.keepTasks()));
+                  id,
+                  duty.state(),
+                  duty.failure(),
+                  duty.failures(),
+                  duty.keepTasks(),
+                  jobs.unsaved(live)));
       LOG.info(
           "event=job-ended job={} state={} reason=\"{}\"",
           ended.id(),
@@ -294,7 +315,7 @@ final class JobDriver implements Runnable {
       return;
     }
     try {
-      catalog.execute(new CatalogCommand.RecordTasks(id, results));
+      save(results);
     } catch (MillraceException e) {
       LOG.warn("event=tasks-not-recorded job={} reason=\"{}\"", id, e.getMessage());
     }

@@ -138,6 +138,7 @@ final class JobTable {
       if (inheriting && attempt.attempt().epoch() < epoch && !jobs.containsKey(attempt.job())) {
         inheritance.add(item);
       } else {
+        find(attempt.job()).ifPresent(live -> live.run.attempts().passedOver(item, now));
         directives.accept(item.refusal());
       }
     }
@@ -210,6 +211,7 @@ final class JobTable {
             now);
         adopted.add(item);
       } else {
+        live.run.attempts().passedOver(item, now);
         directives.accept(item.refusal());
       }
     }

@@ -55,7 +55,8 @@ final class JobViews {
         0,
         Optional.empty(),
         Optional.empty(),
-        last.outputBytes());
+        last.outputBytes(),
+        last.spread());
   }
 
   /// Why a job failed, when its finished tasks are kept.

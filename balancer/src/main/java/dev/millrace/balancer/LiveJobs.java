@@ -11,8 +11,11 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSpread;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.WorkerOffer;
@@ -196,7 +199,16 @@ final class LiveJobs implements AutoCloseable {
     return locked(jobs -> jobs.cutter(job, admitted, layout));
   }
 
-  /// Begins to run a job that the catalog has.
+  /// Begins to run a job that the catalog has just accepted, and of which nothing is done.
+  JobProgress begin(Job job, Admitted admitted) {
+    return begin(
+        job,
+        admitted,
+        List.of(),
+        cutter(job.id(), admitted, admitted.layout()).rest(List.of(), List.of()));
+  }
+
+  /// Continues a job that may have run before.
   ///
   /// @param done its recorded tasks
   JobProgress begin(Job job, Admitted admitted, List<TaskResult> done) {
@@ -205,9 +217,15 @@ final class LiveJobs implements AutoCloseable {
             .filter(task -> task.stage() == 0)
             .map(task -> new Piece(task.task(), task.inputOffset(), task.inputBytes()))
             .toList();
+    JobHistory earlier =
+        JobHistory.whole(from -> catalog.query(new CatalogQuery.GetHistory(job.id(), from)));
     List<Piece> begun = locked(jobs -> jobs.inherited(job.id()));
     return begin(
-        job, admitted, done, cutter(job.id(), admitted, admitted.layout()).rest(finished, begun));
+        job,
+        admitted,
+        done,
+        cutter(job.id(), admitted, admitted.layout()).rest(finished, begun),
+        earlier);
   }
 
   /// Begins to run a job that the catalog has.
@@ -215,6 +233,11 @@ final class LiveJobs implements AutoCloseable {
   /// @param done tasks that the catalog has for it
   /// @param rest the other pieces
   JobProgress begin(Job job, Admitted admitted, List<TaskResult> done, List<Piece> rest) {
+    return begin(job, admitted, done, rest, JobHistory.NONE);
+  }
+
+  private JobProgress begin(
+      Job job, Admitted admitted, List<TaskResult> done, List<Piece> rest, JobHistory earlier) {
     List<TaskResult> pieces = done.stream().filter(task -> task.stage() == 0).toList();
     List<TaskResult> later = done.stream().filter(task -> task.stage() > 0).toList();
     // Above any revision of an earlier run of the same job, also when the clock was set back.
@@ -223,6 +246,7 @@ final class LiveJobs implements AutoCloseable {
             ? epoch << REVISION_COUNTER_BITS
             : IdSource.millis(ids.timeOrdered()) << REVISIONS_PER_MILLI_SHIFT;
     JobRun run = new JobRun(job, admitted.call().combine(), rest, pieces, revision);
+    run.attempts().begin(earlier, done, clock.currentMillis(), clock.nanoTime());
     PieceSizes sizes = locked(jobs -> jobs.sizes(job.spec().program()));
     LiveJob live =
         new LiveJob(job, run, admitted, clock.nanoTime(), lock.newCondition(), sizes, later);
@@ -411,13 +435,44 @@ final class LiveJobs implements AutoCloseable {
       live.run.tick(now);
       decide(jobs);
       live.changed.signalAll();
-      return Optional.of(jobs.duty(live, now));
+      Duty duty = jobs.duty(live, now);
+      boolean note =
+          epoch > 0 && duty instanceof Duty.Await && live.run.attempts().asksForSave(now);
+      return Optional.of(note ? new Duty.Note() : duty);
     });
   }
 
   /// For the driver: what is finished and not recorded, at most one batch.
   List<TaskResult> unrecorded(LiveJob live) {
     return locked(_ -> live.run.ended() ? List.of() : live.run.batch());
+  }
+
+  /// For the driver: the changes of the job's history that the catalog lacks.
+  JobHistory unsaved(LiveJob live) {
+    return locked(_ -> live.run.attempts().unsaved());
+  }
+
+  /// For the driver: the catalog has what [#unsaved] returned.
+  void saved(LiveJob live, JobHistory change) {
+    locked(_ -> {
+      live.run.attempts().saved(change, clock.nanoTime());
+      return true;
+    });
+  }
+
+  /// A page of the history of a job that runs here.
+  Optional<JobHistory> history(JobId id, int from) {
+    return locked(
+        jobs -> jobs.find(id).map(live -> live.run.attempts().page(from, clock.nanoTime())));
+  }
+
+  /// In a cluster, adds the recorded work of the nodes to a job that does not run here.
+  JobProgress withSpread(JobProgress recorded) {
+    if (epoch == 0) {
+      return recorded;
+    }
+    JobHistory sums = catalog.query(CatalogQuery.GetHistory.sums(recorded.job().id()));
+    return recorded.with(JobSpread.stopped(sums.nodes()));
   }
 
   /// Jobs that have not ended.

@@ -129,7 +129,7 @@ final class AttemptLogTest {
     AttemptId ending = start(1, NEAR, Cause.FIRST);
     JobHistory sent = log.unsaved();
     end(ending, Outcome.FAILED);
-    log.saved(sent);
+    log.saved(sent, 0);
 
     assertThat(log.unsaved().attempts()).extracting(TaskAttempt::id).containsExactly(ending);
   }
@@ -143,7 +143,7 @@ final class AttemptLogTest {
 
     log = after(log.unsaved(), 0);
     start(held, 3, NEAR, Cause.ADOPTED);
-    end(held, Outcome.FINISHED);
+    log.finishedAfter(held, 700);
     start(4, FAR, Cause.ADOPTED);
     for (int task : List.of(1, 2, 5)) {
       start(task, FAR, Cause.FIRST);
@@ -160,8 +160,19 @@ final class AttemptLogTest {
             tuple(1, Cause.RESUMED, Outcome.RUNNING),
             tuple(2, Cause.RESUMED, Outcome.RUNNING),
             tuple(5, Cause.FIRST, Outcome.RUNNING));
-    assertThat(shown().nodes()).startsWith(new NodeWork(NEAR, 4, 0, 2, 20, 20, 4000));
+    assertThat(shown().nodes()).startsWith(new NodeWork(NEAR, 4, 0, 2, 20, 20, 2700));
     assertThat(log.unsaved().attempts()).hasSize(7);
+  }
+
+  @Test
+  void onlyAChangeThatNoCommandTookAlongAsksForOne() {
+    assertThat(log.asksForSave(5 * SECOND)).isFalse();
+    start(0, NEAR, Cause.FIRST);
+    assertThat(log.asksForSave(6 * SECOND - 1)).isFalse();
+    assertThat(log.asksForSave(6 * SECOND)).isTrue();
+    assertThat(log.asksForSave(6 * SECOND)).isFalse();
+    log.saved(log.unsaved(), 6 * SECOND);
+    assertThat(log.asksForSave(9 * SECOND)).isFalse();
   }
 
   @Test

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.HeldAttempt;
+import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskAttempt.Cause;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -62,8 +63,10 @@ final class InheritanceTest {
 
     assertThat(late.held()).doesNotContainAnyElementsOf(held);
     assertThat(job.attempts(Cause.ADOPTED))
+        .anyMatch(attempt -> !attempt.node().equals(late.node))
+        .filteredOn(attempt -> attempt.node().equals(late.node))
         .isNotEmpty()
-        .noneMatch(attempt -> attempt.node().equals(late.node));
+        .allMatch(attempt -> attempt.outcome() == TaskAttempt.Outcome.ABANDONED);
     cluster.finish(job);
   }
 

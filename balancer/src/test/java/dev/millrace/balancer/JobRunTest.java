@@ -307,7 +307,7 @@ final class JobRunTest {
     boolean lost = random.nextBoolean(); // executed, but the reply was lost
     boolean fails = luck < 10 * trouble;
     switch (duty) {
-      case Duty.Await _ -> {}
+      case Duty.Await _, Duty.Note _ -> {}
       case Duty.Save save -> {
         if (!fails || lost) {
           save.results().forEach(result -> records.tasks.putIfAbsent(result.id(), result));

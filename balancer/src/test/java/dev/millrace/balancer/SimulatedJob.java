@@ -82,7 +82,7 @@ final class SimulatedJob {
   void perform(Duty duty, Supplier<VolumeSites> truth, long now) {
     JobRun run = live.run;
     switch (duty) {
-      case Duty.Await _, Duty.Done _ -> {}
+      case Duty.Await _, Duty.Note _, Duty.Done _ -> {}
       case Duty.Save save -> {
         if (save.results().stream().anyMatch(truth.get()::lost)) {
           run.recordFailed(now);

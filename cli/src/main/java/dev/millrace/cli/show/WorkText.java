@@ -87,7 +87,7 @@ public final class WorkText {
       case SUSPECT -> " (repeat: the node of the attempt before fell silent)";
       case OUTPUT_LOST -> " (repeat: the output of the attempt before was lost)";
       case RESUMED -> " (repeat: the job was resumed without a result for these bytes)";
-      case ADOPTED -> " (taken over from an earlier balancer)";
+      case ADOPTED -> " (ordered by an earlier balancer)";
     };
   }
 
