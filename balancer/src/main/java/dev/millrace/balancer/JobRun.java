@@ -484,7 +484,7 @@ final class JobRun {
   ///
   /// @param cut the pieces from the one that it is given on
   void recut(Function<Piece, List<Piece>> cut) {
-    if (phase instanceof Phase.Running && stage.stage() == 0) {
+    if (phase instanceof Phase.Running && stage.stage() == 0 && stage.totalBytes() > 0) {
       stage.untouched().ifPresent(from -> stage.recut(cut.apply(from)));
       revision++;
     }
