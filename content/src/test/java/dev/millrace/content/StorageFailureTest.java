@@ -76,8 +76,11 @@ final class StorageFailureTest {
         assertThat(site.nodes.node(2).all()).isEqualTo(chunks(stored));
         List<Volume> volumes = site.catalog.query(new CatalogQuery.ListVolumes()).entries();
         assertThat(volumes.getFirst().state()).isEqualTo(Volume.State.SEALED);
-// The next chunk may open a volume before the refused one asks for one without that member.
-assertThat(volumes.subList(1, volumes.size())).hasSizeBetween(1, 2).extracting(Volume::state).containsOnly(Volume.State.OPEN);
+        // The next chunk may open a volume before the refused one asks for one without that member.
+        assertThat(volumes.subList(1, volumes.size()))
+            .hasSizeBetween(1, 2)
+            .extracting(Volume::state)
+            .containsOnly(Volume.State.OPEN);
         assertThat(site.store.buffersLentBytes()).isZero();
       }
     }

@@ -103,7 +103,7 @@ final class DataPortTest {
     assertThat(
             Stream.of(Service.values())
                 .filter(service -> service.admits(Set.of(Role.STORAGE, Role.WORKER))))
-        .containsExactly(Service.MEMBERS);
+        .containsExactly(Service.MEMBERS, Service.LEASES, Service.TASK_DATA);
   }
 
   @Test

@@ -23,7 +23,7 @@ import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.model.task.LogName;
+import dev.millrace.model.catalog.LogName;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.JobSources;
 import dev.millrace.net.Periodic;

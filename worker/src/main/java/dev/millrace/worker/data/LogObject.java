@@ -6,7 +6,7 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
-import dev.millrace.model.task.LogName;
+import dev.millrace.model.catalog.LogName;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,4 +1,4 @@
-package dev.millrace.model.task;
+package dev.millrace.model.catalog;
 
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
@@ -6,8 +6,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Stored;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.catalog.CatalogCommand;
-import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.task.TaskOrder;
 
 /// Names what one try of a task wrote to standard error.
 ///
