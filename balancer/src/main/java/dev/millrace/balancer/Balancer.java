@@ -8,14 +8,15 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
 import dev.millrace.client.Explanation;
-import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
-import dev.millrace.content.ContentStore;
+import dev.millrace.client.PrimaryJobs;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSpread;
 import dev.millrace.model.JobState;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectRef;
@@ -26,30 +27,34 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
+import dev.millrace.model.task.AnswerNews;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Pages;
-import dev.millrace.net.Worker;
 import dev.millrace.net.Workers;
 import dev.millrace.program.Programs;
 import java.io.OutputStream;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs jobs on the slots of one worker. After a restart, [#resumeAll] continues the jobs that had
-/// not ended, from their recorded tasks. Thread-safe.
-public final class Balancer implements Jobs, AutoCloseable {
+/// Runs jobs on the slots of its workers. After a restart or a takeover, [#resumeAll] continues the
+/// jobs that had not ended, from their recorded tasks. Thread-safe.
+public final class Balancer implements PrimaryJobs, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
   private static final int PAGE = 1000;
   private static final int RESUME_PAGE = 50;
 
+  /// How often those who wait for a postponed job look at it again.
+  private static final Duration POSTPONED_PAUSE = Duration.ofMillis(250);
+
   private final Catalog catalog;
-  private final ContentStore store;
+  private final JobContent content;
   private final OfferedPrograms programs;
   private final IdSource ids;
   private final JobAdmission admission;
@@ -57,7 +62,9 @@ public final class Balancer implements Jobs, AutoCloseable {
   private final PartialReuse partial;
   private final Origins origins;
   private final LiveJobs live;
-  private final NodeId node;
+  private final AnswerFinder answers;
+  private final JobStarts starts = new JobStarts();
+  private final boolean inCluster;
   private final ReentrantLock waking = new ReentrantLock();
 
   /// The rule by which jobs of an earlier node go on at the first call that needs it; absent when
@@ -67,24 +74,27 @@ public final class Balancer implements Jobs, AutoCloseable {
 
   private volatile ResumeRule rule = ResumeRule.ALL;
 
-  /// @param worker outlives the balancer: close the balancer first
+  /// @param workers outlive the balancer: close the balancer first
+  /// @param epoch of its lease; 0 without a cluster
   public Balancer(
       Catalog catalog,
-      ContentStore store,
-      Worker worker,
+      JobContent content,
+      Workers workers,
       Programs programs,
+      long epoch,
       IdSource ids,
       Clock clock) {
     this.catalog = catalog;
-    this.store = store;
-    this.programs = new OfferedPrograms(programs, Workers.of(worker));
+    this.content = content;
+    this.programs = new OfferedPrograms(programs, workers);
     this.ids = ids;
     this.admission = new JobAdmission(catalog, this.programs);
-    this.reuse = new Reuse(catalog, store);
-    this.partial = new PartialReuse(catalog, store);
+    this.reuse = new Reuse(catalog, content);
+    this.partial = new PartialReuse(catalog, content);
     this.origins = new Origins(catalog);
-    this.node = worker.offer().node();
-    this.live = new LiveJobs(catalog, Workers.of(worker), 0, ids, clock);
+    this.inCluster = epoch > 0;
+    this.live = new LiveJobs(catalog, workers, epoch, ids, clock);
+    this.answers = new AnswerFinder(live, catalog);
   }
 
   /// Continues all jobs that have not ended.
@@ -107,10 +117,8 @@ public final class Balancer implements Jobs, AutoCloseable {
     do { // not all at once: records are kept as long as answers
       page = catalog.query(new CatalogQuery.ListJobs(before, RESUME_PAGE));
       for (Job job : page.entries()) {
-        if (!job.state().ended() && live.find(job.id()).isEmpty()) {
-          if (resume(catalog.query(new CatalogQuery.GetJob(job.id())), rule)) {
-            resumed++;
-          }
+        if (!job.state().ended() && resumeOrPostpone(job.id())) {
+          resumed++;
         }
       }
       before = page.last() ? before : Optional.of(page.entries().getLast().id());
@@ -118,6 +126,57 @@ public final class Balancer implements Jobs, AutoCloseable {
     live.resumed();
     rule.allAsked();
     return resumed;
+  }
+
+  /// Tries again to begin the jobs that could not, for example because no worker had their plug-in
+  /// yet.
+  public void resumePostponed() {
+    starts.postponed().forEach(this::resumeOrPostpone);
+  }
+
+  /// In a cluster, a job that can't begin now must not hold up the others.
+  private boolean resumeOrPostpone(JobId id) {
+    boolean known = isPostponed(id);
+    try {
+      return starts.attempt(
+          id,
+          () -> {
+            Optional<Job> job = live.find(id).isPresent() ? Optional.empty() : stored(id);
+            boolean resumed =
+                job.isPresent() && !job.get().state().ended() && resume(job.get(), rule);
+            starts.settled(id);
+            return resumed;
+          });
+    } catch (MillraceException e) {
+      if (!inCluster) {
+        throw e;
+      }
+      if (!known) {
+        LOG.warn("event=job-postponed job={} reason=\"{}\"", id, e.getMessage());
+      }
+      return false;
+    }
+  }
+
+  private Optional<Job> stored(JobId id) {
+    try {
+      return Optional.of(catalog.query(new CatalogQuery.GetJob(id)));
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_JOB) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /// Whether it has no job, and is not accepting one.
+  public boolean idle() {
+    return starts.isEmpty() && live.unended().isEmpty();
+  }
+
+  /// How many reports of workers were not valid, or came too late.
+  public long refusedReports() {
+    return live.refusedReports();
   }
 
   /// Continues jobs that have not ended as soon as someone submits a job or waits for one. Calls
@@ -153,17 +212,17 @@ public final class Balancer implements Jobs, AutoCloseable {
       LOG.info("event=job-resumed job={} tasks={}", job.id(), done.size());
       return true;
     }
-    boolean suspect = refusal.filter(Refusal::suspect).isPresent();
+    Optional<NodeId> suspect = refusal.flatMap(Refusal::suspectAt);
     catalog.execute(
         new CatalogCommand.EndJob(
             job.id(),
             JobState.FAILED,
             failure.get(),
-            suspect
-                ? List.of(
+            suspect.stream()
+                .map(node ->
                     JobViews.suspect(done, admission.inputBytes(job.spec()), node, failure.get()))
-                : List.of(),
-            suspect && !done.isEmpty()));
+                .toList(),
+            suspect.isPresent() && !done.isEmpty()));
     LOG.info("event=job-not-resumed job={} reason=\"{}\"", job.id(), failure.get());
     return false;
   }
@@ -189,9 +248,17 @@ public final class Balancer implements Jobs, AutoCloseable {
 
   @Override
   public JobProgress submit(JobRequest request) {
+    return accept(new JobId(ids.timeOrdered()), request);
+  }
+
+  @Override
+  public JobProgress submit(JobId id, JobRequest request) {
+    return starts.attempt(id, () -> stored(id).isPresent() ? progress(id) : accept(id, request));
+  }
+
+  private JobProgress accept(JobId id, JobRequest request) {
     wake();
     live.checkRoom();
-    JobId id = new JobId(ids.timeOrdered());
     Asked asked = admission.ask(id, request);
     if (request.reuse() == JobRequest.Reuse.ALLOWED) {
       Optional<JobProgress> reused = reuse.answer(id, asked.result(), asked.bucket(), asked.key());
@@ -212,7 +279,7 @@ public final class Balancer implements Jobs, AutoCloseable {
         new CatalogCommand.AcceptJob(
             id,
             admitted.spec(),
-            found.flatMap(PartialReuse.Found::key).orElseGet(store::newDataKey),
+            found.flatMap(PartialReuse.Found::key).orElseGet(content::newSessionKey),
             Optional.of(found.map(from -> provenance.withTaken(from.from())).orElse(provenance)),
             found.map(PartialReuse.Found::takeOver));
     Job job;
@@ -241,39 +308,47 @@ public final class Balancer implements Jobs, AutoCloseable {
 
   @Override
   public JobProgress progress(JobId id) {
-    return live.progress(id).orElseGet(() -> live.withSpread(fromCatalog(id)));
+    return live.progress(id).orElseGet(() -> notLive(id));
   }
 
   @Override
   public JobProgress await(JobId id, long revision, Duration atMost) {
     wake();
-    return live.await(id, revision, atMost).orElseGet(() -> live.withSpread(fromCatalog(id)));
+
+    if (atMost.isPositive() && isPostponed(id)) {
+      Waits.pause("job " + id, Collections.min(List.of(atMost, POSTPONED_PAUSE)));
+    }
+    return live.await(id, revision, atMost).orElseGet(() -> notLive(id));
   }
 
   @Override
   public void output(JobId id, OutputStream sink) {
+    new AnswerStream(this::answer, content::open).write(id, sink);
+  }
+
+  /// What a reader of a job's answer can read next. Waits for it a second at most, and fails as
+  /// [#output].
+  ///
+  /// @param task the first one whose piece the reader lacks
+  public AnswerNews answer(JobId id, int task) {
     wake();
-    Optional<LiveJob> running = live.find(id);
-    Job job;
-    if (running.isPresent()) {
-      AnswerStream answer = new AnswerStream(live, store, running.get());
-      if (answer.writeWhileRunning(sink)) {
-        return;
-      }
-      job = live.awaitEnd(running.get());
-    } else {
-      job = catalog.query(new CatalogQuery.GetJob(id));
+    if (isPostponed(id)) {
+      Waits.pause("job " + id, POSTPONED_PAUSE);
+      return new AnswerNews.Pieces(List.of());
     }
-    AnswerStream.requireSuccess(job);
-    if (job.files().isPresent()) {
-      throw AnswerStream.files(job);
-    }
-    ObjectRef ref = new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output());
-    if (catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version) {
-      store.open(version.stored()).transferTo(0, version.sizeBytes(), sink);
-    } else {
-      throw new IllegalStateException("bug: job " + id + " published a delete marker");
-    }
+    return answers.next(id, task);
+  }
+
+  private JobProgress notLive(JobId id) {
+    JobProgress progress = live.withSpread(fromCatalog(id));
+    Optional<String> why = starts.whyPostponed(id);
+    return why.isEmpty() || progress.job().state().ended()
+        ? progress
+        : progress.with(new JobSpread(List.of(), 0, why));
+  }
+
+  private boolean isPostponed(JobId id) {
+    return inCluster && starts.whyPostponed(id).isPresent();
   }
 
   @Override
@@ -299,6 +374,11 @@ public final class Balancer implements Jobs, AutoCloseable {
   }
 
   @Override
+  public JobProgress again(JobId earlier, JobId id) {
+    return submit(id, origins.again(earlier));
+  }
+
+  @Override
   public List<JobProgress> list() {
     return allJobs().stream()
         .map(job -> live.progress(job.id()).orElseGet(() -> JobViews.recorded(job, 0)))
@@ -311,6 +391,10 @@ public final class Balancer implements Jobs, AutoCloseable {
 
   @Override
   public JobProgress retryFailed(JobId id) {
+    return inCluster ? starts.attempt(id, () -> retry(id)) : retry(id);
+  }
+
+  private JobProgress retry(JobId id) {
     wake();
     live.checkRoom();
     Job failed = catalog.query(new CatalogQuery.GetJob(id));
@@ -325,6 +409,10 @@ public final class Balancer implements Jobs, AutoCloseable {
 
   @Override
   public JobProgress cancel(JobId id) {
+    return isPostponed(id) ? starts.attempt(id, () -> stop(id)) : stop(id);
+  }
+
+  private JobProgress stop(JobId id) {
     Optional<JobProgress> cancelled = live.cancel(id);
     if (cancelled.isPresent()) {
       return cancelled.get();

@@ -34,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 
 /// The jobs that run here: adds the lock, the waiting and the threads to [JobTable]. One virtual
 /// thread for each job does what it needs in the catalog ([JobDriver]); tasks run at the workers.
@@ -346,42 +347,39 @@ final class LiveJobs implements AutoCloseable {
         while (!found.get().run.ended() && !jobs.closed() && left > 0) {
           left = awaitChange(found.get(), left);
         }
+        if (epoch > 0 && !found.get().run.ended()) {
+          requireOpen(jobs); // the next balancer has to be told
+        }
       }
       return jobs.progress(id, clock.nanoTime());
     });
   }
 
-  /// The job when it has ended.
-  Job awaitEnd(LiveJob live) {
-    return locked(jobs -> {
-      while (!live.run.ended()) {
-        requireOpen(jobs);
-        awaitChange(live, Long.MAX_VALUE);
-      }
-      return live.run.job();
-    });
+  /// The job, if it has ended.
+  Optional<Job> ended(LiveJob live) {
+    return locked(_ -> live.run.ended() ? Optional.of(live.run.job()) : Optional.empty());
   }
 
-  /// The result of a task of the present stage when it is recorded; absent when there is no such
-  /// task, or the job stops before.
-  Optional<TaskResult> awaitResult(LiveJob live, int task) {
+  /// The recorded results of consecutive tasks of the present stage. Waits for the first one, or
+  /// for the end of the job.
+  List<TaskResult> awaitRecorded(LiveJob live, int first, int most, Duration atMost) {
     return locked(jobs -> {
       JobRun run = live.run;
-      while (run.readable(task).isEmpty() && task < run.stage().tasks() && !run.ended()) {
+      long left = atMost.toNanos();
+      while (run.readable(first).isEmpty() && !run.ended() && left > 0) {
         requireOpen(jobs);
-        if (run.hurry(task)) {
+        if (run.hurry(first)) {
           live.changed.signalAll();
         }
-        awaitChange(live, Long.MAX_VALUE);
+        left = awaitChange(live, left);
       }
-      return run.readable(task);
+      return Stream.iterate(first, task -> task + 1)
+          .limit(most)
+          .map(run::readable)
+          .takeWhile(Optional::isPresent)
+          .map(Optional::orElseThrow)
+          .toList();
     });
-  }
-
-  /// Whether the job will have no answer.
-  boolean stopped(LiveJob live) {
-    return locked(
-        _ -> live.run.stopping() || (live.run.ended() && live.run.job().failure().isPresent()));
   }
 
   private static void requireOpen(JobTable jobs) {

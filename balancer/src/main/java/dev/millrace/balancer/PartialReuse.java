@@ -4,7 +4,6 @@ import dev.millrace.balancer.JobAdmission.Admitted;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.content.ContentStore;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.Content;
 import dev.millrace.model.JobId;
@@ -28,9 +27,9 @@ import java.util.function.Function;
 /// Finds an earlier job from whose answer a job can take parts over. Thread-safe.
 final class PartialReuse {
   private final Catalog catalog;
-  private final ContentStore store;
+  private final JobContent store;
 
-  PartialReuse(Catalog catalog, ContentStore store) {
+  PartialReuse(Catalog catalog, JobContent store) {
     this.catalog = catalog;
     this.store = store;
   }

@@ -2,6 +2,7 @@ package dev.millrace.balancer;
 
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
+import dev.millrace.model.NodeId;
 import java.util.Collection;
 import java.util.Optional;
 
@@ -14,9 +15,9 @@ public interface ResumeRule {
   /// The reason why a job doesn't continue.
   ///
   /// @param why `what: why: what to do`
-  /// @param suspect whether the job's own work may be the cause. Its finished tasks are then kept,
-  ///   in case someone wants to continue it
-  record Refusal(String why, boolean suspect) {}
+  /// @param suspectAt the node that ended, when the job's own work may be the cause. Its finished
+  ///   tasks are then kept, in case someone wants to continue it
+  record Refusal(String why, Optional<NodeId> suspectAt) {}
 
   /// The reason why a job doesn't continue. Absent when it does.
   ///

@@ -2,7 +2,6 @@ package dev.millrace.balancer;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.content.ContentStore;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Job;
@@ -28,9 +27,9 @@ final class Reuse {
   private static final int ATTEMPTS = 4;
 
   private final Catalog catalog;
-  private final ContentStore store;
+  private final JobContent store;
 
-  Reuse(Catalog catalog, ContentStore store) {
+  Reuse(Catalog catalog, JobContent store) {
     this.catalog = catalog;
     this.store = store;
   }

@@ -20,6 +20,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Precondition;
+import dev.millrace.net.Workers;
 import dev.millrace.program.Instruction;
 import dev.millrace.program.Instructions;
 import dev.millrace.testkit.MemoryCatalog;
@@ -73,7 +74,8 @@ final class JobHouse implements AutoCloseable {
   }
 
   private Balancer newBalancer() {
-    return new Balancer(catalog, store, worker, programs, ids, Clock.system());
+    return new Balancer(
+        catalog, JobContent.of(store), Workers.of(worker), programs, 0, ids, Clock.system());
   }
 
   Balancer jobs() {

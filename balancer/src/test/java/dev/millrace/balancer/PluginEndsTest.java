@@ -271,8 +271,8 @@ final class PluginEndsTest extends AbstractPluginTest {
     assertThat(
             house
                 .jobs()
-                .resumeAll(
-                    (_, tasks) -> Optional.of(new ResumeRule.Refusal("no: " + tasks, false))))
+                .resumeAll((_, tasks) ->
+                    Optional.of(new ResumeRule.Refusal("no: " + tasks, Optional.empty()))))
         .isZero();
     assertThat(house.jobs().progress(id).job().failure()).contains("no: 0");
   }

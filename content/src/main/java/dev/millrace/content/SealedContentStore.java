@@ -8,7 +8,6 @@ import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
-import dev.millrace.model.Manifest;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.WrappedKey;
@@ -158,8 +157,7 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
 
   @Override
   public boolean hasAllCopies(Content content, StoragePolicy policy) {
-    return !(content instanceof Content.Chunked(Manifest manifest))
-        || leases.shortfall(policy, VersionCopies.volumes(manifest)).isEmpty();
+    return leases.hasAllCopies(content, policy);
   }
 
   ChunkPlaces places(WriteOrder order) {

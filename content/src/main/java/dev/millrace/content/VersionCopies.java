@@ -13,7 +13,6 @@ import dev.millrace.model.Shortfall;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.VolumeId;
 import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -21,9 +20,7 @@ import dev.millrace.model.catalog.Precondition;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.VolumeLeases;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +54,7 @@ final class VersionCopies {
     Optional<Shortfall> shortfall = Optional.empty();
     if (stored.content() instanceof Content.Chunked(Manifest manifest)) {
       Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
-      shortfall = leases.shortfall(target.policy(), volumes(manifest));
+      shortfall = leases.shortfall(target.policy(), manifest.volumes());
       if (shortfall.isPresent() && !accepts(target, shortfall.get())) {
         return writeAgain(
             stored.with(file.orElse(stored.file())),
@@ -69,12 +66,6 @@ final class VersionCopies {
             new CatalogCommand.CopyVersion(ObjectRef.of(source), bucket, key, id, file, shortfall));
     shortfall.ifPresent(missing -> LeasedPlaces.logDegraded(bucket, id, missing));
     return copy;
-  }
-
-  static Set<VolumeId> volumes(Manifest manifest) {
-    return manifest.extents().stream()
-        .map(extent -> extent.chunk().volume())
-        .collect(Collectors.toSet());
   }
 
   private static boolean accepts(Bucket bucket, Shortfall shortfall) {

@@ -2,6 +2,7 @@ package dev.millrace.gateway;
 
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
+import dev.millrace.client.PrimaryJobs;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.ExplanationJson;
 import dev.millrace.client.api.JobJson;
@@ -13,6 +14,7 @@ import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +43,38 @@ final class JobRoutes {
         Route.of("POST", JOB + "/again", this::again),
         Route.of("DELETE", JOB, this::cancel),
         Route.of("GET", ApiNames.ROOT + "/instructions", this::instructions, "name"));
+  }
+
+  /// The routes at the primary balancer. A gateway chooses the id of a new job, so that it can
+  /// repeat the request.
+  static List<Route> ofPrimary(PrimaryJobs primary) {
+    JobRoutes usual = new JobRoutes(primary);
+    List<Route> routes = new ArrayList<>(usual.routes());
+    routes.add(
+        Route.of(
+            "PUT",
+            JOB,
+            (exchange, path) -> {
+              JobProgress job =
+                  usual.large.run(
+                      exchange, json -> primary.submit(job(path), JobJson.request(json)));
+              Json.respond(exchange, JobJson.of(job));
+            }));
+    routes.add(
+        Route.of(
+            "PUT",
+            JOB + "/again",
+            (exchange, path) -> {
+              JobId id = JobId.parse(exchange.query().required("as"));
+              Json.respond(exchange, JobJson.of(primary.again(job(path), id)));
+            },
+            "as"));
+    return routes;
+  }
+
+  /// Whether a path is one of these routes.
+  static boolean covers(String path) {
+    return path.startsWith(ApiNames.ROOT + "/jobs") || path.equals(ApiNames.ROOT + "/instructions");
   }
 
   private static JobId job(Map<String, String> path) {

@@ -4,7 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin;
 import dev.millrace.client.ClusterAdmin;
-import dev.millrace.client.Jobs;
+import dev.millrace.client.PrimaryJobs;
 import dev.millrace.http.ErrorStatus;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.HttpHandler;
@@ -14,15 +14,20 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The part of the API that gateways pass on to other members. Every node answers for its own disks
-/// and sandbox. The rest is answered by the leading master, and is NOT_LEADER elsewhere. The port
-/// that serves this has authenticated the caller. Thread-safe.
+/// and sandbox. The primary balancer answers for the jobs, and the leading master for the rest.
+/// Elsewhere these are NOT_LEADER. The port that serves this has authenticated the caller.
+/// Thread-safe.
 public final class PeerApi implements HttpHandler {
   private final Admin own;
   private final HttpHandler ownRoutes;
   private volatile @Nullable HttpHandler leading;
+  private volatile Supplier<Optional<HttpHandler>> balancing = Optional::empty;
 
   /// @param own administers this node alone
   public PeerApi(Admin own) {
@@ -31,9 +36,8 @@ public final class PeerApi implements HttpHandler {
   }
 
   /// Answers as the leading master, until [#follow].
-  public void lead(Jobs jobs, ClusterAdmin cluster) {
-    List<Route> routes = new ArrayList<>(new JobRoutes(jobs).routes());
-    routes.addAll(new ClusterRoutes(cluster).routes());
+  public void lead(ClusterAdmin cluster) {
+    List<Route> routes = new ArrayList<>(new ClusterRoutes(cluster).routes());
     routes.addAll(new AdminRoutes(own).routes());
     leading = router(routes);
   }
@@ -43,19 +47,37 @@ public final class PeerApi implements HttpHandler {
     leading = null;
   }
 
+  /// Answers as the primary balancer, until [#resign].
+  ///
+  /// @param valid whether its lease is valid at the time of a request
+  public void balance(PrimaryJobs jobs, BooleanSupplier valid) {
+    HttpHandler routes = router(JobRoutes.ofPrimary(jobs));
+    balancing = () -> valid.getAsBoolean() ? Optional.of(routes) : Optional.empty();
+  }
+
+  /// Stops answering as the primary balancer.
+  public void resign() {
+    balancing = Optional::empty;
+  }
+
   private static HttpHandler router(List<Route> routes) {
     return new Router(routes, _ -> {}, Json::error);
   }
 
   @Override
   public void handle(Exchange exchange) {
-    HttpHandler handler = AdminRoutes.OF_ONE_NODE.contains(exchange.path()) ? ownRoutes : leading;
+    boolean ofJobs = JobRoutes.covers(exchange.path());
+    HttpHandler admin = AdminRoutes.OF_ONE_NODE.contains(exchange.path()) ? ownRoutes : leading;
+    HttpHandler handler = ofJobs ? balancing.get().orElse(null) : admin;
     try {
       if (handler == null) {
         // A caller that is still sending its body would see a broken connection, not the refusal.
         skipBody(exchange);
         throw new MillraceException(
-            ErrorCode.NOT_LEADER, "node: it is not the leading master: ask that one");
+            ErrorCode.NOT_LEADER,
+            ofJobs
+                ? "node: it does not run the jobs now: see 'millrace balancers'"
+                : "node: it is not the leading master: ask that one");
       }
       handler.handle(exchange);
     } catch (MillraceException e) {

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Lists the chunks that contain a version's bytes, in order, with the number of bytes in each. To
 /// concatenate files, concatenate their manifests: no bytes are copied.
@@ -69,5 +71,10 @@ public record Manifest(
       }
     }
     return slices;
+  }
+
+  /// The volumes in which its chunks lie.
+  public Set<VolumeId> volumes() {
+    return extents.stream().map(extent -> extent.chunk().volume()).collect(Collectors.toSet());
   }
 }

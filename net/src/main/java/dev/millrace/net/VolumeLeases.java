@@ -1,6 +1,8 @@
 package dev.millrace.net;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.model.Content;
+import dev.millrace.model.Manifest;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
@@ -34,5 +36,11 @@ public interface VolumeLeases {
   /// counts copies.
   default Optional<Shortfall> shortfall(StoragePolicy policy, Set<VolumeId> volumes) {
     return Optional.empty();
+  }
+
+  /// Whether content has all the copies that a policy asks for.
+  default boolean hasAllCopies(Content content, StoragePolicy policy) {
+    return !(content instanceof Content.Chunked(Manifest manifest))
+        || shortfall(policy, manifest.volumes()).isEmpty();
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.node;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin.KeyRotation;
+import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.Plans;
 import dev.millrace.content.GatewayPlans;
@@ -16,6 +17,7 @@ import dev.millrace.net.member.Membership;
 import dev.millrace.net.member.NodeFacts;
 import dev.millrace.node.cluster.GatewayMillrace;
 import dev.millrace.node.cluster.Listeners;
+import dev.millrace.node.cluster.PrimaryLink;
 import dev.millrace.node.home.GatewayList;
 import dev.millrace.wire.peer.Service;
 import java.net.URI;
@@ -40,6 +42,7 @@ final class ClusterNode implements AutoCloseable {
   private final PeerApi peerApi;
   private final Closing gateway = new Closing();
   private @Nullable KeyHolder holder;
+  private @Nullable BalancerRole balancer;
   private @Nullable ApiListener api;
   private volatile @Nullable MasterRole master;
 
@@ -116,21 +119,38 @@ final class ClusterNode implements AutoCloseable {
         holder = new KeyHolder(basis, network, storage, closing);
       }
       if (master == null && membership().isMaster()) {
-        master = new MasterRole(basis, network, holder, compute, peerApi);
+        master = new MasterRole(basis, network, holder, peerApi);
       }
       if (api == null && roles.contains(Role.GATEWAY)) {
         api = openGateway(holder);
       }
     }
+    stepBalancer(Service.BALANCERS.admits(roles));
     listGateways();
+  }
+
+  private void stepBalancer(boolean candidate) {
+    if (candidate && balancer == null) {
+      balancer = BalancerRole.start(basis, network, peerApi, compute.builtIns());
+    } else if (!candidate && balancer != null) {
+      balancer.close();
+      balancer = null;
+    }
   }
 
   private ApiListener openGateway(KeyHolder keys) {
     var files = new LocalFiles(keys.catalog(), keys.content(), keys.leases(), basis.ids());
     Plans plans = new GatewayPlans(files, keys.content(), storage.nodes(), basis.ids());
+    Jobs jobs =
+        gateway
+            .add(
+                new PrimaryLink(
+                    membership(), network.peers(), network.links()::context, basis.clock()))
+            .jobs(keys.content(), basis.ids());
     Millrace cluster =
         gateway.add(
-            new GatewayMillrace(files, () -> plans, admin, membership(), network.links()::context));
+            new GatewayMillrace(
+                files, () -> plans, jobs, admin, membership(), network.links()::context));
     Listeners listeners = basis.listeners();
     Addresses own = listeners.addresses();
     String host = listeners.apiBind().equals(listeners.bind()) ? own.host() : listeners.apiBind();
@@ -175,10 +195,12 @@ final class ClusterNode implements AutoCloseable {
                 ErrorCode.NOT_LEADER, "node: it is not the leading master: ask that one"));
   }
 
-  /// The gateway ends first and the master next, while the parts that they use still work.
+  /// The gateway ends first, then the balancer and the master, while the parts that they use still
+  /// work.
   @Override
   public void close() {
     Optional.ofNullable(master).ifPresent(closing::add);
+    Optional.ofNullable(balancer).ifPresent(closing::add);
     closing.add(gateway);
     closing.close();
   }

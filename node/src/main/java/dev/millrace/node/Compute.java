@@ -1,12 +1,14 @@
 package dev.millrace.node;
 
 import dev.millrace.balancer.Balancer;
+import dev.millrace.balancer.JobContent;
 import dev.millrace.balancer.ResumeRule;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.content.ContentStore;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Periodic;
+import dev.millrace.net.Workers;
 import dev.millrace.node.config.NodeConfig;
 import dev.millrace.node.home.Home;
 import dev.millrace.program.Instructions;
@@ -67,6 +69,11 @@ final class Compute implements AutoCloseable {
             }));
   }
 
+  /// The programs without the plug-ins.
+  LocalPrograms builtIns() {
+    return programs(Instructions.load());
+  }
+
   Sandbox sandbox() {
     return sandbox;
   }
@@ -75,7 +82,7 @@ final class Compute implements AutoCloseable {
   ///
   /// @param closing stops both
   Balancer start(Catalog catalog, ContentStore content, Closing closing) {
-    LocalPrograms programs = programs();
+    LocalPrograms programs = programs(plugins.instructions());
     LocalWorker worker =
         closing.add(
             new LocalWorker(
@@ -84,22 +91,23 @@ final class Compute implements AutoCloseable {
                 home.node(),
                 slots,
                 clock));
-    return closing.add(new Balancer(catalog, content, worker, programs, ids, clock));
+    return closing.add(
+        new Balancer(catalog, JobContent.of(content), Workers.of(worker), programs, 0, ids, clock));
   }
 
   /// Starts a worker for the balancers of a cluster. The caller closes it.
   LocalWorker worker(TaskData.Source data) {
-    return new LocalWorker(data, programs(), home.node(), slots, clock);
+    return new LocalWorker(data, programs(plugins.instructions()), home.node(), slots, clock);
   }
 
-  private LocalPrograms programs() {
+  private LocalPrograms programs(Instructions instructions) {
     return new LocalPrograms(
-        plugins.instructions(), sandbox, new ShippedFiles(home.folder().resolve("programs")));
+        instructions, sandbox, new ShippedFiles(home.folder().resolve("programs")));
   }
 
   /// Decides which jobs of an earlier balancer continue.
   ResumeRule resumeRule() {
-    return new JobsUnderWay(home.folder().resolve("plugin-jobs"), plugins.versions());
+    return new JobsUnderWay(home.node(), home.folder().resolve("plugin-jobs"), plugins.versions());
   }
 
   @Override

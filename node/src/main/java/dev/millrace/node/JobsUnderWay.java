@@ -1,10 +1,12 @@
 package dev.millrace.node;
 
 import dev.millrace.balancer.ResumeRule;
+import dev.millrace.balancer.ResumeRule.Refusal;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
+import dev.millrace.model.NodeId;
 import dev.millrace.model.Program;
 import dev.millrace.node.home.HomeFiles;
 import java.io.IOException;
@@ -28,6 +30,7 @@ final class JobsUnderWay implements ResumeRule {
   /// The number of abnormal ends that a job may survive.
   private static final int MOST_ENDS = 1;
 
+  private final NodeId node;
   private final Path file;
   private final JobLedger before;
   private JobLedger now;
@@ -35,7 +38,8 @@ final class JobsUnderWay implements ResumeRule {
 
   /// @param file may be missing
   /// @param versions the version of the jar for each plug-in's instruction
-  JobsUnderWay(Path file, Map<String, String> versions) {
+  JobsUnderWay(NodeId node, Path file, Map<String, String> versions) {
+    this.node = node;
     this.file = file;
     this.before = read(file);
     this.now = new JobLedger(versions, Map.of());
@@ -69,11 +73,12 @@ final class JobsUnderWay implements ResumeRule {
                   + ": the plug-in of '"
                   + name
                   + "' was replaced while the job was running: submit it again",
-              false));
+              Optional.empty()));
     }
     int ends = before.abnormalEnds(job.id(), recordedTasks);
     if (ends > MOST_ENDS) {
-      return Optional.of(new Refusal(ended(job, version == null ? "" : name, recordedTasks), true));
+      return Optional.of(
+          new Refusal(ended(job, version == null ? "" : name, recordedTasks), Optional.of(node)));
     }
     now = now.withResumed(job.id(), recordedTasks, ends);
     write(now); // before the job can end the node

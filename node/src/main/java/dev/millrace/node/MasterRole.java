@@ -1,13 +1,10 @@
 package dev.millrace.node;
 
-import dev.millrace.balancer.Balancer;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
-import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.raft.ReplicatedCatalog;
 import dev.millrace.catalog.raft.Replication;
 import dev.millrace.client.Admin.KeyRotation;
-import dev.millrace.client.Jobs;
 import dev.millrace.cluster.lease.BalancerDesk;
 import dev.millrace.cluster.lease.MonitorDesk;
 import dev.millrace.cluster.member.NodeKeeper;
@@ -27,13 +24,10 @@ import dev.millrace.node.recovery.CatalogCopier;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// A voter of the catalog. While it leads, it also does everything that must run only once in a
 /// cluster. These duties begin with a term and end with it. Thread-safe.
 final class MasterRole implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(MasterRole.class);
 
   private static final Problem KEEP_KEYS =
       new Problem(
@@ -45,7 +39,7 @@ final class MasterRole implements AutoCloseable {
   private final NodeBasis basis;
   private final Network network;
   private final KeyHolder holder;
-  private final Compute compute;
+
   private final PeerApi api;
   private final ReplicatedCatalog raft;
   private final Registration served;
@@ -81,11 +75,11 @@ final class MasterRole implements AutoCloseable {
     }
   }
 
-  MasterRole(NodeBasis basis, Network network, KeyHolder holder, Compute compute, PeerApi api) {
+  MasterRole(NodeBasis basis, Network network, KeyHolder holder, PeerApi api) {
     this.basis = basis;
     this.network = network;
     this.holder = holder;
-    this.compute = compute;
+
     this.api = api;
     Membership membership = network.membership();
     var replication =
@@ -110,7 +104,7 @@ final class MasterRole implements AutoCloseable {
       LeaderAdmin admin = keepCluster(term, duties);
       keepCatalog(term, duties);
 
-      api.lead(runJobs(term, duties), admin);
+      api.lead(admin);
       duties.add(api::follow);
       return duties::close;
     } catch (RuntimeException e) {
@@ -169,19 +163,6 @@ final class MasterRole implements AutoCloseable {
             () -> term.catalog().changes() + holder.catalog().commandsServed(),
             basis.home().folder().resolve("catalog.copy"));
     duties.add(NodeUpkeep.keepCatalog(term.catalog(), copier, time, basis.config()));
-  }
-
-  /// The leading master is the balancer, and its own slots run the tasks. Its term fences it.
-  private Jobs runJobs(Term term, Closing duties) {
-    Balancer balancer = compute.start(term.catalog(), holder.content(), duties);
-    try {
-      balancer.resumeAll(compute.resumeRule());
-    } catch (MillraceException e) {
-      // The cluster must keep its files also when its jobs can't go on.
-      LOG.warn("event=jobs-not-resumed reason=\"{}\"", e.getMessage());
-      balancer.resumeWhenAsked(compute.resumeRule());
-    }
-    return balancer;
   }
 
   /// Rotates the master key; absent when this master does not lead.

@@ -94,14 +94,19 @@ final class ClusterCommandsTest {
             duties,
             new LeaderAdmin.Desks(monitors, balancers),
             () -> duties.problems);
-    apis.getFirst().lead(store.jobs(), leader);
+    apis.getFirst().lead(leader);
     cluster.members().lead(first.id());
 
     LoopbackCluster.Node third = nodes.get(2);
     Millrace gateway =
         closing.add(
             new GatewayMillrace(
-                store.files(), store::plans, store.admin(), third.view(), third.links()::context));
+                store.files(),
+                store::plans,
+                store.jobs(),
+                store.admin(),
+                third.view(),
+                third.links()::context));
     ApiServer server =
         closing.add(ApiServer.start(ApiConfig.loopback(0, token), gateway, Optional::empty));
     address = URI.create("http://127.0.0.1:" + server.port());
@@ -149,9 +154,9 @@ final class ClusterCommandsTest {
   }
 
   @Test
-  void tokensAndJobsFindANewLeaderBeforeTheMapNamesIt() throws IOException {
+  void tokensFindANewLeaderBeforeTheMapNamesIt() throws IOException {
     apis.get(0).follow();
-    apis.get(1).lead(store.jobs(), leader);
+    apis.get(1).lead(leader);
     assertThat(run(0, "token --roles worker,storage --uses 3 --expires 2h"))
         .isEqualTo("mrj1:secret\n");
     assertThat(run(0, "token ls"))
@@ -163,8 +168,7 @@ final class ClusterCommandsTest {
     assertThat(run(0, "token ls")).hasLineCount(1);
 
     nodes.getFirst().port().close();
-    Files.writeString(home.resolve("text"), "hay\nneedle\n");
-    assertThat(run(0, "run grep needle text")).isEqualTo("needle\n");
+    assertThat(run(0, "token ls")).hasLineCount(1);
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobSpec;
+import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Program;
 import dev.millrace.model.WrappedKey;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What a home remembers of its plug-ins and jobs, and which of these go on.
-final class JobLedgerTest {
+final class JobsUnderWayTest {
   @TempDir Path temp;
 
   private Path file;
@@ -49,7 +50,9 @@ final class JobLedgerTest {
 
   private JobsUnderWay start(String... versions) {
     return new JobsUnderWay(
-        file, versions.length == 0 ? Map.of() : Map.of(versions[0], versions[1]));
+        new NodeId(new Id128(0, 1)),
+        file,
+        versions.length == 0 ? Map.of() : Map.of(versions[0], versions[1]));
   }
 
   private static List<JobId> ids(Job... jobs) {
@@ -110,7 +113,7 @@ final class JobLedgerTest {
       assertThat(second.refusal(job, 0)).isEmpty();
       second.allAsked(); // ends again
       JobsUnderWay third = start("tally", "v1");
-      assertThat(third.refusal(job, 0).orElseThrow().suspect()).isTrue();
+      assertThat(third.refusal(job, 0).orElseThrow().suspectAt()).isPresent();
       assertThat(refusal(third, job, 0))
           .startsWith("job " + job.id() + ": the node ended abnormally twice while ");
       assertThat(third.refusal(job(2, program), 0)).as("another one").isEmpty();
@@ -179,7 +182,7 @@ final class JobLedgerTest {
     same.rests(ids(job));
     JobsUnderWay other = start("tally", "v2");
     assertThat(refusal(other, job, 3)).contains("'tally' was replaced");
-    assertThat(other.refusal(job, 3).orElseThrow().suspect()).isFalse();
+    assertThat(other.refusal(job, 3).orElseThrow().suspectAt()).isEmpty();
     assertThat(other.refusal(job(2, "tally"), 0)).as("without pieces").isEmpty();
     other.allAsked();
     other.rests(List.of());

@@ -73,6 +73,11 @@ final class Api implements Dispatch {
     return false;
   }
 
+  /// Lets the calls that are under way fail.
+  void breakOff() {
+    links.breakAll();
+  }
+
   /// No connection was made, so the call was not executed.
   static final class Unreached extends IOException {
     private static final long serialVersionUID = 1;

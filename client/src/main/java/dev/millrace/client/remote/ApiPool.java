@@ -5,6 +5,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /// The connections to several nodes. A call to a node that falls silent is broken off, so that it
@@ -22,6 +23,11 @@ final class ApiPool implements AutoCloseable {
       throw new MillraceException(ErrorCode.INTERRUPTED, "client: it was closed: open another one");
     }
     return apis.computeIfAbsent(name, _ -> make.get().watched());
+  }
+
+  /// Lets the calls to one node fail, if there are any.
+  synchronized void breakOff(String name) {
+    Optional.ofNullable(apis.get(name)).ifPresent(Api::breakOff);
   }
 
   @Override

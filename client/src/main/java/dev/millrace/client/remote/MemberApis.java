@@ -1,13 +1,17 @@
 package dev.millrace.client.remote;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin;
-import dev.millrace.client.Millrace;
+import dev.millrace.client.Jobs;
 import dev.millrace.http.client.Links;
 import dev.millrace.model.Endpoint;
+import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Member;
+import java.io.OutputStream;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -16,9 +20,9 @@ import javax.net.ssl.SSLContext;
 /// The API of other members of a cluster, as a gateway reaches it: at their data ports, under
 /// mutual TLS. Thread-safe.
 public final class MemberApis implements AutoCloseable {
-  /// Finds the leading master.
+  /// Finds the leading master, or the primary balancer.
   public interface Search {
-    /// Makes a call at one master after the other, while it fails with NOT_LEADER or UNAVAILABLE.
+    /// Makes a call at one node after the other, while it fails with NOT_LEADER or UNAVAILABLE.
     <T> T atLeader(Function<Member, T> call);
   }
 
@@ -35,15 +39,31 @@ public final class MemberApis implements AutoCloseable {
     return new RemoteAdmin(api(member));
   }
 
-  /// Jobs and administration at the master that leads at the time of each call.
-  public Millrace leader(Search search) {
-    return new RemoteMillrace(new AtLeader(search));
+  /// The administration at the master that leads at the time of each call.
+  public Admin leader(Search search) {
+    return new RemoteAdmin(new AtLeader(search));
+  }
+
+  /// The jobs at the balancer that is the primary at the time of each call.
+  ///
+  /// @param answers does [Jobs#output], which the primary can't
+  public Jobs primary(Search search, IdSource ids, BiConsumer<JobId, OutputStream> answers) {
+    return new ForwardedJobs(new AtLeader(search), ids, answers);
+  }
+
+  /// Lets the calls to a member fail now, so that they can go to another one.
+  public void breakOff(Member member) {
+    pool.breakOff(name(member));
+  }
+
+  private static String name(Member member) {
+    return member.id() + "@" + member.addresses().data();
   }
 
   private Api api(Member member) {
     Endpoint data = member.addresses().data();
     return pool.get(
-        member.id() + "@" + data,
+        name(member),
         () ->
             new Api(
                 data.toString(), new Links(data.host(), data.port(), contexts.apply(member.id()))));

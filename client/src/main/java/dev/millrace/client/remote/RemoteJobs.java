@@ -4,6 +4,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
+import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.ExplanationJson;
 import dev.millrace.client.api.JobJson;
@@ -20,7 +21,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// `Jobs` over the API.
-final class RemoteJobs implements Jobs {
+sealed class RemoteJobs implements Jobs permits ForwardedJobs {
   /// More than any name has.
   private static final int NAME_CHARS = 200;
 
@@ -125,7 +126,7 @@ final class RemoteJobs implements Jobs {
     return Target.of(ApiNames.ROOT).segment("jobs");
   }
 
-  private static Target job(JobId id) {
+  static Target job(JobId id) {
     return jobs().segment(id.toString());
   }
 }

@@ -43,6 +43,9 @@ public final class Candidacy implements AutoCloseable {
 
   /// Sends one bid, and returns the pause before the next. The parameters are those of [Bid].
   public Duration step(boolean idle, long refusedReports) {
+    if (tenure != null && tenure.ended()) {
+      endTenure();
+    }
     long sentNanos = clock.nanoTime();
     Duration interval = RENEWAL;
     try {

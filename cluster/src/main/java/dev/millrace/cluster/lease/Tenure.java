@@ -50,7 +50,8 @@ public final class Tenure {
     notifyAll();
   }
 
-  synchronized void end() {
+  /// Gives the lease up.
+  public synchronized void end() {
     ended = true;
     notifyAll();
   }

@@ -19,8 +19,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/// A cluster as one of its gateways serves it. Files are read and written here. Jobs and the
-/// administration of the cluster are passed on to the leading master.
+/// A cluster as one of its gateways serves it. Files are read and written here. The administration
+/// of the cluster is passed on to the leading master.
 public final class GatewayMillrace implements Millrace {
   /// Several elections fit into this time. With a last attempt at a silent master it is 15 s.
   private static final Duration SEARCH = Duration.ofSeconds(9);
@@ -41,6 +41,7 @@ public final class GatewayMillrace implements Millrace {
   public GatewayMillrace(
       Files files,
       Supplier<Plans> plans,
+      Jobs jobs,
       Admin own,
       ClusterView view,
       Function<NodeId, SSLContext> contexts) {
@@ -49,13 +50,12 @@ public final class GatewayMillrace implements Millrace {
     this.view = view;
     this.search = new LeaderSearch(view);
     this.members = new MemberApis(contexts);
-    Millrace leader = members.leader(this::atLeader);
-    this.jobs = leader.jobs();
-    this.admin = new GatewayAdmin(own, leader.admin(), view, members::admin);
+    this.jobs = jobs;
+    this.admin = new GatewayAdmin(own, members.leader(this::atLeader), view, members::admin);
   }
 
-  /// A call can wait at the leader for a long time, for example for the answer of a job. When that
-  /// leader fails, the search for the next one has its full time.
+  /// A call can wait at the leader for a long time, for example for a rotation of the keys. When
+  /// that leader fails, the search for the next one has its full time.
   private <T> T atLeader(Function<Member, T> call) {
     Clock clock = Clock.system();
     Optional<NodeId> leader = view.map().leader();

@@ -1,0 +1,53 @@
+package dev.millrace.client.remote;
+
+import dev.millrace.base.IdSource;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.client.api.JobJson;
+import dev.millrace.http.client.Call;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobProgress;
+import java.io.OutputStream;
+import java.util.function.BiConsumer;
+
+/// `Jobs` as a gateway passes them on to the primary balancer. Only `retryFailed` is not repeated
+/// when its answer is lost.
+final class ForwardedJobs extends RemoteJobs {
+  private final Dispatch primary;
+  private final IdSource ids;
+  private final BiConsumer<JobId, OutputStream> answers;
+
+  ForwardedJobs(Dispatch primary, IdSource ids, BiConsumer<JobId, OutputStream> answers) {
+    super(primary);
+    this.primary = primary;
+    this.ids = ids;
+    this.answers = answers;
+  }
+
+  @Override
+  public JobProgress submit(JobRequest request) {
+    return JobJson.progress(primary.idempotent(Call.of("PUT", job(newId())), JobJson.of(request)));
+  }
+
+  @Override
+  public JobProgress again(JobId id) {
+    return idempotent(Call.of("PUT", job(id).segment("again").with("as", newId().toString())));
+  }
+
+  @Override
+  public JobProgress cancel(JobId id) {
+    return idempotent(Call.of("DELETE", job(id)));
+  }
+
+  @Override
+  public void output(JobId id, OutputStream sink) {
+    answers.accept(id, sink);
+  }
+
+  private JobId newId() {
+    return new JobId(ids.timeOrdered());
+  }
+
+  private JobProgress idempotent(Call call) {
+    return JobJson.progress(primary.attempt(() -> true, api -> api.json(call)));
+  }
+}

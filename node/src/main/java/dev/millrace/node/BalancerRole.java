@@ -1,0 +1,189 @@
+package dev.millrace.node;
+
+import dev.millrace.balancer.Balancer;
+import dev.millrace.balancer.JobContent;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.cluster.lease.Candidacy;
+import dev.millrace.cluster.lease.Tenure;
+import dev.millrace.gateway.PeerApi;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.JobKeys;
+import dev.millrace.net.Workers;
+import dev.millrace.net.keys.LeaderJobKeys;
+import dev.millrace.net.member.Membership;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.net.peer.Procedures;
+import dev.millrace.net.peer.RemoteCatalog;
+import dev.millrace.net.storage.RemoteLeases;
+import dev.millrace.net.task.RemoteWorkers;
+import dev.millrace.net.task.TaskCarrier;
+import dev.millrace.program.Programs;
+import dev.millrace.wire.peer.BalancerCalls;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A candidate for the primary balancer. It runs the cluster's jobs while it has the lease, with a
+/// new [Balancer] for each epoch. Thread-safe.
+final class BalancerRole implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BalancerRole.class);
+
+  /// For the answer to a bid. A later answer could not renew the lease any more.
+  private static final Duration BID = Duration.ofSeconds(1);
+
+  /// Before jobs that could not continue are tried again.
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /// How long a node that stops waits for its last tasks to be recorded.
+  private static final Duration STOP = Duration.ofSeconds(3);
+
+  /// Makes the balancer of an epoch.
+  @FunctionalInterface
+  interface Factory {
+    /// Starts it, and adds it and its parts to `closing`.
+    Balancer start(Tenure tenure, Closing closing);
+  }
+
+  private final Procedures procedures;
+  private final PeerApi api;
+  private final Factory factory;
+  private final Thread bidder;
+
+  /// One thread, so that a balancer has ended before the next one begins.
+  private final ExecutorService tenures =
+      Executors.newSingleThreadExecutor(Thread.ofVirtual().name("millrace-primary").factory());
+
+  /// Absent until it has taken the jobs over.
+  private volatile Optional<Balancer> running = Optional.empty();
+
+  /// @param leader sends a bid to the leading master
+  BalancerRole(
+      Function<BalancerCalls.Bid, BalancerCalls.Verdict> leader,
+      Procedures procedures,
+      PeerApi api,
+      Factory factory,
+      IdSource ids,
+      Clock clock) {
+    this.procedures = procedures;
+    this.api = api;
+    this.factory = factory;
+    Candidacy candidacy =
+        new Candidacy(leader, tenure -> tenures.execute(() -> hold(tenure)), ids, clock);
+    // A virtual thread could wait for a carrier for longer than the lease lasts.
+    this.bidder =
+        Thread.ofPlatform().daemon().name("millrace-balancer-lease").start(() -> bid(candidacy));
+  }
+
+  /// Starts the role of a node.
+  ///
+  /// @param programs without plug-ins, so that no job can end a balancer
+  static BalancerRole start(NodeBasis basis, Network network, PeerApi api, Programs programs) {
+    Membership view = network.membership();
+    Peers peers = network.peers();
+    Clock clock = basis.clock();
+    Factory factory =
+        (tenure, closing) -> {
+          long epoch = tenure.epoch();
+          Catalog catalog = closing.add(RemoteCatalog.ofBalancer(view, peers, basis.ids()));
+          JobKeys keys = new LeaderJobKeys(view, peers, epoch, clock);
+          var carrier = new TaskCarrier(view, peers, view::messenger, view::keepConnected);
+          Workers workers = closing.add(new RemoteWorkers(view, carrier, keys, epoch, clock));
+          JobContent content =
+              JobContent.withoutKeys(keys::newSessionKey, new RemoteLeases(view, peers));
+          return closing.add(
+              new Balancer(
+                  tenure.fence(catalog), content, workers, programs, epoch, basis.ids(), clock));
+        };
+    return new BalancerRole(
+        bid -> peers.callLeader(BalancerCalls.BID, bid, BID),
+        network.procedures(),
+        api,
+        factory,
+        basis.ids(),
+        clock);
+  }
+
+  private void bid(Candidacy candidacy) {
+    try (candidacy) {
+      while (true) {
+        Optional<Balancer> now = running;
+        Thread.sleep(
+            candidacy.step(
+                now.filter(Balancer::idle).isPresent(),
+                now.map(Balancer::refusedReports).orElse(0L)));
+      }
+    } catch (InterruptedException _) {
+      // Closed.
+    }
+  }
+
+  private void hold(Tenure tenure) {
+    try (Closing closing = new Closing()) {
+      Balancer balancer = factory.start(tenure, closing);
+      while (!resume(balancer)) {
+        if (tenure.awaitEnd(RETRY)) {
+          return;
+        }
+      }
+      serve(balancer, tenure, closing);
+      running = Optional.of(balancer);
+      while (!tenure.awaitEnd(RETRY)) {
+        balancer.resumePostponed();
+      }
+    } catch (RuntimeException e) {
+      LOG.error("event=primary-failed epoch={}", tenure.epoch(), e);
+      tenure.awaitEnd(RETRY);
+    } finally {
+      running = Optional.empty();
+      tenure.end();
+    }
+  }
+
+  /// All jobs continue. No code of a job runs in a balancer, so none is blamed for a takeover.
+  private static boolean resume(Balancer balancer) {
+    try {
+      LOG.info("event=jobs-taken-over jobs={}", balancer.resumeAll());
+      return true;
+    } catch (MillraceException e) {
+      LOG.warn("event=jobs-not-resumed reason=\"{}\"", e.getMessage());
+      return false;
+    }
+  }
+
+  private void serve(Balancer balancer, Tenure tenure, Closing closing) {
+    api.balance(balancer, tenure::valid);
+    closing.add(api::resign);
+    closing.add(
+        procedures.serve(
+            BalancerCalls.ANSWER,
+            (_, position) -> {
+              if (!tenure.valid()) {
+                throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "balancer: its lease was not renewed: see 'millrace balancers'");
+              }
+              return balancer.answer(position.job(), position.task());
+            }));
+  }
+
+  @Override
+  public void close() {
+    bidder.interrupt();
+    Waits.uninterrupted(bidder::join);
+    tenures.shutdown();
+    Waits.uninterrupted(() -> {
+      if (!tenures.awaitTermination(STOP.toMillis(), TimeUnit.MILLISECONDS)) {
+        LOG.info("event=primary-left-unfinished");
+      }
+    });
+  }
+}

@@ -1,0 +1,253 @@
+package dev.millrace.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.balancer.Balancer;
+import dev.millrace.balancer.JobContent;
+import dev.millrace.base.Clock;
+import dev.millrace.base.IdSource;
+import dev.millrace.client.Jobs;
+import dev.millrace.cluster.lease.BalancerDesk;
+import dev.millrace.cluster.lease.Tenure;
+import dev.millrace.gateway.PeerApi;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobState;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.Worker;
+import dev.millrace.net.Workers;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.node.cluster.PrimaryLink;
+import dev.millrace.program.Instructions;
+import dev.millrace.sandbox.BubblewrapSandbox;
+import dev.millrace.testkit.LoopbackCluster;
+import dev.millrace.testkit.MemoryCatalog;
+import dev.millrace.testkit.MemoryTerm;
+import dev.millrace.testkit.SettableClock;
+import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.peer.BalancerCalls;
+import dev.millrace.worker.LocalWorker;
+import dev.millrace.worker.MemoryContentStore;
+import dev.millrace.worker.data.CatalogTaskData;
+import dev.millrace.worker.executable.LocalPrograms;
+import dev.millrace.worker.executable.ShippedFiles;
+import java.io.ByteArrayOutputStream;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Two balancers and a gateway with real data ports. The clock of the leases moves only when the
+/// test says so.
+final class TakeoverTest {
+  private static final BucketName BUCKET = new BucketName("files");
+
+  private final SettableClock clock = new SettableClock(0);
+  private final IdSource ids = new IdSource(Clock.system(), new SecureRandom());
+  private final MemoryCatalog catalog = new MemoryCatalog(Clock.system());
+  private final MemoryContentStore store = new MemoryContentStore();
+  private final Closing closing = new Closing();
+  private final LoopbackCluster cluster = closing.add(new LoopbackCluster());
+  private final LoopbackCluster.Node leader = cluster.start(1, Role.MASTER, Role.GATEWAY);
+  private final Object bidding = new Object();
+  private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
+  private final CompletableFuture<Done> stopped = new CompletableFuture<>();
+  private final CompletableFuture<Done> continued = new CompletableFuture<>();
+  private final CompletableFuture<Done> firstEnded = new CompletableFuture<>();
+
+  @TempDir Path folder;
+  private EmbeddedNode own;
+  private BalancerDesk desk;
+  private Jobs jobs;
+
+  @BeforeEach
+  void start() {
+    own = closing.add(EmbeddedNode.open(folder.resolve("home")));
+    SystemBuckets.ensure(catalog, StoragePolicy.AUTO);
+    catalog.withBucket(BUCKET.value(), StoragePolicy.AUTO);
+
+    desk =
+        new BalancerDesk(
+            new MemoryTerm(catalog),
+            FeatureFormat::newest,
+            leader.view(),
+            leader.procedures(),
+            clock);
+    jobs =
+        closing
+            .add(new PrimaryLink(leader.view(), leader.peers(), leader.links()::context, clock))
+            .jobs(store, ids);
+  }
+
+  @AfterEach
+  void stop() {
+    continued.complete(Done.DONE);
+    clients.shutdownNow();
+    closing.close();
+  }
+
+  @Test
+  void aSubmitWhoseAnswerIsLostIsAcceptedOnce() throws Exception {
+    catalog.beforeCommand(command -> {
+      if (ofFirstEpoch(command) instanceof CatalogCommand.AcceptJob accept) {
+        catalog.execute(accept);
+        stand();
+      }
+    });
+    NodeId first = balancer(2);
+    Future<JobProgress> submitted = clients.submit(() -> jobs.submit(grep()));
+    replace(first);
+
+    JobId id = submitted.get().job().id();
+    assertThat(output(id)).isEqualTo("needle\n");
+    assertThat(jobs.list()).hasSize(1);
+
+    JobId again = jobs.again(id).job().id();
+    assertThat(output(again)).isEqualTo("needle\n");
+    assertThat(jobs.cancel(again).job().state()).isEqualTo(JobState.SUCCEEDED);
+    assertThat(jobs.list()).hasSize(2);
+  }
+
+  @Test
+  void waitingClientsGoOnAndTheFormerPrimaryPublishesNothing() throws Exception {
+    catalog.beforeCommand(command -> {
+      if (ofFirstEpoch(command) instanceof CatalogCommand.PublishJob) {
+        stand();
+      }
+    });
+    NodeId first = balancer(2);
+    JobProgress submitted = jobs.submit(grep());
+    Future<String> answer = clients.submit(() -> output(submitted.job().id()));
+    Future<JobState> end = clients.submit(() -> awaitEnd(submitted));
+    replace(first);
+    assertThat(answer.get()).isEqualTo("needle\n");
+    assertThat(end.get()).isEqualTo(JobState.SUCCEEDED);
+
+    cluster.members().heal(first);
+    continued.complete(Done.DONE);
+    firstEnded.get();
+    assertThat(desk.status().refusedCommands()).isPositive();
+    assertThat(catalog.executed())
+        .noneMatch(command -> ofFirstEpoch(command) instanceof CatalogCommand.PublishJob);
+  }
+
+  private NodeId balancer(int number) {
+    LoopbackCluster.Node node = cluster.start(number, Role.BALANCER);
+    PeerApi api = new PeerApi(own.admin());
+    node.port().serveApi(api);
+
+    closing.add(
+        new BalancerRole(
+            bid -> send(node, bid), node.procedures(), api, this::startBalancer, ids, clock));
+    return node.id();
+  }
+
+  /// Bids travel in memory, where the test can cut them off.
+  private BalancerCalls.Verdict send(LoopbackCluster.Node node, BalancerCalls.Bid bid) {
+    synchronized (bidding) {
+      return ((Peers) node.view()).call(leader.id(), BalancerCalls.BID, bid, Duration.ofMinutes(1));
+    }
+  }
+
+  private Balancer startBalancer(Tenure tenure, Closing parts) {
+    parts.add(() -> firstEnded.complete(Done.DONE));
+    var sandbox = parts.add(new BubblewrapSandbox(folder.resolve("sandbox"), Clock.system()));
+    var programs = new LocalPrograms(Instructions.load(), sandbox, new ShippedFiles(folder));
+    Worker worker =
+        parts.add(
+            new LocalWorker(
+                new CatalogTaskData.Source(catalog, store, ids),
+                programs,
+                own.home().node(),
+                1,
+                Clock.system()));
+    return parts.add(
+        new Balancer(
+            tenure.fence(catalog),
+            JobContent.of(store),
+            Workers.of(worker),
+            programs,
+            tenure.epoch(),
+            ids,
+            Clock.system()));
+  }
+
+  private static @Nullable CatalogCommand<?> ofFirstEpoch(CatalogCommand<?> command) {
+    return command instanceof CatalogCommand.Fenced<?> fenced && fenced.epoch() == 1
+        ? fenced.command()
+        : null;
+  }
+
+  /// Holds the calling thread, as if its process had got SIGSTOP.
+  private void stand() {
+    stopped.complete(Done.DONE);
+    continued.join();
+  }
+
+  private void replace(NodeId primary) {
+    stopped.join();
+    cluster.members().cut(primary);
+    Member member = leader.view().map().member(primary).orElseThrow();
+    cluster.members().put(member.with(Liveness.SUSPECT));
+    // A renewal that is under way must arrive before the time passes.
+    synchronized (bidding) {
+      clock.advanceMillis(Duration.ofSeconds(2).toMillis());
+    }
+    balancer(3);
+  }
+
+  private Jobs.JobRequest grep() {
+    StoredVersion input =
+        catalog.execute(
+            new CatalogCommand.CommitVersion(
+                BUCKET,
+                new ObjectKey("text"),
+                new VersionId(ids.timeOrdered()),
+                store.store("hay\nneedle\n".getBytes(UTF_8)),
+                new Precondition.None()));
+    return new Jobs.JobRequest(
+        new Program.Instruction("grep", List.of("needle")),
+        List.of(ObjectRef.of(input)),
+        List.of("text"),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  private JobState awaitEnd(JobProgress submitted) {
+    JobProgress progress = submitted;
+    while (!progress.job().state().ended()) {
+      progress = jobs.await(progress.job().id(), progress.revision(), Duration.ofMinutes(1));
+    }
+    return progress.job().state();
+  }
+
+  private String output(JobId id) {
+    ByteArrayOutputStream answer = new ByteArrayOutputStream();
+    jobs.output(id, answer);
+    return answer.toString(UTF_8);
+  }
+}

@@ -1,0 +1,93 @@
+package dev.millrace.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.CommandId;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.cluster.Lease;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.CatalogMaster;
+import dev.millrace.net.peer.RemoteCatalog;
+import dev.millrace.wire.peer.Service;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+final class BalancerRightsTest {
+  private final MemoryCatalog tables = new MemoryCatalog(Clock.system());
+  private final MemoryCluster cluster = new MemoryCluster(Clock.system());
+  private final IdSource ids = new IdSource(Clock.system(), new SecureRandom());
+
+  @Test
+  void aBalancerChangesOnlyJobsAndOnlyUnderItsEpoch() {
+    MemoryCluster.Node master = cluster.put(MemoryCluster.member(1, Role.MASTER));
+    MemoryCluster.Node node = cluster.put(MemoryCluster.member(2, Role.BALANCER));
+    tables.execute(
+        new CatalogCommand.SetLease(
+            new Lease(Lease.BALANCER, 2, Optional.of("it"), Duration.ZERO)));
+    var retry = new CatalogCommand.RetryJob(new JobId(ids.timeOrdered()));
+    RandomNouns nouns = new RandomNouns(new SplittableRandom(1), 1);
+    var put =
+        new CatalogCommand.CommitVersion(
+            new BucketName("lab"),
+            nouns.key(),
+            nouns.versionId(),
+            nouns.stored(),
+            new Precondition.None());
+
+    try (var _ =
+            new RemoteCatalog(master, master, ids).serve(new OnlyMaster(), master.procedures());
+        Catalog catalog = RemoteCatalog.ofBalancer(node, node, ids)) {
+      assertFails(
+          ErrorCode.NO_SUCH_JOB, () -> catalog.execute(new CatalogCommand.Fenced<>(2, retry)));
+      assertFails(
+          ErrorCode.STALE_EPOCH, () -> catalog.execute(new CatalogCommand.Fenced<>(1, retry)));
+      assertFails(ErrorCode.ACCESS_DENIED, () -> catalog.execute(retry));
+      assertFails(
+          ErrorCode.ACCESS_DENIED, () -> catalog.execute(new CatalogCommand.Fenced<>(2, put)));
+      assertFails(ErrorCode.ACCESS_DENIED, () -> catalog.query(new CatalogQuery.GetRegistry()));
+    }
+    assertThat(List.of(Service.CATALOG, Service.KEYS, Service.LEASES))
+        .noneMatch(service -> service.admits(Set.of(Role.BALANCER)));
+  }
+
+  private static void assertFails(ErrorCode code, Runnable call) {
+    assertThatThrownBy(call::run)
+        .isInstanceOfSatisfying(MillraceException.class, e -> assertThat(e.code()).isEqualTo(code));
+  }
+
+  private final class OnlyMaster implements CatalogMaster {
+    @Override
+    public <R> R execute(CommandId id, CatalogCommand<R> command, Duration atMost) {
+      return tables.execute(command);
+    }
+
+    @Override
+    public <R> R query(CatalogQuery<R> query) {
+      return tables.query(query);
+    }
+
+    @Override
+    public Optional<NodeId> leader() {
+      return Optional.empty();
+    }
+
+    @Override
+    public void close() {}
+  }
+}
