@@ -206,6 +206,8 @@ final class RemoteWorkersTest {
 
   @Test
   void aWorkerThatReturnsDiscardsWhatItDidMeanwhile() throws InterruptedException {
+start(SECOND);
+assertThat(worker.finish(SECOND, 0)).isEqualTo(news.next(TaskReport.class));
     start(FIRST);
     network.members().put(MEMBER.with(Liveness.SUSPECT));
     assertThat(news.next(Suspected.class)).isEqualTo(new Suspected(NODE, true));
@@ -218,7 +220,7 @@ final class RemoteWorkersTest {
 
     network.members().put(MEMBER);
     assertThat(news.next(Worker.class).held()).isEmpty();
-    expect(new Directive.Discard(NODE, List.of(FIRST.attempt())), new Directive.EndJob(NODE, JOB));
+    expect(new Directive.Discard(NODE, List.of(FIRST.attempt())), new Directive.Release(NODE, List.of(SECOND.attempt())), new Directive.EndJob(NODE, JOB));
   }
 
   @Test

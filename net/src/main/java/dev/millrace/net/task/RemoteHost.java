@@ -228,8 +228,7 @@ final class RemoteHost {
     RemoteWorker worker = workers.remove(node);
     if (worker != null) {
       LOG.info("event=worker-given-up node={} reason=\"{}\"", node, reason);
-      // Before the balancer can end a job, which would only forget these results.
-      worker.discard(worker.lose());
+      worker.lose();
       audience.lose(node);
     }
   }

@@ -138,7 +138,7 @@ final class RemoteWorker implements Worker {
   @Override
   public synchronized void release(List<AttemptId> attempts) {
     attempts.forEach(kept::remove);
-    host.accept(new Directive.Release(node, attempts));
+    if (!attempts.isEmpty()) {host.accept(new Directive.Release(node, attempts));}
   }
 
   @Override
@@ -261,15 +261,13 @@ final class RemoteWorker implements Worker {
     notifyAll();
   }
 
-  /// Takes no further order and no further report.
-  ///
-  /// @return the attempts whose end was not reported
-  synchronized List<AttemptId> lose() {
-    List<AttemptId> unreported = List.copyOf(underWay.keySet());
+  /// Takes no further order and no further report. If the worker returns, it discards the attempts
+  /// whose end was not reported, and forgets the results that the balancer has.
+  synchronized void lose() {
+    discard(List.copyOf(underWay.keySet()));
+    release(List.copyOf(kept.keySet()));
     closed = true;
     underWay.clear();
-    kept.clear();
     notifyAll();
-    return unreported;
   }
 }
