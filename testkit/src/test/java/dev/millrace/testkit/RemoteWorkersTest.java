@@ -194,9 +194,17 @@ final class RemoteWorkersTest {
     worker.held = held;
     workers.close();
 
-    WorkerNews next = WorkerNews.of(network.balancer(EPOCH + 1, OPEN));
-    Worker adopted = next.next(Worker.class);
-    assertThat(adopted.held()).isEqualTo(held);
+    CountDownLatch verified = new CountDownLatch(1);
+JobKeys slow = new WorkerNetwork.OpenKeys() {
+@Override
+public void verify(JobId job, TaskResult result) { Waits.uninterrupted(verified::await); }
+};
+WorkerNews next = WorkerNews.of(network.balancer(EPOCH + 1, slow));
+Worker adopted = next.next(Worker.class);
+assertThat(adopted.held()).hasSameSizeAs(held).allMatch(one -> one.result().isEmpty());
+verified.countDown();
+held.stream().skip(1).forEach(_ -> next.next(TaskReport.Finished.class));
+assertThat(adopted.held()).containsExactlyInAnyOrderElementsOf(held);
     assertThat(worker.finish(FIRST, 0)).isEqualTo(next.next(TaskReport.class));
     adopted.discard(List.of(SECOND.attempt()));
     expect(
@@ -286,7 +294,8 @@ assertThat(worker.finish(SECOND, 0)).isEqualTo(news.next(TaskReport.class));
   void ordersGetTheirKeysAndResultsWithForeignChunksAreRefused() throws InterruptedException {
     workers.close();
     worker.held = List.of(HeldAttempt.of(FIRST, Optional.of(SampleTasks.result(NODE, 0))));
-    Bytes sealed = SampleTasks.bytes(33);
+    CountDownLatch watched = new CountDownLatch(1);
+Bytes sealed = SampleTasks.bytes(33);
     RemoteWorkers strict =
         network.balancer(
             EPOCH + 1,
@@ -301,12 +310,16 @@ assertThat(worker.finish(SECOND, 0)).isEqualTo(news.next(TaskReport.class));
 
               @Override
               public void verify(JobId job, TaskResult result) {
-                throw failure(ErrorCode.ACCESS_DENIED);
+                Waits.uninterrupted(watched::await);
+throw failure(ErrorCode.ACCESS_DENIED);
               }
             });
     WorkerNews next = WorkerNews.of(strict);
     Worker doubted = next.next(Worker.class);
-    assertThat(doubted.held()).isEmpty();
+    watched.countDown();
+assertThat(next.next(TaskReport.Failed.class).attempt()).isEqualTo(FIRST.attempt());
+expect(new Directive.Release(NODE, List.of(FIRST.attempt())));
+assertThat(doubted.held()).isEmpty();
     TaskOrder order = order(EPOCH + 1, 2);
     doubted.start(order(EPOCH + 1, 1));
     doubted.start(order);

@@ -27,8 +27,7 @@ public record HeldAttempt(
         result);
   }
 
-  /// The same attempt after it has finished.
-  public HeldAttempt with(TaskResult finished) {
-    return new HeldAttempt(attempt, job, task, inputOffset, inputBytes, Optional.of(finished));
+  public HeldAttempt with(Optional<TaskResult> other) {
+    return new HeldAttempt(attempt, job, task, inputOffset, inputBytes, other);
   }
 }

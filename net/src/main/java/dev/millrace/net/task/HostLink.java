@@ -186,32 +186,15 @@ final class HostLink implements Registration {
 
   private WorkerStatus exchange(WorkerRequest request, Duration within) {
     WorkerStatus status = shared.carrier().exchange(member, request, within);
-    Set<AttemptId> doubted = verifyInventory(status);
+    
     for (RemoteHost.Unverified result :
-        host.answered(request, status, held -> !doubted.contains(held.attempt()))) {
+        host.answered(request, status)) {
       start(() -> deliver(result));
     }
     return status;
   }
 
-  /// Returns the held results that did not pass.
-  private Set<AttemptId> verifyInventory(WorkerStatus status) {
-    Set<AttemptId> doubted = ConcurrentHashMap.newKeySet();
-    List<Thread> checks = new ArrayList<>();
-    for (WorkerEvent event : status.events()) {
-      if (event instanceof WorkerEvent.Held(_, HeldAttempt held) && held.result().isPresent()) {
-        doubted.add(held.attempt());
-        checks.add(
-            start(() -> {
-              if (objection(held.job(), held.result().orElseThrow()).isEmpty()) {
-                doubted.remove(held.attempt());
-              }
-            }));
-      }
-    }
-    checks.forEach(check -> Waits.uninterrupted(check::join));
-    return doubted;
-  }
+  
 
   private void deliver(RemoteHost.Unverified result) {
     AttemptId attempt = result.report().attempt();

@@ -104,11 +104,10 @@ final class RemoteHost {
 
   /// Takes an answer.
   ///
-  /// @param believed whether an attempt of an earlier balancer may be adopted
   /// @return the results that name chunks. They are to be verified, and then passed to [#report]
   /// @throws MillraceException BAD_INPUT
   synchronized List<Unverified> answered(
-      WorkerRequest request, WorkerStatus status, Predicate<HeldAttempt> believed) {
+      WorkerRequest request, WorkerStatus status) {
     if (!mailbox.owns(request)) {
       return List.of();
     }
@@ -116,11 +115,11 @@ final class RemoteHost {
     for (WorkerEvent event : mailbox.hear(status)) {
       switch (event) {
         case WorkerEvent.Held(_, HeldAttempt held) -> {
-          if (inventory.size() < INVENTORY && believed.test(held)) {
+          if (inventory.size() < INVENTORY ) {
             inventory.add(held);
           }
         }
-        case WorkerEvent.Offered(WorkerOffer offer) -> offered(offer);
+        case WorkerEvent.Offered(WorkerOffer offer) -> offered(offer, takeInventory(offer.node(), unverified));
         case WorkerEvent.Reported reported ->
             unverified(reported)
                 .ifPresentOrElse(
@@ -143,12 +142,30 @@ final class RemoteHost {
 
   record Unverified(NodeId worker, JobId job, TaskReport.Finished report) {}
 
+  private static boolean namesChunks(TaskResult result) {
+    return !result.output().extents().isEmpty();
+  }
+
+  /// A result that names chunks counts as under way until it is verified. That can take long after
+  /// the loss of a node, and must not delay the worker's offer.
+  @GuardedBy("this")
+  private List<HeldAttempt> takeInventory(NodeId worker, List<Unverified> unverified) {
+    List<HeldAttempt> taken = new ArrayList<>();
+    for (HeldAttempt held : inventory) {
+      Optional<TaskResult> doubted = held.result().filter(RemoteHost::namesChunks);
+      doubted.ifPresent(result -> unverified.add(new Unverified(worker, held.job(), new TaskReport.Finished(held.attempt(), result))));
+      taken.add(doubted.isPresent() ? held.with(Optional.empty()) : held);
+    }
+    inventory.clear();
+    return taken;
+  }
+
   @GuardedBy("this")
   private Optional<Unverified> unverified(WorkerEvent.Reported event) {
     RemoteWorker worker = workers.get(event.worker());
     if (worker != null
         && event.report() instanceof TaskReport.Finished finished
-        && !finished.result().output().extents().isEmpty()) {
+        && namesChunks(finished.result())) {
       return worker
           .jobOf(finished.attempt())
           .map(job -> new Unverified(event.worker(), job, finished));
@@ -157,11 +174,10 @@ final class RemoteHost {
   }
 
   @GuardedBy("this")
-  private void offered(WorkerOffer offer) {
+  private void offered(WorkerOffer offer, List<HeldAttempt> held) {
     RemoteWorker known = workers.get(offer.node());
     RemoteWorker worker =
-        known != null ? known : new RemoteWorker(offer, inventory, shared.carrier(), mailbox::add);
-    inventory.clear();
+        known != null ? known : new RemoteWorker(offer, held, shared.carrier(), mailbox::add);
     boolean own =
         offer.host().equals(id)
             && !(offer.foreign() && shared.view().map().member(offer.node()).isPresent());

@@ -248,7 +248,7 @@ final class RemoteWorker implements Worker {
       case TaskReport.Finished(AttemptId attempt, TaskResult result) -> {
         underWay.remove(attempt);
         if (!found.cancelled) {
-          kept.put(attempt, found.held.with(result));
+          kept.put(attempt, found.held.with(Optional.of(result)));
         }
       }
     }
