@@ -1,5 +1,7 @@
 package dev.millrace.balancer;
 
+import dev.millrace.model.task.Directive;
+
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskFailure;

@@ -1,5 +1,7 @@
 package dev.millrace.balancer;
 
+import dev.millrace.model.task.Directive;
+
 import dev.millrace.balancer.JobAdmission.Admitted;
 import dev.millrace.balancer.TaskPlacement.Choice;
 import dev.millrace.balancer.plan.LearnedCosts;
@@ -190,7 +192,7 @@ final class JobTable {
       attempts.release(live);
     } else if (jobs.remove(live.job.id(), live)) {
       attempts.discardAll(live, TaskAttempt.Outcome.CANCELLED, "", now);
-      live.workers.forEach(node -> directives.accept(new Directive.Forget(node, live.job.id())));
+      live.workers.forEach(node -> directives.accept(new Directive.EndJob(node, live.job.id())));
       ended.put(live.job.id(), JobViews.ended(progress(live, now)));
     }
   }

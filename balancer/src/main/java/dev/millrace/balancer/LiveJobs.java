@@ -1,5 +1,7 @@
 package dev.millrace.balancer;
 
+import dev.millrace.model.task.Directive;
+
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.balancer.JobAdmission.Admitted;
 import dev.millrace.balancer.plan.PieceCutter;
@@ -161,7 +163,7 @@ final class LiveJobs implements AutoCloseable {
       case Directive.Cancel cancel -> worker.cancel(cancel.attempt());
       case Directive.Discard discard -> worker.discard(List.of(discard.attempt()));
       case Directive.Release release -> worker.release(release.attempts());
-      case Directive.Forget forget -> worker.endJob(forget.job());
+      case Directive.EndJob end -> worker.endJob(end.job());
     }
   }
 

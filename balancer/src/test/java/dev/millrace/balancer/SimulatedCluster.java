@@ -1,5 +1,7 @@
 package dev.millrace.balancer;
 
+import dev.millrace.model.task.Directive;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.balancer.JobAdmission.Admitted;

@@ -1,5 +1,7 @@
 package dev.millrace.balancer;
 
+import dev.millrace.model.task.Directive;
+
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
@@ -132,8 +134,8 @@ final class SimulatedWorker {
             .ifPresent(freed::add);
       }
       case Directive.Release release -> release.attempts().forEach(kept::remove);
-      case Directive.Forget forget ->
-          kept.values().removeIf(held -> held.job().equals(forget.job()));
+      case Directive.EndJob end ->
+          kept.values().removeIf(held -> held.job().equals(end.job()));
     }
   }
 

@@ -35,7 +35,7 @@ import dev.millrace.testkit.WorkerNews.Lost;
 import dev.millrace.testkit.WorkerNews.Suspected;
 import dev.millrace.wire.catalog.CallCodec;
 import dev.millrace.wire.message.Message;
-import dev.millrace.wire.task.Directive;
+import dev.millrace.model.task.Directive;
 import dev.millrace.wire.task.Encoding;
 import dev.millrace.wire.task.TaskEnvelope;
 import dev.millrace.wire.task.WorkerEvent;
@@ -228,7 +228,7 @@ assertThat(worker.finish(SECOND, 0)).isEqualTo(news.next(TaskReport.class));
 
     network.members().put(MEMBER);
     assertThat(news.next(Worker.class).held()).isEmpty();
-    expect(new Directive.Discard(NODE, List.of(FIRST.attempt())), new Directive.Release(NODE, List.of(SECOND.attempt())), new Directive.EndJob(NODE, JOB));
+    expect(new Directive.Discard(NODE, FIRST.attempt()), new Directive.Release(NODE, List.of(SECOND.attempt())), new Directive.EndJob(NODE, JOB));
   }
 
   @Test
@@ -237,7 +237,7 @@ assertThat(worker.finish(SECOND, 0)).isEqualTo(news.next(TaskReport.class));
     start(SECOND);
     assertThat(worker.finish(FIRST, 0)).isEqualTo(news.next(TaskReport.class));
     remote.endJob(JOB);
-    expect(new Directive.Discard(NODE, List.of(SECOND.attempt())), new Directive.EndJob(NODE, JOB));
+    expect(new Directive.Discard(NODE, SECOND.attempt()), new Directive.EndJob(NODE, JOB));
   }
 
   @Test

@@ -16,7 +16,7 @@ import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.Worker;
-import dev.millrace.wire.task.Directive;
+import dev.millrace.model.task.Directive;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -86,7 +86,7 @@ final class ScriptedWorker implements Worker {
 
   @Override
   public void discard(List<AttemptId> attempts) {
-    calls.add(new Directive.Discard(offer.node(), attempts));
+    attempts.forEach(attempt -> calls.add(new Directive.Discard(offer.node(), attempt)));
   }
 
   @Override

@@ -18,7 +18,7 @@ import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
 import dev.millrace.wire.message.Header;
-import dev.millrace.wire.task.Directive;
+import dev.millrace.model.task.Directive;
 import dev.millrace.wire.task.Encoding;
 import dev.millrace.wire.task.TaskEnvelope;
 import dev.millrace.wire.task.WorkerEvent;
@@ -59,7 +59,7 @@ final class TaskEnvelopeTest {
               new Directive.Start(NODE, ORDER),
               new Directive.Cancel(NODE, ATTEMPT),
               new Directive.Release(NODE, List.of(ATTEMPT)),
-              new Directive.Discard(NODE, List.of(ATTEMPT)),
+              new Directive.Discard(NODE, ATTEMPT),
               new Directive.EndJob(NODE, SampleTasks.JOB)));
 
   private static final WorkerStatus STATUS =

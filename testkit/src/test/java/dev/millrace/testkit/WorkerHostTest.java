@@ -13,7 +13,7 @@ import dev.millrace.net.task.WorkerHost;
 import dev.millrace.wire.message.Header;
 import dev.millrace.wire.message.Message;
 import dev.millrace.wire.proto.TaskProto;
-import dev.millrace.wire.task.Directive;
+import dev.millrace.model.task.Directive;
 import dev.millrace.wire.task.Encoding;
 import dev.millrace.wire.task.TaskEnvelope;
 import dev.millrace.wire.task.WorkerRequest;

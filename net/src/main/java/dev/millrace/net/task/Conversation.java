@@ -8,7 +8,7 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.JobProgram;
 import dev.millrace.model.task.TaskOrder;
-import dev.millrace.wire.task.Directive;
+import dev.millrace.model.task.Directive;
 import dev.millrace.wire.task.WorkerEvent;
 import dev.millrace.wire.task.WorkerRequest;
 import dev.millrace.wire.task.WorkerStatus;

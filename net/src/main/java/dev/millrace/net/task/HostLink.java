@@ -16,7 +16,7 @@ import dev.millrace.model.task.TaskReport;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.JobKeys;
 import dev.millrace.net.Registration;
-import dev.millrace.wire.task.Directive;
+import dev.millrace.model.task.Directive;
 import dev.millrace.wire.task.WorkerEvent;
 import dev.millrace.wire.task.WorkerRequest;
 import dev.millrace.wire.task.WorkerStatus;
@@ -205,7 +205,7 @@ final class HostLink implements Registration {
         mailbox.add(
             objection.get().code() == ErrorCode.ACCESS_DENIED
                 ? new Directive.Release(result.worker(), List.of(attempt))
-                : new Directive.Discard(result.worker(), List.of(attempt)));
+                : new Directive.Discard(result.worker(), attempt));
         fail(result.worker(), attempt, objection.get());
       } else {
         host.report(result.worker(), result.report());

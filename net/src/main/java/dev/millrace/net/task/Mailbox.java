@@ -1,7 +1,7 @@
 package dev.millrace.net.task;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.millrace.wire.task.Directive;
+import dev.millrace.model.task.Directive;
 import dev.millrace.wire.task.WorkerEvent;
 import dev.millrace.wire.task.WorkerRequest;
 import dev.millrace.wire.task.WorkerStatus;

@@ -17,7 +17,7 @@ import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.Worker;
-import dev.millrace.wire.task.Directive;
+import dev.millrace.model.task.Directive;
 import dev.millrace.wire.task.ProgramCodecs;
 import dev.millrace.wire.task.WorkerCalls;
 import java.util.HashMap;
@@ -146,10 +146,8 @@ final class RemoteWorker implements Worker {
     for (AttemptId attempt : attempts) {
       kept.remove(attempt);
       markCancelled(attempt);
-    }
-    if (!attempts.isEmpty()) {
-      host.accept(new Directive.Discard(node, attempts));
-    }
+host.accept(new Directive.Discard(node, attempt));
+}
   }
 
   @Override

@@ -18,7 +18,7 @@ import dev.millrace.net.peer.Procedures;
 import dev.millrace.wire.message.Message;
 import dev.millrace.wire.message.MessageType;
 import dev.millrace.wire.peer.Service;
-import dev.millrace.wire.task.Directive;
+import dev.millrace.model.task.Directive;
 import dev.millrace.wire.task.Encoding;
 import dev.millrace.wire.task.ProgramCodecs;
 import dev.millrace.wire.task.TaskEnvelope;
@@ -222,7 +222,7 @@ public final class WorkerHost implements Registration {
       case Directive.Cancel cancel -> worker.cancel(cancel.attempt());
       case Directive.Release release -> worker.release(release.attempts());
       case Directive.Discard discard ->
-          discard.attempts().forEach(attempt -> discard(current, worker, attempt));
+          discard(current, worker, discard.attempt());
       case Directive.EndJob end -> worker.endJob(end.job());
     }
   }

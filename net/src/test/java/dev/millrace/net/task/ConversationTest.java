@@ -10,7 +10,7 @@ import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.WorkerOffer;
-import dev.millrace.wire.task.Directive;
+import dev.millrace.model.task.Directive;
 import dev.millrace.wire.task.WorkerEvent;
 import dev.millrace.wire.task.WorkerRequest;
 import dev.millrace.wire.task.WorkerStatus;

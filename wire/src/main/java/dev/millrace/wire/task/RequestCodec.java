@@ -1,5 +1,7 @@
 package dev.millrace.wire.task;
 
+import dev.millrace.model.task.Directive;
+
 import com.google.protobuf.ByteString;
 import dev.millrace.base.Check;
 import dev.millrace.model.JobId;
@@ -65,7 +67,7 @@ final class RequestCodec {
       case Directive.Start start -> message.setStart(write(start.order()));
       case Directive.Cancel cancel -> message.setCancel(write(cancel.attempt()));
       case Directive.Release release -> message.setRelease(write(release.attempts()));
-      case Directive.Discard discard -> message.setDiscard(write(discard.attempts()));
+      case Directive.Discard discard -> message.setDiscard(write(discard.attempt()));
       case Directive.EndJob end -> message.setEndJob(NounCodec.write(end.job().value()));
     };
   }

@@ -1,9 +1,7 @@
-package dev.millrace.wire.task;
+package dev.millrace.model.task;
 
 import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
-import dev.millrace.model.task.AttemptId;
-import dev.millrace.model.task.TaskOrder;
 import java.util.List;
 
 /// What a balancer wants of one worker. There is one kind for each method of the worker's port that
@@ -21,11 +19,7 @@ public sealed interface Directive {
     }
   }
 
-  record Discard(NodeId worker, List<AttemptId> attempts) implements Directive {
-    public Discard {
-      attempts = List.copyOf(attempts);
-    }
-  }
+  record Discard(NodeId worker, AttemptId attempt) implements Directive {}
 
   record EndJob(NodeId worker, JobId job) implements Directive {}
 }
