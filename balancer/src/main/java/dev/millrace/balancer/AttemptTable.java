@@ -1,12 +1,11 @@
 package dev.millrace.balancer;
 
-import dev.millrace.model.task.Directive;
-
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.TaskAttempt.Outcome;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;

@@ -1,10 +1,9 @@
 package dev.millrace.balancer;
 
-import dev.millrace.model.task.Directive;
-
 import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.program.Piece;

@@ -1,7 +1,5 @@
 package dev.millrace.balancer;
 
-import dev.millrace.model.task.Directive;
-
 import dev.millrace.balancer.JobAdmission.Admitted;
 import dev.millrace.balancer.TaskPlacement.Choice;
 import dev.millrace.balancer.plan.LearnedCosts;
@@ -12,6 +10,7 @@ import dev.millrace.model.JobProgress;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Program;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskReport;

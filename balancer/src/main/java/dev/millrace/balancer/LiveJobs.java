@@ -1,7 +1,5 @@
 package dev.millrace.balancer;
 
-import dev.millrace.model.task.Directive;
-
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.balancer.JobAdmission.Admitted;
 import dev.millrace.balancer.plan.PieceCutter;
@@ -17,6 +15,7 @@ import dev.millrace.model.JobSpread;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;

@@ -1,7 +1,5 @@
 package dev.millrace.balancer;
 
-import dev.millrace.model.task.Directive;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.balancer.JobAdmission.Admitted;
@@ -33,6 +31,7 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.cluster.Equipment;
+import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.plugin.Split;

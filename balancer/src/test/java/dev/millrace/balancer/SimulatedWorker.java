@@ -1,7 +1,5 @@
 package dev.millrace.balancer;
 
-import dev.millrace.model.task.Directive;
-
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
@@ -12,6 +10,7 @@ import dev.millrace.model.Manifest;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
@@ -134,8 +133,7 @@ final class SimulatedWorker {
             .ifPresent(freed::add);
       }
       case Directive.Release release -> release.attempts().forEach(kept::remove);
-      case Directive.EndJob end ->
-          kept.values().removeIf(held -> held.job().equals(end.job()));
+      case Directive.EndJob end -> kept.values().removeIf(held -> held.job().equals(end.job()));
     }
   }
 

@@ -21,6 +21,7 @@ import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.Standing;
 import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
@@ -35,7 +36,6 @@ import dev.millrace.testkit.WorkerNews.Lost;
 import dev.millrace.testkit.WorkerNews.Suspected;
 import dev.millrace.wire.catalog.CallCodec;
 import dev.millrace.wire.message.Message;
-import dev.millrace.model.task.Directive;
 import dev.millrace.wire.task.Encoding;
 import dev.millrace.wire.task.TaskEnvelope;
 import dev.millrace.wire.task.WorkerEvent;
@@ -195,16 +195,19 @@ final class RemoteWorkersTest {
     workers.close();
 
     CountDownLatch verified = new CountDownLatch(1);
-JobKeys slow = new WorkerNetwork.OpenKeys() {
-@Override
-public void verify(JobId job, TaskResult result) { Waits.uninterrupted(verified::await); }
-};
-WorkerNews next = WorkerNews.of(network.balancer(EPOCH + 1, slow));
-Worker adopted = next.next(Worker.class);
-assertThat(adopted.held()).hasSameSizeAs(held).allMatch(one -> one.result().isEmpty());
-verified.countDown();
-held.stream().skip(1).forEach(_ -> next.next(TaskReport.Finished.class));
-assertThat(adopted.held()).containsExactlyInAnyOrderElementsOf(held);
+    JobKeys slow =
+        new WorkerNetwork.OpenKeys() {
+          @Override
+          public void verify(JobId job, TaskResult result) {
+            Waits.uninterrupted(verified::await);
+          }
+        };
+    WorkerNews next = WorkerNews.of(network.balancer(EPOCH + 1, slow));
+    Worker adopted = next.next(Worker.class);
+    assertThat(adopted.held()).hasSameSizeAs(held).allMatch(one -> one.result().isEmpty());
+    verified.countDown();
+    held.stream().skip(1).forEach(_ -> next.next(TaskReport.Finished.class));
+    assertThat(adopted.held()).containsExactlyInAnyOrderElementsOf(held);
     assertThat(worker.finish(FIRST, 0)).isEqualTo(next.next(TaskReport.class));
     adopted.discard(List.of(SECOND.attempt()));
     expect(
@@ -214,8 +217,8 @@ assertThat(adopted.held()).containsExactlyInAnyOrderElementsOf(held);
 
   @Test
   void aWorkerThatReturnsDiscardsWhatItDidMeanwhile() throws InterruptedException {
-start(SECOND);
-assertThat(worker.finish(SECOND, 0)).isEqualTo(news.next(TaskReport.class));
+    start(SECOND);
+    assertThat(worker.finish(SECOND, 0)).isEqualTo(news.next(TaskReport.class));
     start(FIRST);
     network.members().put(MEMBER.with(Liveness.SUSPECT));
     assertThat(news.next(Suspected.class)).isEqualTo(new Suspected(NODE, true));
@@ -228,7 +231,10 @@ assertThat(worker.finish(SECOND, 0)).isEqualTo(news.next(TaskReport.class));
 
     network.members().put(MEMBER);
     assertThat(news.next(Worker.class).held()).isEmpty();
-    expect(new Directive.Discard(NODE, FIRST.attempt()), new Directive.Release(NODE, List.of(SECOND.attempt())), new Directive.EndJob(NODE, JOB));
+    expect(
+        new Directive.Discard(NODE, FIRST.attempt()),
+        new Directive.Release(NODE, List.of(SECOND.attempt())),
+        new Directive.EndJob(NODE, JOB));
   }
 
   @Test
@@ -295,7 +301,7 @@ assertThat(worker.finish(SECOND, 0)).isEqualTo(news.next(TaskReport.class));
     workers.close();
     worker.held = List.of(HeldAttempt.of(FIRST, Optional.of(SampleTasks.result(NODE, 0))));
     CountDownLatch watched = new CountDownLatch(1);
-Bytes sealed = SampleTasks.bytes(33);
+    Bytes sealed = SampleTasks.bytes(33);
     RemoteWorkers strict =
         network.balancer(
             EPOCH + 1,
@@ -311,15 +317,15 @@ Bytes sealed = SampleTasks.bytes(33);
               @Override
               public void verify(JobId job, TaskResult result) {
                 Waits.uninterrupted(watched::await);
-throw failure(ErrorCode.ACCESS_DENIED);
+                throw failure(ErrorCode.ACCESS_DENIED);
               }
             });
     WorkerNews next = WorkerNews.of(strict);
     Worker doubted = next.next(Worker.class);
     watched.countDown();
-assertThat(next.next(TaskReport.Failed.class).attempt()).isEqualTo(FIRST.attempt());
-expect(new Directive.Release(NODE, List.of(FIRST.attempt())));
-assertThat(doubted.held()).isEmpty();
+    assertThat(next.next(TaskReport.Failed.class).attempt()).isEqualTo(FIRST.attempt());
+    expect(new Directive.Release(NODE, List.of(FIRST.attempt())));
+    assertThat(doubted.held()).isEmpty();
     TaskOrder order = order(EPOCH + 1, 2);
     doubted.start(order(EPOCH + 1, 1));
     doubted.start(order);

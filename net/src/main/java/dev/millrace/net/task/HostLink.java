@@ -10,22 +10,18 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.task.AttemptId;
-import dev.millrace.model.task.HeldAttempt;
+import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.JobKeys;
 import dev.millrace.net.Registration;
-import dev.millrace.model.task.Directive;
-import dev.millrace.wire.task.WorkerEvent;
 import dev.millrace.wire.task.WorkerRequest;
 import dev.millrace.wire.task.WorkerStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -186,15 +182,12 @@ final class HostLink implements Registration {
 
   private WorkerStatus exchange(WorkerRequest request, Duration within) {
     WorkerStatus status = shared.carrier().exchange(member, request, within);
-    
-    for (RemoteHost.Unverified result :
-        host.answered(request, status)) {
+
+    for (RemoteHost.Unverified result : host.answered(request, status)) {
       start(() -> deliver(result));
     }
     return status;
   }
-
-  
 
   private void deliver(RemoteHost.Unverified result) {
     AttemptId attempt = result.report().attempt();

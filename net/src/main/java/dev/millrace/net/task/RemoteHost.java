@@ -5,6 +5,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.TaskResult;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Standing;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,8 +106,7 @@ final class RemoteHost {
   ///
   /// @return the results that name chunks. They are to be verified, and then passed to [#report]
   /// @throws MillraceException BAD_INPUT
-  synchronized List<Unverified> answered(
-      WorkerRequest request, WorkerStatus status) {
+  synchronized List<Unverified> answered(WorkerRequest request, WorkerStatus status) {
     if (!mailbox.owns(request)) {
       return List.of();
     }
@@ -115,11 +114,12 @@ final class RemoteHost {
     for (WorkerEvent event : mailbox.hear(status)) {
       switch (event) {
         case WorkerEvent.Held(_, HeldAttempt held) -> {
-          if (inventory.size() < INVENTORY ) {
+          if (inventory.size() < INVENTORY) {
             inventory.add(held);
           }
         }
-        case WorkerEvent.Offered(WorkerOffer offer) -> offered(offer, takeInventory(offer.node(), unverified));
+        case WorkerEvent.Offered(WorkerOffer offer) ->
+            offered(offer, takeInventory(offer.node(), unverified));
         case WorkerEvent.Reported reported ->
             unverified(reported)
                 .ifPresentOrElse(
@@ -153,7 +153,9 @@ final class RemoteHost {
     List<HeldAttempt> taken = new ArrayList<>();
     for (HeldAttempt held : inventory) {
       Optional<TaskResult> doubted = held.result().filter(RemoteHost::namesChunks);
-      doubted.ifPresent(result -> unverified.add(new Unverified(worker, held.job(), new TaskReport.Finished(held.attempt(), result))));
+      doubted.ifPresent(result ->
+          unverified.add(
+              new Unverified(worker, held.job(), new TaskReport.Finished(held.attempt(), result))));
       taken.add(doubted.isPresent() ? held.with(Optional.empty()) : held);
     }
     inventory.clear();

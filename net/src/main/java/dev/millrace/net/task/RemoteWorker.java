@@ -11,13 +11,13 @@ import dev.millrace.model.ProgramShape;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.Worker;
-import dev.millrace.model.task.Directive;
 import dev.millrace.wire.task.ProgramCodecs;
 import dev.millrace.wire.task.WorkerCalls;
 import java.util.HashMap;
@@ -138,7 +138,9 @@ final class RemoteWorker implements Worker {
   @Override
   public synchronized void release(List<AttemptId> attempts) {
     attempts.forEach(kept::remove);
-    if (!attempts.isEmpty()) {host.accept(new Directive.Release(node, attempts));}
+    if (!attempts.isEmpty()) {
+      host.accept(new Directive.Release(node, attempts));
+    }
   }
 
   @Override
@@ -146,8 +148,8 @@ final class RemoteWorker implements Worker {
     for (AttemptId attempt : attempts) {
       kept.remove(attempt);
       markCancelled(attempt);
-host.accept(new Directive.Discard(node, attempt));
-}
+      host.accept(new Directive.Discard(node, attempt));
+    }
   }
 
   @Override

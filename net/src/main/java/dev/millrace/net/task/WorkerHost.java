@@ -9,6 +9,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.ProgramShape;
 import dev.millrace.model.task.Acknowledgement;
 import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
 import dev.millrace.model.task.WorkerOffer;
@@ -18,7 +19,6 @@ import dev.millrace.net.peer.Procedures;
 import dev.millrace.wire.message.Message;
 import dev.millrace.wire.message.MessageType;
 import dev.millrace.wire.peer.Service;
-import dev.millrace.model.task.Directive;
 import dev.millrace.wire.task.Encoding;
 import dev.millrace.wire.task.ProgramCodecs;
 import dev.millrace.wire.task.TaskEnvelope;
@@ -221,8 +221,7 @@ public final class WorkerHost implements Registration {
       case Directive.Start start -> start(current, worker, start);
       case Directive.Cancel cancel -> worker.cancel(cancel.attempt());
       case Directive.Release release -> worker.release(release.attempts());
-      case Directive.Discard discard ->
-          discard(current, worker, discard.attempt());
+      case Directive.Discard discard -> discard(current, worker, discard.attempt());
       case Directive.EndJob end -> worker.endJob(end.job());
     }
   }

@@ -1,7 +1,5 @@
 package dev.millrace.wire.task;
 
-import dev.millrace.model.task.Directive;
-
 import com.google.protobuf.ByteString;
 import dev.millrace.base.Check;
 import dev.millrace.model.JobId;
@@ -11,6 +9,7 @@ import dev.millrace.model.Sha256;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.WriteOrder;
 import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.JobProgram;
 import dev.millrace.model.task.ReductionInput;

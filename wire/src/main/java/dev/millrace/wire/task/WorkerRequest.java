@@ -1,8 +1,7 @@
 package dev.millrace.wire.task;
 
-import dev.millrace.model.task.Directive;
-
 import dev.millrace.base.Check;
+import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.JobProgram;
 import java.util.List;
 import java.util.Optional;
