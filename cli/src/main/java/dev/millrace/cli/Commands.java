@@ -39,6 +39,7 @@ final class Commands {
           new Summary("up", "", "Run the node until stopped"),
           new Summary("nodes", "", "List nodes, their disks and damage"),
           new Summary("health", "", "Show what is lost or at risk, and what to do"),
+          new Summary("clients", "[add|revoke …]", "List or change the keys of ZeroMQ programs"),
           new Summary(
               "token", "[ls|revoke ID]", "Make a token with which a node joins the cluster"),
           new Summary("masters", "[add|remove NODE]", "List or change the masters of the cluster"),
@@ -98,6 +99,7 @@ final class Commands {
       case "up" -> new UpCommand();
       case "nodes" -> new NodesCommand();
       case "health" -> new HealthCommand();
+      case "clients" -> new ClientsCommand();
       case "token" -> new TokenCommand();
       case "masters" -> new MastersCommand();
       case "drain" -> new DrainCommand();

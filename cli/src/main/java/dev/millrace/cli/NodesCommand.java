@@ -8,6 +8,7 @@ import dev.millrace.cli.show.Table;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.NodeStatus;
 import java.util.List;
 
 /// Lists nodes.
@@ -26,10 +27,11 @@ final class NodesCommand implements Command {
   private static void ofCluster(ClusterStatus status, Session session) {
     if (session.json()) {
       try (JsonOut out = JsonOut.array(session.out())) {
-        status
-            .nodes()
-            .forEach(
-                node -> out.element(ClusterShapes.node(node, status.leads(node.member().id()))));
+        for (NodeStatus node : status.nodes()) {
+          out.element(ClusterShapes.node(node, status.leads(node.member().id())));
+          node.foreignWorkers()
+              .forEach(worker -> out.element(ClusterShapes.foreign(worker, node.member())));
+        }
       }
       return;
     }

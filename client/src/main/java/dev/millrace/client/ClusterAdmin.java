@@ -5,7 +5,10 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.BalancerStatus;
+import dev.millrace.model.cluster.ClientKey;
+import dev.millrace.model.cluster.ClientRight;
 import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.IssuedKey;
 import dev.millrace.model.cluster.MonitorStatus;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.TokenInfo;
@@ -30,6 +33,17 @@ public interface ClusterAdmin {
   List<TokenInfo> tokens();
 
   void revokeToken(String id);
+
+  /// Makes a key with which programs connect to gateways by ZeroMQ. Its secret can't be asked for
+  /// again.
+  IssuedKey issueClientKey(String name, Set<ClientRight> rights);
+
+  List<ClientKey> clientKeys();
+
+  /// Makes a key useless, also on the connections that it has.
+  ///
+  /// @param id whole or brief
+  void revokeClientKey(String id);
 
   /// Gives nodes the role of a master. They get their seats one after the other, which [#status]
   /// shows. PRECONDITION_FAILED, and no change, when one of them is lost or leaving.

@@ -7,7 +7,10 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.BalancerStatus;
+import dev.millrace.model.cluster.ClientKey;
+import dev.millrace.model.cluster.ClientRight;
 import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.IssuedKey;
 import dev.millrace.model.cluster.MonitorStatus;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.TokenInfo;
@@ -42,6 +45,21 @@ public final class NoCluster implements ClusterAdmin {
 
   @Override
   public void revokeToken(String id) {
+    throw refusal();
+  }
+
+  @Override
+  public IssuedKey issueClientKey(String name, Set<ClientRight> rights) {
+    throw refusal();
+  }
+
+  @Override
+  public List<ClientKey> clientKeys() {
+    throw refusal();
+  }
+
+  @Override
+  public void revokeClientKey(String id) {
     throw refusal();
   }
 

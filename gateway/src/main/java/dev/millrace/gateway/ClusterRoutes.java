@@ -2,6 +2,7 @@ package dev.millrace.gateway;
 
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.api.ApiNames;
+import dev.millrace.client.api.ClientJson;
 import dev.millrace.client.api.ClusterJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.ListJson;
@@ -12,6 +13,7 @@ import dev.millrace.http.Response;
 import dev.millrace.http.Route;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.cluster.ClientRight;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,9 @@ final class ClusterRoutes {
         Route.of("GET", ROOT + "/tokens", this::tokens),
         Route.of("POST", ROOT + "/tokens", this::createToken),
         Route.of("DELETE", ROOT + "/tokens", this::revokeToken, "id"),
+        Route.of("GET", ROOT + "/clients", this::clientKeys),
+        Route.of("POST", ROOT + "/clients", this::issueClientKey),
+        Route.of("DELETE", ROOT + "/clients", this::revokeClientKey, "id"),
         Route.of("POST", ROOT + "/masters", this::addMasters),
         Route.of("DELETE", ROOT + "/masters/{node}", this::removeMaster),
         Route.of("POST", ROOT + "/nodes/{node}/drain", this::drain),
@@ -89,6 +94,22 @@ final class ClusterRoutes {
 
   private void revokeToken(Exchange exchange, Map<String, String> path) {
     cluster.revokeToken(exchange.query().required("id"));
+    exchange.respond(Response.empty());
+  }
+
+  private void clientKeys(Exchange exchange, Map<String, String> path) {
+    Json.respond(
+        exchange, new JsonObject().withObjects("clients", cluster.clientKeys(), ClientJson::of));
+  }
+
+  private void issueClientKey(Exchange exchange, Map<String, String> path) {
+    JsonObject body = body(exchange, "name", "rights");
+    Set<ClientRight> rights = ClientRight.parseAll(body.texts("rights"));
+    Json.respond(exchange, ClientJson.of(cluster.issueClientKey(body.text("name"), rights)));
+  }
+
+  private void revokeClientKey(Exchange exchange, Map<String, String> path) {
+    cluster.revokeClientKey(exchange.query().required("id"));
     exchange.respond(Response.empty());
   }
 

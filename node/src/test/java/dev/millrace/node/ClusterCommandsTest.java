@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Clock;
+import dev.millrace.base.Id128;
 import dev.millrace.cli.CommandLine;
 import dev.millrace.cli.Terminal;
 import dev.millrace.client.Millrace;
@@ -15,8 +16,10 @@ import dev.millrace.gateway.ApiConfig;
 import dev.millrace.gateway.ApiServer;
 import dev.millrace.gateway.PeerApi;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.cluster.ClientUsage;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Redundancy;
 import dev.millrace.model.cluster.Role;
@@ -169,6 +172,32 @@ final class ClusterCommandsTest {
 
     nodes.getFirst().port().close();
     assertThat(run(0, "token ls")).hasLineCount(1);
+  }
+
+  @Test
+  void clientKeysAreIssuedListedAndRevoked() {
+    assertThat(run(0, "clients add camera --rights write,read"))
+        .isEqualToIgnoringWhitespace(
+            """
+            {"id": "000000000000000000000000000000c1", "publicKey": "public", "secretKey": "secret",
+             "gateways": [{"address": "tcp://a:1", "publicKey": "gateway"}]}
+            """);
+    assertThat(run(1, "clients add camera --rights all")).contains("no such right");
+    assertThat(run(0, "clients")).containsPattern("000000c1 +camera +read,write");
+    assertThat(run(0, "clients --json")).containsIgnoringWhitespaces("\"name\":\"camera\"");
+    run(0, "clients revoke 000000c1");
+    assertThat(run(0, "clients")).hasLineCount(1);
+  }
+
+  @Test
+  void nodesShowsForeignWorkersWithTheirGateway() {
+    var worker = new ClientUsage.Foreign(new NodeId(new Id128(0, 0xf1)), "upper", 2, true);
+    duties.clients = new ClientUsage(List.of(worker), 5);
+    assertThat(run(0, "nodes"))
+        .containsPattern("000000f1 +open +worker,foreign +- +via 00000003 +- +- +1 +- +upper 2");
+    assertThat(run(0, "nodes --json"))
+        .containsIgnoringWhitespaces(
+            "\"roles\":[\"worker\",\"foreign\"]", "\"program\":\"upper\"", "\"client_refusals\":5");
   }
 
   @Test

@@ -1,10 +1,11 @@
 package dev.millrace.node;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cluster.Copies;
-import dev.millrace.cluster.JoinTokens;
+import dev.millrace.cluster.Credentials;
 import dev.millrace.cluster.Roster;
 import dev.millrace.model.DiskId;
 import dev.millrace.model.DiskInfo;
@@ -12,7 +13,11 @@ import dev.millrace.model.Endpoint;
 import dev.millrace.model.Master;
 import dev.millrace.model.MasterId;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClientKey;
+import dev.millrace.model.cluster.ClientRight;
+import dev.millrace.model.cluster.ClientUsage;
 import dev.millrace.model.cluster.Equipment;
+import dev.millrace.model.cluster.IssuedKey;
 import dev.millrace.model.cluster.MasterStatus;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.NodeStatus;
@@ -42,6 +47,7 @@ final class ScriptedLeader implements Roster, Voters, Copies {
       new Redundancy(7, 0, 0, 0, false, 1, new Redundancy.Repairing(0, 0, 0, Duration.ZERO));
   volatile Runnable duringRemoval = () -> {};
 
+  volatile ClientUsage clients = ClientUsage.NONE;
   private final MemoryCluster members;
   private final ClusterView view;
   private volatile int format = 6;
@@ -56,7 +62,7 @@ final class ScriptedLeader implements Roster, Voters, Copies {
     var contact = new NodeStatus.Contact(Duration.ofMillis(200), true, Duration.ofMillis(2), 3);
     var disk = new DiskInfo(new DiskId(new Id128(1, 2)), "/disk", 8 << 20, 5 << 20, 1 << 20, true);
     var equipment = new Equipment(4, 1 << 30, Map.of("sort", "ab"), Map.of("network", false));
-    var usage = new NodeUsage(List.of(disk), 2, 4, 5, 2048, 6);
+    var usage = new NodeUsage(List.of(disk), 2, 4, 5, 2048, 6, clients);
     return view.map().members().stream()
         .sorted(Comparator.comparing(Member::id))
         .map(member ->
@@ -157,8 +163,27 @@ final class ScriptedLeader implements Roster, Voters, Copies {
   }
 
   /// Tokens that expire so long after 1970 as their life is.
-  static final class Tokens implements JoinTokens {
+  static final class Tokens implements Credentials {
+    private final List<ClientKey> keys = new CopyOnWriteArrayList<>();
     private final List<TokenInfo> tokens = new CopyOnWriteArrayList<>();
+
+    @Override
+    public IssuedKey issueClientKey(String name, Set<ClientRight> rights) {
+      NodeId id = new NodeId(new Id128(0, 0xc1));
+      keys.add(new ClientKey(id, name, rights, Bytes.EMPTY));
+      return new IssuedKey(
+          id, "public", "secret", List.of(new IssuedKey.Entrance("tcp://a:1", "gateway")));
+    }
+
+    @Override
+    public List<ClientKey> clientKeys() {
+      return keys;
+    }
+
+    @Override
+    public void revokeClientKey(String id) {
+      keys.removeIf(key -> key.id().brief().equals(id));
+    }
 
     @Override
     public String create(Set<Role> roles, int uses, Duration life) {

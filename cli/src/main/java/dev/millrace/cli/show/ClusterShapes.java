@@ -2,6 +2,9 @@ package dev.millrace.cli.show;
 
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.cluster.Addresses;
+import dev.millrace.model.cluster.ClientKey;
+import dev.millrace.model.cluster.ClientRight;
+import dev.millrace.model.cluster.ClientUsage;
 import dev.millrace.model.cluster.MasterStatus;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.NodeStatus;
@@ -82,6 +85,34 @@ public final class ClusterShapes {
     fields.put("memory_bytes", node.equipment().memoryBytes());
     fields.put("programs", new TreeMap<>(node.equipment().programs()));
     fields.put("sandbox", new TreeMap<>(node.equipment().sandbox()));
+    fields.put("client_refusals", usage.clients().refusals());
+    return fields;
+  }
+
+  /// A foreign worker, with the fields that scripts know from a member. Most have no value.
+  public static Map<String, @Nullable Object> foreign(ClientUsage.Foreign worker, Member gateway) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("id", worker.id().toString());
+    fields.put("roles", List.of("worker", "foreign"));
+    fields.put("state", gateway.state());
+    fields.put("gateway", gateway.id().toString());
+    fields.put("program", worker.program());
+    fields.put("version", Integer.toString(worker.version()));
+    fields.put("busy", worker.busy() ? 1 : 0);
+    fields.put("labels", Map.of());
+    fields.put("leader", false);
+    List.of("machine", "pid", "host", "control", "data", "api")
+        .forEach(name -> fields.put(name, null));
+    List.of("generation", "pulse_age_ms", "rtt_ms").forEach(name -> fields.put(name, 0));
+    putUsage(fields, NodeUsage.UNKNOWN);
+    return fields;
+  }
+
+  public static Map<String, Object> clientKey(ClientKey key) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("id", key.id().toString());
+    fields.put("name", key.name());
+    fields.put("rights", ClientRight.names(key.rights()));
     return fields;
   }
 

@@ -3,6 +3,7 @@ package dev.millrace.cli.show;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.model.Master;
 import dev.millrace.model.cluster.Addresses;
+import dev.millrace.model.cluster.ClientUsage;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.MasterStatus;
@@ -19,7 +20,7 @@ public final class ClusterText {
 
   private ClusterText() {}
 
-  /// One row for each node. A star marks the leading master.
+  /// One row for each node and for each foreign worker. A star marks the leading master.
   public static Table nodes(ClusterStatus status) {
     Table table =
         new Table(
@@ -42,6 +43,19 @@ public final class ClusterText {
           open ? Integer.toString(node.contact().busy()) : UNKNOWN,
           open && !node.contact().byPulse() ? "tcp" : age(node.contact().age()),
           node.version().isEmpty() ? UNKNOWN : node.version());
+      for (ClientUsage.Foreign worker : node.foreignWorkers()) {
+        table.row(
+            worker.id().brief(),
+            member.state(),
+            "worker,foreign",
+            UNKNOWN,
+            "via " + member.id().brief(),
+            UNKNOWN,
+            UNKNOWN,
+            worker.busy() ? 1 : 0,
+            UNKNOWN,
+            worker.program() + " " + worker.version());
+      }
     }
     return table;
   }

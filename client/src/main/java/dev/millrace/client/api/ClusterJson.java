@@ -7,6 +7,7 @@ import dev.millrace.model.Master;
 import dev.millrace.model.MasterId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Addresses;
+import dev.millrace.model.cluster.ClientUsage;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.cluster.Liveness;
@@ -61,6 +62,7 @@ public final class ClusterJson {
         .with("chunks", usage.chunks())
         .with("storedBytes", usage.storedBytes())
         .with("damagedChunks", usage.damagedChunks())
+        .with("clients", ClientJson.of(usage.clients()))
         .with("equipment", of(node.equipment()));
   }
 
@@ -106,7 +108,8 @@ public final class ClusterJson {
             json.number("volumes"),
             json.number("chunks"),
             json.number("storedBytes"),
-            json.number("damagedChunks")),
+            json.number("damagedChunks"),
+            json.has("clients") ? ClientJson.usage(json.object("clients")) : ClientUsage.NONE),
         equipment(json.object("equipment")));
   }
 

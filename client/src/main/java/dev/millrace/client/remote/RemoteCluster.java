@@ -2,6 +2,7 @@ package dev.millrace.client.remote;
 
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.api.ApiNames;
+import dev.millrace.client.api.ClientJson;
 import dev.millrace.client.api.ClusterJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.ListJson;
@@ -14,7 +15,10 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.BalancerStatus;
+import dev.millrace.model.cluster.ClientKey;
+import dev.millrace.model.cluster.ClientRight;
 import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.IssuedKey;
 import dev.millrace.model.cluster.MonitorStatus;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.TokenInfo;
@@ -55,6 +59,23 @@ final class RemoteCluster implements ClusterAdmin {
   @Override
   public void revokeToken(String id) {
     api.json(Call.of("DELETE", path("tokens").with("id", id)));
+  }
+
+  @Override
+  public IssuedKey issueClientKey(String name, Set<ClientRight> rights) {
+    JsonObject body =
+        new JsonObject().with("name", name).withTexts("rights", ClientRight.names(rights));
+    return ClientJson.issued(api.json(Call.of("POST", path("clients")), body));
+  }
+
+  @Override
+  public List<ClientKey> clientKeys() {
+    return api.json(Call.of("GET", path("clients"))).objects("clients", ClientJson::key);
+  }
+
+  @Override
+  public void revokeClientKey(String id) {
+    api.json(Call.of("DELETE", path("clients").with("id", id)));
   }
 
   @Override

@@ -4,16 +4,20 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import dev.millrace.cluster.JoinTokens;
+import dev.millrace.cluster.Credentials;
 import dev.millrace.cluster.KeyRegister;
 import dev.millrace.cluster.Roster;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.StoredRegistry;
+import dev.millrace.model.cluster.ClientKey;
+import dev.millrace.model.cluster.ClientRight;
 import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.IssuedKey;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.model.cluster.Problem;
@@ -27,6 +31,7 @@ import dev.millrace.net.member.Entropy;
 import dev.millrace.net.member.Membership;
 import dev.millrace.net.member.Reception;
 import dev.millrace.net.member.Registrar;
+import dev.millrace.net.messenger.CurvePair;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.member.Hello;
 import dev.millrace.wire.member.JoinToken;
@@ -35,6 +40,7 @@ import dev.millrace.wire.member.Registry;
 import dev.millrace.wire.member.SignedMap;
 import dev.millrace.wire.message.Beat;
 import dev.millrace.wire.seal.KeyMark;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -54,7 +60,7 @@ import org.slf4j.LoggerFactory;
 /// Each change reads the registry from the catalog, applies a pure rule to it, and writes it back
 /// if it still has that revision. The read is linearizable, so a leader that was replaced neither
 /// admits nor refuses a node.
-public final class NodeKeeper implements Roster, JoinTokens, KeyRegister, Registration {
+public final class NodeKeeper implements Roster, Credentials, KeyRegister, Registration {
   private static final Duration STEP = Duration.ofMillis(100);
   private static final Duration SETTLE_EVERY = Duration.ofSeconds(1);
   private static final int TOKEN_ID_DIGITS = 12;
@@ -266,6 +272,36 @@ public final class NodeKeeper implements Roster, JoinTokens, KeyRegister, Regist
   }
 
   @Override
+  public IssuedKey issueClientKey(String name, Set<ClientRight> rights) {
+    CurvePair pair = CurvePair.create();
+    ByteBuffer random = ByteBuffer.wrap(Entropy.secret().toArray());
+    NodeId id = new NodeId(new Id128(random.getLong(), random.getLong()));
+    ClientKey key = new ClientKey(id, name, rights, pair.publicKey());
+    change(old -> ClientKeyRules.add(old, key, format.getAsInt()));
+    LOG.info("event=client-key-issued id={} name={}", id, name);
+    return new IssuedKey(
+        id,
+        CurvePair.text(pair.publicKey()),
+        CurvePair.text(pair.secretKey()),
+        watch.map().with(Role.GATEWAY).stream()
+            .map(gateway ->
+                new IssuedKey.Entrance(
+                    "tcp://" + gateway.addresses().control(), CurvePair.text(gateway.curveKey())))
+            .toList());
+  }
+
+  @Override
+  public List<ClientKey> clientKeys() {
+    return change(UnaryOperator.identity()).clients();
+  }
+
+  @Override
+  public void revokeClientKey(String id) {
+    change(old -> ClientKeyRules.revoke(old, id));
+    LOG.info("event=client-key-revoked id={}", id);
+  }
+
+  @Override
   public KeyMark keyInUse() {
     return registry.masterKey();
   }
@@ -277,7 +313,7 @@ public final class NodeKeeper implements Roster, JoinTokens, KeyRegister, Regist
 
   @Override
   public void useKey(KeyMark key) {
-    change(old -> TokenRules.revokeAll(old).withMasterKey(key));
+    change(old -> TokenRules.revokeAll(old).withClients(List.of()).withMasterKey(key));
     LOG.info("event=master-key-recorded number={}", key.number());
   }
 

@@ -45,13 +45,14 @@ final class RosterRules {
         rows,
         registry.tokens(),
         keys.subList(Math.max(0, keys.size() - REMOVED_KEYS), keys.size()),
-        registry.masterKey());
+        registry.masterKey(),
+        registry.clients());
   }
 
   /// The first registry of a lineage: at birth, or after the catalog was restored or recovered.
   ///
-  /// Starts and revocations may have been lost with the end of the log. So there are no nonces and
-  /// no tokens in it.
+  /// Starts and revocations may have been lost with the end of the log. So there are no nonces, no
+  /// tokens and no client keys in it.
   ///
   /// @param members from the catalog or from the leader's map, whichever is newer
   static Registry beginLineage(
@@ -64,6 +65,7 @@ final class RosterRules {
     }
     List<Row> rows =
         members.stream().map(member -> new Row(member, Bytes.EMPTY, nowMillis)).toList();
-    return new Registry(lineage, secrets, rows, List.of(), rest.removedKeys(), old.masterKey());
+    return new Registry(
+        lineage, secrets, rows, List.of(), rest.removedKeys(), old.masterKey(), List.of());
   }
 }

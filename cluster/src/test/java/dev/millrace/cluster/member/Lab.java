@@ -26,6 +26,7 @@ import dev.millrace.net.peer.Procedures;
 import dev.millrace.testkit.FreePorts;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.TestKeys;
+import dev.millrace.wire.FeatureFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,7 +136,7 @@ final class Lab implements AutoCloseable {
     }
 
     MemberSettings settings() {
-      return new MemberSettings(home, id, HOST, addresses, labels, "1.2.3", 6);
+      return new MemberSettings(home, id, HOST, addresses, labels, "1.2.3", FeatureFormat.newest());
     }
 
     Enrollment.Joined join(String token) {
@@ -162,7 +163,7 @@ final class Lab implements AutoCloseable {
       keeper =
           new NodeKeeper(
               new FixedTerm(lineage, ++termCount, catalog, 0),
-              () -> 6,
+              FeatureFormat::newest,
               membership(),
               lostAfter,
               this);

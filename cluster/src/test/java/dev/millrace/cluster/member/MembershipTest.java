@@ -31,6 +31,7 @@ import dev.millrace.net.trust.Identity;
 import dev.millrace.net.trust.PeerTrust;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.TestKeys;
+import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.keys.TaskKeys;
 import dev.millrace.wire.member.Certificates;
 import dev.millrace.wire.member.Hello;
@@ -162,7 +163,7 @@ final class MembershipTest {
             NodeStatus::version,
             NodeStatus::format,
             status -> status.contact().busy())
-        .containsExactly(Lab.USAGE, Lab.EQUIPMENT, "1.2.3", 6, 3);
+        .containsExactly(Lab.USAGE, Lab.EQUIPMENT, "1.2.3", FeatureFormat.newest(), 3);
     assertThat(trusts(first, first.membership().root(), node)).isTrue();
     assertThat(trusts(first, first.membership().mastersAuthority(), node)).isFalse();
     assertThat(holdsSecrets(node)).isFalse();
@@ -392,7 +393,7 @@ final class MembershipTest {
         new Hello(
             Call.VERSION,
             Call.VERSION + 1,
-            6,
+            FeatureFormat.newest(),
             node.currentMillis(),
             keys.tlsPublic(),
             node.addresses,

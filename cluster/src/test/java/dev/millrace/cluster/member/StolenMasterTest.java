@@ -7,10 +7,13 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cluster.member.Lab.Node;
 import dev.millrace.model.cluster.Addresses;
+import dev.millrace.model.cluster.ClientRight;
+import dev.millrace.model.cluster.IssuedKey;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.member.Entropy;
 import dev.millrace.net.member.Membership;
+import dev.millrace.net.messenger.CurvePair;
 import dev.millrace.net.peer.DataLinks;
 import dev.millrace.net.peer.DataPort;
 import dev.millrace.net.trust.Authority;
@@ -29,6 +32,7 @@ import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +111,20 @@ final class StolenMasterTest {
         .membership()
         .mastersTrust()
         .checkClientTrusted(new OwnKey(credential).getCertificateChain("own"), "EC");
+  }
+
+  @Test
+  void aClientKeyOutlivesItsLeaderButNotTheMasterKey() {
+    IssuedKey issued = leader.keeper().issueClientKey("camera", Set.of(ClientRight.WRITE));
+    assertThat(leader.stop().start().lead().keeper().clientKeys())
+        .singleElement()
+        .satisfies(key -> {
+          assertThat(key.id()).isEqualTo(issued.id());
+          assertThat(key.rights()).containsExactly(ClientRight.WRITE);
+          assertThat(CurvePair.text(key.publicKey())).isEqualTo(issued.publicKey());
+        });
+    leader.keeper().useKey(new KeyMark(2, Entropy.secret()));
+    assertThat(leader.keeper().clientKeys()).isEmpty();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.millrace.model.cluster;
 
 import java.time.Duration;
+import java.util.List;
 
 /// What the leading master knows of a node now.
 ///
@@ -23,4 +24,9 @@ public record NodeStatus(
   /// @param roundTrip zero when not known
   /// @param busy requests and tasks that were under way at the node
   public record Contact(Duration age, boolean byPulse, Duration roundTrip, int busy) {}
+
+  /// The foreign workers that the cluster can reach through this node.
+  public List<ClientUsage.Foreign> foreignWorkers() {
+    return member.liveness() == Liveness.LOST ? List.of() : usage.clients().workers();
+  }
 }

@@ -11,4 +11,9 @@ public record CurvePair(Bytes publicKey, Bytes secretKey) {
         Bytes.copyOf(Curve.z85Decode(pair.publicKey)),
         Bytes.copyOf(Curve.z85Decode(pair.secretKey)));
   }
+
+  /// A key in Z85 (ZeroMQ RFC 32), as the libraries of other languages take it.
+  public static String text(Bytes key) {
+    return Curve.z85Encode(key.toArray());
+  }
 }

@@ -4,7 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.cluster.Copies;
-import dev.millrace.cluster.JoinTokens;
+import dev.millrace.cluster.Credentials;
 import dev.millrace.cluster.Roster;
 import dev.millrace.cluster.lease.BalancerDesk;
 import dev.millrace.cluster.lease.MonitorDesk;
@@ -15,7 +15,10 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.cluster.BalancerStatus;
+import dev.millrace.model.cluster.ClientKey;
+import dev.millrace.model.cluster.ClientRight;
 import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.IssuedKey;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.MonitorStatus;
@@ -43,7 +46,7 @@ public final class LeaderAdmin implements ClusterAdmin {
 
   private final Term term;
   private final Roster roster;
-  private final JoinTokens tokens;
+  private final Credentials tokens;
   private final Copies copies;
   private final Voters voters;
   private final MonitorDesk monitors;
@@ -58,7 +61,7 @@ public final class LeaderAdmin implements ClusterAdmin {
   public LeaderAdmin(
       Term term,
       Roster roster,
-      JoinTokens tokens,
+      Credentials tokens,
       Copies copies,
       Voters voters,
       Desks desks,
@@ -118,6 +121,21 @@ public final class LeaderAdmin implements ClusterAdmin {
   @Override
   public void revokeToken(String id) {
     tokens.revoke(id);
+  }
+
+  @Override
+  public IssuedKey issueClientKey(String name, Set<ClientRight> rights) {
+    return tokens.issueClientKey(name, rights);
+  }
+
+  @Override
+  public List<ClientKey> clientKeys() {
+    return tokens.clientKeys();
+  }
+
+  @Override
+  public void revokeClientKey(String id) {
+    tokens.revokeClientKey(id);
   }
 
   @Override

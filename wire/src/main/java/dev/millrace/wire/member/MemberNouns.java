@@ -6,6 +6,7 @@ import dev.millrace.model.DiskId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Addresses;
+import dev.millrace.model.cluster.ClientUsage;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.NodeUsage;
@@ -70,8 +71,17 @@ final class MemberNouns {
           .setHeadRoomBytes(disk.headRoomBytes())
           .setWritable(disk.writable());
     }
+    for (ClientUsage.Foreign worker : usage.clients().workers()) {
+      message
+          .addForeignWorkersBuilder()
+          .setId(NounCodec.write(worker.id().value()))
+          .setProgram(worker.program())
+          .setVersion(worker.version())
+          .setBusy(worker.busy());
+    }
     return message
         .setSlots(usage.slots())
+        .setClientRefusals(usage.clients().refusals())
         .setVolumes(usage.volumes())
         .setChunks(usage.chunks())
         .setStoredBytes(usage.storedBytes())
@@ -113,13 +123,23 @@ final class MemberNouns {
                     disk.getHeadRoomBytes(),
                     disk.getWritable()))
             .toList();
+    List<ClientUsage.Foreign> workers =
+        message.getForeignWorkersList().stream()
+            .map(worker ->
+                new ClientUsage.Foreign(
+                    new NodeId(NounCodec.read(worker.getId())),
+                    worker.getProgram(),
+                    worker.getVersion(),
+                    worker.getBusy()))
+            .toList();
     return new NodeUsage(
         disks,
         message.getSlots(),
         message.getVolumes(),
         message.getChunks(),
         message.getStoredBytes(),
-        message.getDamagedChunks());
+        message.getDamagedChunks(),
+        new ClientUsage(workers, message.getClientRefusals()));
   }
 
   static List<String> names(Set<Role> roles) {

@@ -2,6 +2,8 @@ package dev.millrace.wire.member;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClientKey;
+import dev.millrace.model.cluster.ClientRight;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.TokenInfo;
 import dev.millrace.wire.catalog.NounCodec;
@@ -24,7 +26,8 @@ public record Registry(
     List<Row> nodes,
     List<Ticket> tokens,
     List<Bytes> removedKeys,
-    KeyMark masterKey) {
+    KeyMark masterKey,
+    List<ClientKey> clients) {
   /// Reads no bytes as an empty registry.
   public static final Codec<Registry> CODEC =
       Codec.of(MemberProto.Registry.parser(), Registry::message, Registry::read);
@@ -46,6 +49,7 @@ public record Registry(
     nodes = List.copyOf(nodes);
     tokens = List.copyOf(tokens);
     removedKeys = List.copyOf(removedKeys);
+    clients = List.copyOf(clients);
   }
 
   public Optional<Row> row(NodeId node) {
@@ -61,15 +65,19 @@ public record Registry(
     List<Row> rows = new ArrayList<>(nodes);
     row(row.member().id())
         .ifPresentOrElse(old -> rows.set(rows.indexOf(old), row), () -> rows.add(row));
-    return new Registry(lineage, secrets, rows, tokens, removedKeys, masterKey);
+    return new Registry(lineage, secrets, rows, tokens, removedKeys, masterKey, clients);
   }
 
   public Registry withTokens(List<Ticket> other) {
-    return new Registry(lineage, secrets, nodes, other, removedKeys, masterKey);
+    return new Registry(lineage, secrets, nodes, other, removedKeys, masterKey, clients);
   }
 
   public Registry withMasterKey(KeyMark other) {
-    return new Registry(lineage, secrets, nodes, tokens, removedKeys, other);
+    return new Registry(lineage, secrets, nodes, tokens, removedKeys, other, clients);
+  }
+
+  public Registry withClients(List<ClientKey> other) {
+    return new Registry(lineage, secrets, nodes, tokens, removedKeys, masterKey, other);
   }
 
   private static MemberProto.KeyMark writeKey(KeyMark key) {
@@ -102,6 +110,14 @@ public record Registry(
           .setSecretHash(NounCodec.write(token.secretHash()))
           .setRevoked(token.revoked());
     }
+    for (ClientKey key : clients) {
+      message
+          .addClientsBuilder()
+          .setId(NounCodec.write(key.id().value()))
+          .setName(key.name())
+          .addAllRights(ClientRight.names(key.rights()))
+          .setPublicKey(NounCodec.write(key.publicKey()));
+    }
     return message
         .setLineage(lineage)
         .setMasterKey(writeKey(masterKey))
@@ -133,6 +149,14 @@ public record Registry(
                     token.getRevoked()))
             .toList(),
         MemberNouns.readAll(message.getRemovedKeysList()),
-        readKey(message.getMasterKey()));
+        readKey(message.getMasterKey()),
+        message.getClientsList().stream()
+            .map(key ->
+                new ClientKey(
+                    new NodeId(NounCodec.read(key.getId())),
+                    key.getName(),
+                    ClientRight.parseAll(key.getRightsList()),
+                    NounCodec.read(key.getPublicKey())))
+            .toList());
   }
 }

@@ -1,0 +1,54 @@
+package dev.millrace.cluster.member;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.cluster.ClientKey;
+import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.member.Registry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The life of client keys, as pure functions of the registry.
+final class ClientKeyRules {
+  static final int KEYS = 256;
+
+  private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,31}");
+
+  private ClientKeyRules() {}
+
+  /// @param format the feature format in force
+  static Registry add(Registry registry, ClientKey key, int format) {
+    if (format < FeatureFormat.JOBS) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "client key: the cluster uses the formats of an older version: run 'millrace upgrade finish' first");
+    } else if (!NAME.matcher(key.name()).matches()) {
+      throw invalid(
+          key.name(), "not a name: use up to 32 of a-z, 0-9 and '-', beginning with a letter");
+    } else if (key.rights().isEmpty()) {
+      throw invalid(key.name(), "it has no right: choose from read, write, work");
+    } else if (registry.clients().size() >= KEYS) {
+      throw new MillraceException(
+          ErrorCode.LIMIT_HIT,
+          "client key: there are " + KEYS + " already: revoke some with 'millrace clients revoke'");
+    }
+    return registry.withClients(
+        Stream.concat(registry.clients().stream(), Stream.of(key)).toList());
+  }
+
+  static Registry revoke(Registry registry, String id) {
+    List<ClientKey> keys = new ArrayList<>(registry.clients());
+    if (!keys.removeIf(key -> key.id().toString().equals(id) || key.id().brief().equals(id))) {
+      throw invalid(id, "no such key: copy its id from 'millrace clients'");
+    }
+    return registry.withClients(keys);
+  }
+
+  private static MillraceException invalid(String key, String why) {
+    return new MillraceException(
+        ErrorCode.INVALID_ARGUMENT, "client key '" + Text.printable(key) + "': " + why);
+  }
+}

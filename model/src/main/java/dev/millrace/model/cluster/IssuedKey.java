@@ -1,0 +1,22 @@
+package dev.millrace.model.cluster;
+
+import dev.millrace.model.NodeId;
+import java.util.List;
+
+/// All that a program needs to connect with a new [ClientKey]. Keys are written in Z85 (ZeroMQ RFC
+/// 32). The secret is not printed.
+public record IssuedKey(NodeId id, String publicKey, String secretKey, List<Entrance> gateways) {
+  /// The control port of a gateway.
+  ///
+  /// @param address `tcp://HOST:PORT`
+  public record Entrance(String address, String publicKey) {}
+
+  public IssuedKey {
+    gateways = List.copyOf(gateways);
+  }
+
+  @Override
+  public String toString() {
+    return "IssuedKey[" + id + "]";
+  }
+}
