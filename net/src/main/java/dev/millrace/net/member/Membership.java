@@ -13,6 +13,7 @@ import dev.millrace.model.cluster.NodeUsage;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.Periodic;
 import dev.millrace.net.Registration;
+import dev.millrace.net.messenger.Clients;
 import dev.millrace.net.messenger.Members;
 import dev.millrace.net.messenger.Messenger;
 import dev.millrace.net.messenger.Receiver;
@@ -262,6 +263,11 @@ public final class Membership implements ClusterView, AutoCloseable {
   public void keepConnected(List<Member> members) {
     // All members connect to a master by themselves.
     running().port().want(ControlPort.Purpose.TASKS, isMaster() ? List.of() : members);
+  }
+
+  /// Lets programs with client keys connect to the control port. UNAVAILABLE before [#start].
+  public void serve(Clients clients) {
+    running().port().messenger().serve(clients);
   }
 
   private Running running() {

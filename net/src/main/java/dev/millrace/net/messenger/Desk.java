@@ -11,6 +11,7 @@ import dev.millrace.wire.message.Message;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +21,10 @@ final class Desk {
   /// Requests of members in work at a time. With 64 KiB each they take 64 MiB at most.
   private static final int MEMBERS_REQUESTS = 1024;
 
-  /// The same of processes that are not members.
+  /// The same of clients: more than one for each connection, also while one uses all its credit.
+  private static final int CLIENTS_REQUESTS = 2 * Messenger.CREDIT;
+
+  /// The same of other processes.
   private static final int OTHERS_REQUESTS = 16;
 
   private static final Logger LOG = LoggerFactory.getLogger(Desk.class);
@@ -31,6 +35,7 @@ final class Desk {
   private final Inbox inbox;
   private final Map<Dropped, Long> dropped = new ConcurrentHashMap<>();
   private final Load members = new Load(MEMBERS_REQUESTS);
+  private final Load clients = new Load(CLIENTS_REQUESTS);
   private final Load others = new Load(OTHERS_REQUESTS);
 
   private static final class Load {
@@ -45,7 +50,12 @@ final class Desk {
   /// The other end of a connection.
   ///
   /// @param isMember otherwise only the key is proven
-  record Sender(Identity identity, boolean isMember) {}
+  /// @param visit answers, when it is a client
+  record Sender(Identity identity, boolean isMember, Clients.@Nullable Visit visit) {
+    Sender(Identity identity, boolean isMember) {
+      this(identity, isMember, null);
+    }
+  }
 
   Desk(NodeId self, Receiver receiver, Clock clock, Inbox inbox) {
     this.self = self;
@@ -62,6 +72,11 @@ final class Desk {
     return clock.nanoTime();
   }
 
+  /// Hands a task to the loop's thread, as [Inbox#put]. For other threads.
+  boolean inLoop(Runnable task) {
+    return inbox.put(task);
+  }
+
   void drop(Dropped reason) {
     dropped.merge(reason, 1L, Long::sum);
   }
@@ -72,7 +87,7 @@ final class Desk {
 
   /// Has a request answered by a thread of its own.
   void work(Line line, Sender from, Call call, Message request) {
-    Load load = from.isMember() ? members : others;
+    Load load = from.isMember() ? members : from.visit() != null ? clients : others;
     if (load.count == load.limit) {
       line.answer(call, Failure.message(busy()));
       return;
@@ -96,6 +111,9 @@ final class Desk {
 
   private Message answer(Sender from, Call call, Message request) {
     try {
+      if (from.visit() != null) {
+        return from.visit().answer(request);
+      }
       return from.isMember()
           ? receiver.answer(from.identity(), request, Duration.ofMillis(call.remainingMillis()))
           : receiver.greet(from.identity(), request);

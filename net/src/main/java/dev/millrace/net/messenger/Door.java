@@ -4,6 +4,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ClusterId;
+import dev.millrace.model.cluster.ClientKey;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.message.Envelope;
 import dev.millrace.wire.message.MessageCodec;
@@ -17,17 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.zeromq.ZMQ.Socket;
 import org.zeromq.ZMQException;
 import zmq.Msg;
 
 /// The connections that others make to this process. For the loop's thread alone.
 final class Door {
-  /// Connections of members.
-  private static final int PEERS = 1024;
-
-  /// Connections of processes that are not members.
-  private static final int STRANGERS = 64;
 
   /// Messages that a peer may leave unread before it loses its connection: requests and answers up
   /// to the credit, some signs of life, and again as many, since ZeroMQ hears only after each half
@@ -52,10 +49,13 @@ final class Door {
   /// session.
   private final Map<Identity, Line> last = new HashMap<>();
 
+  private volatile @Nullable Clients clients;
+
   /// A connection.
   private static final class Guest {
     private final Bytes key;
     private Line line;
+    private @Nullable ClientLine client;
 
     Guest(Bytes key, Line line) {
       this.key = key;
@@ -97,16 +97,30 @@ final class Door {
     return publisher;
   }
 
+  /// For any thread.
+  void serve(Clients served) {
+    clients = served;
+  }
+
   private boolean admits(String domain, Bytes key) {
-    if (domain.equals(Publisher.DOMAIN)) {
-      return publisher.admits(key);
+    KeyKind kind = kind(key);
+    if (!domain.equals(Publisher.DOMAIN)) {
+      return kind.mayConnect(
+          guests.values().stream().filter(guest -> kind(guest.key) == kind).count());
     }
+    if (kind.maySubscribe()) {
+      publisher.admit(key);
+    }
+    return kind.maySubscribe();
+  }
+
+  private KeyKind kind(Bytes key) {
     if (members.withKey(key).isPresent()) {
-      return guests.size() < PEERS + STRANGERS;
+      return KeyKind.MEMBER;
+    } else if (clients != null && clients.withKey(key).isPresent()) {
+      return KeyKind.CLIENT;
     }
-    long strangers =
-        guests.values().stream().filter(guest -> members.withKey(guest.key).isEmpty()).count();
-    return (members.mayOthersJoin() || members.wasRemoved(key)) && strangers < STRANGERS;
+    return members.mayOthersJoin() || members.wasRemoved(key) ? KeyKind.STRANGER : KeyKind.UNWANTED;
   }
 
   boolean reaches(Identity peer) {
@@ -163,6 +177,9 @@ final class Door {
     Guest guest =
         guests.computeIfAbsent(
             route, _ -> new Guest(key, new Line(envelope.call().session(), outlet(route), desk)));
+    if (receiveClient(guest, envelope)) {
+      return;
+    }
     if (guest.line.session() == Self.NO_SESSION && envelope.call().session() != Self.NO_SESSION) {
       end(guest.line, "its session begins");
       guest.line = new Line(envelope.call().session(), outlet(route), desk);
@@ -179,6 +196,35 @@ final class Door {
     } else {
       desk.drop(Dropped.STALE);
     }
+  }
+
+  /// @return false when the connection is not that of a client
+  private boolean receiveClient(Guest guest, Envelope.Addressed envelope) {
+    if (guest.client == null && clients != null) {
+      ClientKey key = clients.withKey(guest.key).orElse(null);
+      if (key == null) {
+        return false;
+      } else if (!KeyKind.CLIENT.mayConnect(servedClients())) {
+        // The handshake can't count connections that have not sent anything yet.
+        refuse(
+            guest,
+            envelope,
+            new MillraceException(
+                ErrorCode.BUSY, "gateway: it has too many clients: use another one"));
+        return true;
+      }
+      guest.client = new ClientLine(cluster, key, guest.line, desk, clients);
+    }
+    if (guest.client != null) {
+      guest.client.receive(envelope);
+    }
+    return guest.client != null;
+  }
+
+  private long servedClients() {
+    return guests.values().stream()
+        .filter(guest -> guest.client != null && kind(guest.key) == KeyKind.CLIENT)
+        .count();
   }
 
   private static void receive(Line line, Desk.Sender sender, Envelope.Addressed envelope) {
@@ -215,18 +261,29 @@ final class Door {
       end(guest.line, "it was removed");
       guest.line.moveTo(outlet(route));
     }
-    Desk.Sender sender =
-        new Desk.Sender(new Identity(cluster, envelope.sender(), guest.key), false);
-    if (envelope instanceof Envelope.Whole whole && whole.message().type() == MessageType.HELLO) {
-      receive(guest.line, sender, envelope);
+    if (envelope instanceof Envelope.Whole whole
+        && KeyKind.STRANGER.mayRequest(whole.message().type())) {
+      receive(guest.line, claimed(guest, envelope), envelope);
     } else {
-      desk.drop(Dropped.NO_MEMBER);
-      MillraceException reason =
+      refuse(
+          guest,
+          envelope,
           new MillraceException(
               ErrorCode.UNAUTHENTICATED,
-              "node " + envelope.sender() + ": not in the cluster: join with a token");
-      receive(guest.line, sender, new Envelope.Refused(envelope.sender(), envelope.call(), reason));
+              "node " + envelope.sender() + ": not in the cluster: join with a token"));
     }
+  }
+
+  private void refuse(Guest guest, Envelope.Addressed envelope, MillraceException reason) {
+    desk.drop(Dropped.NO_MEMBER);
+    receive(
+        guest.line,
+        claimed(guest, envelope),
+        new Envelope.Refused(envelope.sender(), envelope.call(), reason));
+  }
+
+  private Desk.Sender claimed(Guest guest, Envelope.Addressed envelope) {
+    return new Desk.Sender(new Identity(cluster, envelope.sender(), guest.key), false);
   }
 
   /// Makes this connection the member's only one, unless a newer one is known.
@@ -261,7 +318,10 @@ final class Door {
 
   private void leave(Bytes route) {
     Guest guest = guests.remove(route);
-    if (guest != null && guests.values().stream().noneMatch(other -> other.line == guest.line)) {
+    if (guest != null && guest.client != null) {
+      guest.client.end();
+    } else if (guest != null
+        && guests.values().stream().noneMatch(other -> other.line == guest.line)) {
       end(guest.line, "it closed the connection");
     }
   }

@@ -8,12 +8,14 @@ public enum Dropped {
   UNREADABLE,
   /// Names another node as its sender than the one that has the key.
   FORGED,
-  /// From a process that isn't a member, and not a HELLO.
+  /// From a process that isn't a member, and not what such a process may send.
   NO_MEMBER,
   /// Of an older connection than the one in use.
   STALE,
   /// Its sequence number was there before.
   REPEATED,
+  /// From a client, and answers no request, or one that was answered before.
+  UNASKED,
   /// Past the credit of its sender, which loses the connection.
   PAST_CREDIT
 }

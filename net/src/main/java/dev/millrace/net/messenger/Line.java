@@ -56,6 +56,10 @@ final class Line {
     return ended;
   }
 
+  boolean awaits(long requestId) {
+    return unanswered.containsKey(requestId);
+  }
+
   /// Sends it as soon as the other end was heard and has credit.
   void ask(Question question) {
     if (waiting.size() == WAITING) {

@@ -33,12 +33,9 @@ final class Publisher {
     return port;
   }
 
-  boolean admits(Bytes key) {
-    boolean member = members.withKey(key).isPresent();
-    if (member) {
-      admitted.add(key);
-    }
-    return member;
+  /// Notes a subscriber, so that it can be cut off when it is removed.
+  void admit(Bytes key) {
+    admitted.add(key);
   }
 
   void publish(Bytes news) {

@@ -31,6 +31,10 @@ final class Question {
     return answer.isDone() ? 0 : Math.max(0, (deadlineNanos - now) / 1_000_000);
   }
 
+  CompletableFuture<Message> answer() {
+    return answer;
+  }
+
   void markSent() {
     sent = true;
   }

@@ -27,7 +27,7 @@ final class Sockets {
   private static final int HANDSHAKE_MILLIS = 3000;
 
   /// What CURVE adds to a frame, and more.
-  private static final int FRAME_BYTES = Message.MESSAGE_BYTES + 64;
+  private static final int CURVE_BYTES = 64;
 
   /// ZeroMQ must not connect again by itself: each connection is a session of its own.
   private static final int NEVER_MILLIS = 24 * 60 * 60 * 1000;
@@ -115,7 +115,7 @@ final class Sockets {
     socket.setLinger(0);
     socket.setRcvHWM(0);
     socket.setHandshakeIvl(HANDSHAKE_MILLIS);
-    socket.setMaxMsgSize(FRAME_BYTES);
+    socket.setMaxMsgSize(Message.PIECE_BYTES + CURVE_BYTES);
     socket.setCurveSecretKey(self.secretKey().toArray());
     poller.register(socket, ZMQ.Poller.POLLIN);
     return socket;

@@ -85,6 +85,11 @@ public final class ZmqMessenger implements Messenger {
     return desk.dropped(reason);
   }
 
+  /// Lets programs with client keys connect from now on. Only for a process that listens.
+  public void serve(Clients clients) {
+    door().serve(clients);
+  }
+
   /// Connects to these nodes, and keeps connected; ends the connections to others.
   ///
   /// @param peers with their addresses, resolved
@@ -151,7 +156,11 @@ public final class ZmqMessenger implements Messenger {
   }
 
   private Publisher publisher() {
-    return Objects.requireNonNull(door, "this process does not listen").publisher();
+    return door().publisher();
+  }
+
+  private Door door() {
+    return Objects.requireNonNull(door, "this process does not listen");
   }
 
   /// Listens to what a peer publishes, and ends the last subscription. It connects only once, so a

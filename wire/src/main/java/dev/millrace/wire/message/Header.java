@@ -82,7 +82,7 @@ public sealed interface Header {
     }
   }
 
-  /// `file_response`: begins a file.
+  /// `file_response`: a piece of a file.
   ///
   /// ```
   ///  32                40                48            56

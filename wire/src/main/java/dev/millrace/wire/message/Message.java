@@ -6,18 +6,26 @@ import dev.millrace.base.Check;
 
 /// What one node says to another.
 ///
-/// @param body at most [#BODY_BYTES]
+/// @param body at most [#bodyBytes]
 public record Message(Header header, Bytes body) {
   /// All frames of a message together: what is larger goes over HTTP.
   public static final int MESSAGE_BYTES = (int) (64 * ByteUnits.KIB);
 
   public static final int BODY_BYTES = MESSAGE_BYTES - Call.BYTES - Header.WORKER_REQUEST_BYTES;
 
+  /// A piece of a file between a gateway and its client. No other body may be so long.
+  public static final int PIECE_BYTES = (int) (256 * ByteUnits.KIB);
+
   /// The answer without content.
   public static final Message DONE = of(MessageType.DONE, Bytes.EMPTY);
 
   public Message {
-    Check.that(body.length() <= BODY_BYTES, "a body of %d bytes", body.length());
+    Check.that(body.length() <= bodyBytes(header.type()), "a body of %d bytes", body.length());
+  }
+
+  /// The longest body of a message of this type.
+  static int bodyBytes(MessageType type) {
+    return type == MessageType.FILE_RESPONSE ? PIECE_BYTES : BODY_BYTES;
   }
 
   /// A message whose header has no fields of its own.

@@ -110,8 +110,8 @@ public final class MessageCodec {
           + header.capacity();
     } else if (frames.size() != FRAMES) {
       return frames.size() + " frames, not " + FRAMES;
-    } else if (frames.get(2).length > Message.BODY_BYTES) {
-      return "a body of " + frames.get(2).length + " bytes, more than " + Message.BODY_BYTES;
+    } else if (frames.get(2).length > Message.bodyBytes(type)) {
+      return "a body of " + frames.get(2).length + " bytes, more than " + Message.bodyBytes(type);
     }
     return null;
   }

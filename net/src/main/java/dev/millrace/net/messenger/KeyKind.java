@@ -1,0 +1,45 @@
+package dev.millrace.net.messenger;
+
+import dev.millrace.wire.message.MessageType;
+
+/// The table of the control port: how many connections each kind of key may have, and what its
+/// holder may do. Everything else is refused.
+enum KeyKind {
+  /// Of a node in the cluster map.
+  MEMBER(1024),
+  /// Issued to a program that is not a node. Only gateways know these keys.
+  CLIENT(32),
+  /// Unknown while a join token waits to be used, or of a node that was removed.
+  STRANGER(64),
+  /// Any other key.
+  UNWANTED(0);
+
+  private final int connections;
+
+  KeyKind(int connections) {
+    this.connections = connections;
+  }
+
+  /// Whether one more connection is accepted. No kind takes the places of another.
+  ///
+  /// @param open connections of this kind
+  boolean mayConnect(long open) {
+    return open < connections;
+  }
+
+  boolean maySubscribe() {
+    return this == MEMBER;
+  }
+
+  boolean mayRequest(MessageType type) {
+    return switch (this) {
+      case MEMBER -> true;
+      case CLIENT ->
+          type == MessageType.ALIVE
+              || type == MessageType.FILE_REQUEST
+              || type == MessageType.WORKER_STATUS;
+      case STRANGER -> type == MessageType.HELLO;
+      case UNWANTED -> false;
+    };
+  }
+}
