@@ -10,14 +10,18 @@ import dev.millrace.content.GatewayPlans;
 import dev.millrace.content.LocalFiles;
 import dev.millrace.gateway.PeerApi;
 import dev.millrace.model.cluster.Addresses;
+import dev.millrace.model.cluster.ClientUsage;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
+import dev.millrace.net.Periodic;
 import dev.millrace.net.member.MemberSettings;
 import dev.millrace.net.member.Membership;
 import dev.millrace.net.member.NodeFacts;
 import dev.millrace.node.cluster.GatewayMillrace;
 import dev.millrace.node.cluster.Listeners;
 import dev.millrace.node.cluster.PrimaryLink;
+import dev.millrace.node.foreign.ClientDesk;
+import dev.millrace.node.foreign.KnownClients;
 import dev.millrace.node.home.GatewayList;
 import dev.millrace.wire.peer.Service;
 import java.net.URI;
@@ -27,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A node of a cluster. It takes up and gives up roles as the cluster map says. One thread opens
@@ -41,6 +46,7 @@ final class ClusterNode implements AutoCloseable {
   private final NodeAdmin admin;
   private final PeerApi peerApi;
   private final Closing gateway = new Closing();
+  private volatile Supplier<ClientUsage> clients = () -> ClientUsage.NONE;
   private @Nullable KeyHolder holder;
   private @Nullable BalancerRole balancer;
   private @Nullable ApiListener api;
@@ -74,7 +80,7 @@ final class ClusterNode implements AutoCloseable {
         .start(
             network.procedures(),
             new NodeFacts(
-                () -> storage.usage(compute.slots()),
+                () -> storage.usage(compute.slots()).with(clients.get()),
                 compute.equipment(),
                 () -> storage.routes().busy() + workers.busy()),
             refused);
@@ -163,7 +169,25 @@ final class ClusterNode implements AutoCloseable {
                 cluster,
                 this::notReady));
     admin.reachableAt(listener.address().toString());
+    serveClients(keys, files);
     return listener;
+  }
+
+  /// Lets programs with client keys use the control port.
+  private void serveClients(KeyHolder keys, LocalFiles files) {
+    var known = new KnownClients(membership(), keys.catalog());
+    ClientDesk desk =
+        gateway.add(
+            new ClientDesk(
+                known::withKey,
+                files,
+                workers.foreignHost(basis.clock()),
+                basis.ids(),
+                basis.clock()));
+    gateway.add(new Periodic("client-keys", ClientDesk.STEP, known::refresh));
+    gateway.add(new Periodic("clients", ClientDesk.STEP, desk::step));
+    membership().serve(desk);
+    clients = desk::usage;
   }
 
   private Optional<String> notReady() {

@@ -97,7 +97,12 @@ final class Compute implements AutoCloseable {
 
   /// Starts a worker for the balancers of a cluster. The caller closes it.
   LocalWorker worker(TaskData.Source data) {
-    return new LocalWorker(data, programs(plugins.instructions()), home.node(), slots, clock);
+    return new LocalWorker(data, programs(), home.node(), slots, clock);
+  }
+
+  /// All that this node can run.
+  LocalPrograms programs() {
+    return programs(plugins.instructions());
   }
 
   private LocalPrograms programs(Instructions instructions) {

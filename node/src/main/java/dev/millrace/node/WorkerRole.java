@@ -1,8 +1,10 @@
 package dev.millrace.node;
 
+import dev.millrace.base.Clock;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Registration;
 import dev.millrace.net.task.WorkerHost;
+import dev.millrace.node.foreign.ForeignHost;
 import dev.millrace.worker.LocalWorker;
 import dev.millrace.worker.data.TaskData;
 import java.util.Optional;
@@ -30,6 +32,11 @@ final class WorkerRole implements AutoCloseable {
       compute.advertise(worker);
       own = Registration.of(worker::close, host.add(worker));
     }
+  }
+
+  /// Offers the foreign workers that connect to this node.
+  ForeignHost foreignHost(Clock clock) {
+    return new ForeignHost(compute.programs(), data, host::add, clock);
   }
 
   /// How many tasks are under way. Any thread may ask.

@@ -1,5 +1,6 @@
 package dev.millrace.program;
 
+import dev.millrace.model.JobId;
 import java.io.IOException;
 import java.util.function.Supplier;
 
@@ -23,6 +24,15 @@ public interface TaskContext {
   ///   relative path of plain names, BAD_INPUT when this task has already written a file with this
   ///   name, TOO_LARGE when there are too many files
   void beginFile(String name);
+
+  /// The job of this task.
+  JobId job();
+
+  /// Lets other tasks use the slot during a wait of up to 100 ms for something else than the
+  /// processor.
+  default void withoutSlot(Runnable wait) {
+    wait.run();
+  }
 
   /// The number of this task in its stage, from 0.
   int task();

@@ -5,6 +5,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.TaskOrder;
@@ -281,6 +282,16 @@ final class LocalAttempt implements Runnable {
     @Override
     public void beginFile(String name) {
       output.beginFile(name);
+    }
+
+    @Override
+    public JobId job() {
+      return order.job().job();
+    }
+
+    @Override
+    public void withoutSlot(Runnable wait) {
+      outside(wait);
     }
 
     @Override

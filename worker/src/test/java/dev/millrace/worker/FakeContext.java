@@ -1,5 +1,7 @@
 package dev.millrace.worker;
 
+import dev.millrace.base.Id128;
+import dev.millrace.model.JobId;
 import dev.millrace.program.TaskContext;
 import java.util.function.Supplier;
 
@@ -11,6 +13,11 @@ public class FakeContext implements TaskContext {
 
   @Override
   public void beginFile(String name) {}
+
+  @Override
+  public JobId job() {
+    return new JobId(new Id128(0, 1));
+  }
 
   @Override
   public int task() {

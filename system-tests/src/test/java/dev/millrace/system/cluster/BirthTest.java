@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A home with files becomes the first node of a cluster, and is killed at each step of that.
 final class BirthTest {
-  private static final List<String> FOUND =
+  static final List<String> FOUND =
       List.of(
           "up",
           "--cluster",

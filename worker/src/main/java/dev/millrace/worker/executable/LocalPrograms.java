@@ -47,6 +47,11 @@ public final class LocalPrograms implements Programs {
     this.files = files;
   }
 
+  /// The same machine with other instructions.
+  public LocalPrograms with(Instructions others) {
+    return new LocalPrograms(others, sandbox, files);
+  }
+
   @Override
   public Instructions instructions() {
     return instructions;

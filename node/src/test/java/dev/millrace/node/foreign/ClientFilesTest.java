@@ -1,0 +1,178 @@
+package dev.millrace.node.foreign;
+
+import static dev.millrace.node.foreign.ScriptedClient.NONE;
+import static dev.millrace.node.foreign.ScriptedClient.assertFails;
+import static dev.millrace.node.foreign.ScriptedClient.json;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Files;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.cluster.ClientKey;
+import dev.millrace.model.cluster.ClientRight;
+import dev.millrace.model.cluster.ClientUsage;
+import dev.millrace.node.EmbeddedNode;
+import dev.millrace.testkit.SettableClock;
+import dev.millrace.wire.message.Header;
+import dev.millrace.wire.message.Message;
+import dev.millrace.wire.message.MessageType;
+import java.io.ByteArrayInputStream;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Clients that fetch and store files, good and bad.
+final class ClientFilesTest {
+  private static final BucketName LAB = new BucketName("lab");
+  private static final int PIECE = Message.PIECE_BYTES;
+  private static final String FETCH = "'fetch': {'bucket': 'lab', 'key': 'old'}";
+  private static final ClientKey KEY =
+      ScriptedClient.key("test", ClientRight.READ, ClientRight.WRITE);
+
+  private final SettableClock clock = new SettableClock(1);
+  private final byte[] content = new byte[5 * PIECE + 7];
+  private final EmbeddedNode store;
+  private final ClientDesk desk;
+  private final ScriptedClient client;
+  private final ObjectInfo old;
+  private volatile boolean revoked;
+
+  ClientFilesTest(@TempDir Path home) {
+    var random = new SplittableRandom(1);
+    random.nextBytes(content);
+    store = EmbeddedNode.open(home);
+    store.files().createBucket(LAB, Optional.empty());
+    old = put(content);
+    desk =
+        new ClientDesk(
+            _ -> Optional.of(KEY).filter(_ -> !revoked),
+            store.files(),
+            (_, _) -> () -> {},
+            new IdSource(clock, random),
+            clock);
+    client = new ScriptedClient(desk, KEY);
+  }
+
+  @AfterEach
+  void close() {
+    desk.close();
+    store.close();
+  }
+
+  private ObjectInfo put(byte[] bytes) {
+    return store
+        .files()
+        .put(Files.PutRequest.of(LAB, new ObjectKey("old")), new ByteArrayInputStream(bytes));
+  }
+
+  private static String storing(long length) {
+    return "'store': {'bucket': 'lab', 'key': 'new', 'length': " + length + "}";
+  }
+
+  @Test
+  void whatWasStoredIsFetchedAndAnOlderVersionFromAnOffset() throws Exception {
+    for (int length : List.of(0, 1, PIECE, content.length)) {
+      List<byte[]> pieces =
+          IntStream.iterate(0, at -> at < length, at -> at + PIECE)
+              .mapToObj(at -> Arrays.copyOfRange(content, at, Math.min(length, at + PIECE)))
+              .toList();
+      Future<Message> stored = client.transfer(NONE, storing(length));
+      for (byte[] piece : pieces) {
+        client.givePiece(length, piece);
+      }
+      assertThat(json(stored.get()).number("length")).isEqualTo(length);
+      Future<Message> fetched = client.transfer(NONE, "'fetch': {'bucket': 'lab', 'key': 'new'}");
+      for (byte[] piece : pieces) {
+        assertThat(client.takePiece()).isEqualTo(piece);
+      }
+      assertThat(fetched.get()).isEqualTo(stored.get());
+    }
+    put(new byte[1]);
+    Future<Message> rest =
+        client.transfer(
+            old.id().value(),
+            "'fetch': {'bucket': 'lab', 'key': 'old', 'offset': " + 5 * PIECE + "}");
+    assertThat(client.takePiece())
+        .isEqualTo(Arrays.copyOfRange(content, 5 * PIECE, content.length));
+    assertThat(json(rest.get()).text("etag")).isEqualTo(old.etag());
+    assertThat(desk.usage()).isEqualTo(ClientUsage.NONE);
+  }
+
+  @Test
+  void eachRequestNeedsItsRight() {
+    var reader =
+        new ScriptedClient(desk, ScriptedClient.key("test", ClientRight.READ, ClientRight.WORK));
+    var writer =
+        new ScriptedClient(desk, ScriptedClient.key("test", ClientRight.WRITE, ClientRight.WORK));
+    assertFails(ErrorCode.ACCESS_DENIED, reader.transfer(NONE, storing(0)));
+    assertFails(ErrorCode.ACCESS_DENIED, writer.transfer(NONE, FETCH));
+    assertFails(ErrorCode.ACCESS_DENIED, client.transfer(NONE, FETCH.replace("lab", ".catalog")));
+    assertFails(
+        ErrorCode.ACCESS_DENIED, client.transfer(NONE, storing(0).replace("lab", ".programs")));
+    assertFails(
+        ErrorCode.ACCESS_DENIED,
+        client.send(
+            new Header.WorkerStatus(new JobId(NONE), 1),
+            "{'offer': {'version': 1, 'split': 'lines'}}"));
+    assertThat(desk.usage().refusals()).isEqualTo(5);
+  }
+
+  @Test
+  void aClientThatNeverReadsGetsItsCreditAndIsGivenUp() throws Exception {
+    Future<Message> fetched = client.transfer(NONE, FETCH);
+    client.asked.take();
+    client.asked.take();
+    clock.advanceMillis(Connection.PATIENCE.toMillis());
+    desk.step();
+    assertFails(ErrorCode.BUSY, client.transfer(NONE, FETCH));
+    clock.advanceMillis(1);
+    desk.step();
+    assertFails(ErrorCode.IO_ERROR, fetched);
+    assertFails(ErrorCode.NO_SUCH_SESSION, client.transfer(NONE, FETCH));
+    assertThat(client.asked).isEmpty();
+  }
+
+  @Test
+  void aTransferThatWasBrokenOffKeepsItsCreditUntilAllPiecesAreAnswered() throws Exception {
+    Future<Message> fetched = client.transfer(NONE, FETCH);
+    client
+        .asked
+        .take()
+        .answer()
+        .completeExceptionally(new MillraceException(ErrorCode.DISK_FULL, "full"));
+    assertFails(ErrorCode.IO_ERROR, fetched);
+    assertFails(ErrorCode.BUSY, client.transfer(NONE, storing(0)));
+    client.takePiece();
+    assertThat(client.transfer(NONE, storing(0)).get().type()).isEqualTo(MessageType.DONE);
+  }
+
+  @Test
+  void nothingIsStoredAfterAWrongPieceOrARevocation() throws Exception {
+    for (int[] lengths : new int[][] {{10, 9}, {10, 11}, {11, 10}}) {
+      Future<Message> stored = client.transfer(NONE, storing(10));
+      client.givePiece(lengths[0], new byte[lengths[1]]);
+      assertFails(ErrorCode.INCOMPLETE_BODY, stored);
+    }
+    Future<Message> endless = client.transfer(NONE, storing(Long.MAX_VALUE));
+    client.givePiece(Long.MAX_VALUE, new byte[PIECE]);
+    revoked = true;
+    desk.step();
+    assertFails(ErrorCode.INCOMPLETE_BODY, endless);
+    assertFails(ErrorCode.UNAUTHENTICATED, client.transfer(NONE, FETCH));
+    assertThatThrownBy(() -> store.files().versions(LAB, new ObjectKey("new")))
+        .hasMessageContaining("no such");
+  }
+}
