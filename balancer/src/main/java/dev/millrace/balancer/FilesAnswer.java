@@ -1,5 +1,10 @@
 package dev.millrace.balancer;
 
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.VersionId;
+import java.util.HashSet;
+import java.util.Set;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
@@ -99,6 +104,29 @@ final class FilesAnswer {
 
   private static ObjectKey key(ObjectKey prefix, TaskFile file) {
     return new ObjectKey(prefix + "/" + file.name());
+  }
+
+  /// Whether the table in a result has only files of its task, and fits the chunks that it names.
+  static boolean fits(JobId job, TaskResult result) {
+    List<TaskFile> files;
+    try {
+      files = FileTable.read(result.state());
+    } catch (MillraceException _) {
+      return false;
+    }
+    Manifest output = result.output();
+    Set<VersionId> versions = new HashSet<>();
+    int next = 0;
+    for (TaskFile file : files) {
+      if (!JobVersions.isFileOf(job, result.id(), file.version())
+          || !versions.add(file.version())
+          || file.extents() > output.extents().size() - next
+          || output.part(next, file.extents()).sizeBytes() != file.sizeBytes()) {
+        return false;
+      }
+      next += file.extents();
+    }
+    return next == output.extents().size();
   }
 
   /// What is published of a complete job.

@@ -1,5 +1,6 @@
 package dev.millrace.balancer;
 
+import dev.millrace.program.Combine;
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskId;
@@ -65,6 +66,9 @@ final class LiveAttempt {
     }
     if (result.state().length() > TaskResult.STATE_BYTES) {
       return Optional.of("has a state of " + result.state().length() + " bytes");
+    }
+    if (live.call.combine() instanceof Combine.Files && !FilesAnswer.fits(live.job.id(), result)) {
+      return Optional.of("lists files that are not those of its task and its chunks");
     }
     return Optional.empty();
   }

@@ -70,6 +70,11 @@ public final class JobVersions {
       // A reduction is task 1.0, and numbers its piece after those of the first stage.
       return piece == task.task() || task.equals(new TaskId(1, 0));
     }
+    return isFileOf(job, task, version);
+  }
+
+  /// Whether [#ofFile] gives this id to a file of a task.
+  public static boolean isFileOf(JobId job, TaskId task, VersionId version) {
     long number = job.value().low() ^ version.value().low();
     return isDerived(answer(job), version)
         && number >>> STAGE_SHIFT == 0
