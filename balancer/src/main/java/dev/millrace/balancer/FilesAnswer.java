@@ -1,10 +1,5 @@
 package dev.millrace.balancer;
 
-import dev.millrace.model.JobId;
-import dev.millrace.model.JobVersions;
-import dev.millrace.model.VersionId;
-import java.util.HashSet;
-import java.util.Set;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
@@ -13,19 +8,24 @@ import dev.millrace.base.Text;
 import dev.millrace.model.Content;
 import dev.millrace.model.Extent;
 import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Stored;
 import dev.millrace.model.TaskFile;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
 import dev.millrace.model.catalog.CatalogCommand.PublishedFile;
 import dev.millrace.wire.task.FileTable;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// The files of a job's answer, as its tasks finish: no two may have the same name, and one log
 /// entry must take them all. Not thread-safe.

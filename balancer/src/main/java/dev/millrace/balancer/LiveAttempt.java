@@ -1,12 +1,12 @@
 package dev.millrace.balancer;
 
-import dev.millrace.program.Combine;
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.program.Combine;
 import dev.millrace.program.Piece;
 import java.util.Optional;
 

@@ -1,5 +1,7 @@
 package dev.millrace.balancer;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Id128;
 import dev.millrace.model.ChunkId;
@@ -16,7 +18,6 @@ import dev.millrace.wire.task.FileTable;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /// A worker's table of files is checked before it is believed.
 final class BadFileTablesTest {
@@ -28,7 +29,10 @@ final class BadFileTablesTest {
   /// For a result with one chunk of 10 bytes.
   private static boolean fits(Bytes table) {
     Manifest output = new Manifest(List.of(new Extent(new ChunkId(1, 1), 10)));
-    return FilesAnswer.fits(JOB, new TaskResult(new TaskId(0, TASK), 0, 1, output, Map.of(), table, new NodeId(new Id128(3, 4)), 1));
+    return FilesAnswer.fits(
+        JOB,
+        new TaskResult(
+            new TaskId(0, TASK), 0, 1, output, Map.of(), table, new NodeId(new Id128(3, 4)), 1));
   }
 
   private static Bytes table(TaskFile... files) {
@@ -42,13 +46,19 @@ final class BadFileTablesTest {
   @Test
   void itsFilesShareOutTheChunksOfTheResult() {
     assertThat(fits(table(file(FIRST, 10, 1), file(SECOND, 0, 0)))).isTrue();
-    assertThat(List.of(Bytes.EMPTY, table(), table(file(FIRST, 9, 1)), table(file(FIRST, 10, 2)))).noneMatch(BadFileTablesTest::fits);
+    assertThat(List.of(Bytes.EMPTY, table(), table(file(FIRST, 9, 1)), table(file(FIRST, 10, 2))))
+        .noneMatch(BadFileTablesTest::fits);
   }
 
   @Test
   void eachFileHasAnotherVersionOfItsTask() {
     JobId other = new JobId(new Id128(5, 2));
-    assertThat(List.of(FIRST, JobVersions.answer(JOB), JobVersions.ofFile(JOB, TASK + 1, 1, 1), JobVersions.ofFile(other, TASK, 1, 1)))
+    assertThat(
+            List.of(
+                FIRST,
+                JobVersions.answer(JOB),
+                JobVersions.ofFile(JOB, TASK + 1, 1, 1),
+                JobVersions.ofFile(other, TASK, 1, 1)))
         .noneMatch(version -> fits(table(file(FIRST, 10, 1), file(version, 0, 0))));
   }
 }
