@@ -1,5 +1,8 @@
 package dev.millrace.balancer;
 
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Objects;
 import dev.millrace.base.Text;
 import dev.millrace.model.JobSpread;
 import dev.millrace.model.NodeId;
@@ -23,7 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/// The attempts of one job, for people. Nothing is decided by it. Its changes go to the catalog
+/// The attempts of one job, for people and for [MissingAttempts]. Its changes go to the catalog
 /// with the job's other commands, so the next balancer continues it.
 ///
 /// It keeps the first [#USUAL_ATTEMPTS] attempts. Of later ones it keeps the
@@ -36,7 +39,10 @@ final class AttemptLog {
   static final int MOST_ATTEMPTS = 4000;
   static final int DETAIL_CHARS = 200;
 
-  /// How long a change waits for another command that takes it along.
+  /// So many of its first attempts a balancer can always [announce][#announce].
+private static final int FIRST_ATTEMPTS = 256;
+
+/// How long a change waits for another command that takes it along.
   static final long UNSAVED_NANOS = 1_000_000_000L;
 
   private final Map<AttemptId, TaskAttempt> running = new HashMap<>();
@@ -47,7 +53,10 @@ final class AttemptLog {
   /// Attempts from before [#begin] that left no result.
   private final List<TaskAttempt> unfinished = new ArrayList<>();
 
-  private int nextIndex;
+  /// Attempts whose orders wait until the catalog has them.
+private final Set<AttemptId> announced = new HashSet<>();
+
+private int firstIndex; private int nextIndex;
   private long beganMillis;
   private long beganNanos;
   private long savedNanos;
@@ -59,7 +68,7 @@ final class AttemptLog {
     beganMillis = nowMillis;
     beganNanos = now;
     savedNanos = now;
-    nextIndex = earlier.totalAttempts();
+    nextIndex = earlier.totalAttempts(); firstIndex = nextIndex;
     earlier.nodes().forEach(work -> nodes.put(work.node(), work));
     Set<TaskId> done = recorded.stream().map(TaskResult::id).collect(Collectors.toSet());
     for (TaskAttempt attempt : earlier.attempts()) {
@@ -121,7 +130,24 @@ final class AttemptLog {
     return false;
   }
 
-  /// The worker has named the slot of a running attempt.
+  /// Asks for an attempt that has just started to be saved at once.
+///
+/// @param brief whether it takes less time than saving it
+/// @return false when it is not worth that, or there is no room for it
+boolean announce(AttemptId id, boolean brief) {
+ TaskAttempt attempt = Objects.requireNonNull(running.get(id));
+ int index = attempt.index();
+ boolean worth = attempt.unusual() || index - firstIndex < FIRST_ATTEMPTS || (index < USUAL_ATTEMPTS && !brief);
+ if (!worth || kept.size() >= MOST_ATTEMPTS) { return false; }
+ kept.put(index, attempt);
+ unsaved.put(index, attempt);
+ return announced.add(id);
+}
+
+/// The announced attempts that are not saved yet.
+Set<AttemptId> announced() { return Collections.unmodifiableSet(announced); }
+
+/// The worker has named the slot of a running attempt.
   void slot(AttemptId id, int slot) {
     TaskAttempt attempt = running.get(id);
     if (attempt != null && slot > 0 && slot != attempt.slot()) {
@@ -172,7 +198,7 @@ final class AttemptLog {
     }
     int index = attempt.index();
     if (index < USUAL_ATTEMPTS
-        || (attempt.unusual() && (kept.size() < MOST_ATTEMPTS || kept.containsKey(index)))) {
+        || kept.containsKey(index) || (attempt.unusual() && kept.size() < MOST_ATTEMPTS)) {
       kept.put(index, attempt);
       unsaved.put(index, attempt);
     }
@@ -196,7 +222,7 @@ final class AttemptLog {
   /// The catalog has what [#unsaved] returned. An attempt that has changed since stays unsaved.
   void saved(JobHistory change, long now) {
     savedNanos = now;
-    change.attempts().forEach(attempt -> unsaved.remove(attempt.index(), attempt));
+    for (TaskAttempt attempt : change.attempts()) { unsaved.remove(attempt.index(), attempt); announced.remove(attempt.id()); }
   }
 
   /// The kept and the running attempts from an index on.

@@ -1,5 +1,6 @@
 package dev.millrace.balancer;
 
+import java.util.Objects;
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskFailure;
@@ -51,13 +52,28 @@ final class AttemptTable {
     return refusedReports;
   }
 
-  /// Orders an attempt.
+  /// Orders an attempt. If it can end its worker, it can end this balancer too. Then the order waits
+/// until the next balancer would find the attempt in the catalog.
   void start(TaskPlacement.Choice choice, long now) {
     LiveAttempt attempt = add(new AttemptId(epoch, ++lastNumber), choice, now);
-    directives.accept(
-        new Directive.Start(
-            choice.worker().node(), choice.live().order(attempt.id, choice.piece())));
+    LiveJob live = choice.live();
+ var start = new Directive.Start(choice.worker().node(), live.order(attempt.id, choice.piece()));
+ if (live.run.rule().unconfined() && live.run.attempts().announce(attempt.id, live.run.stage().brief(choice.piece()))) {
+  live.unsent.put(attempt.id, start);
+ } else { directives.accept(start); }
+}
+
+/// Sends the orders of a job whose attempts the catalog has by now.
+void sendAnnounced(LiveJob live, long now) {
+ for (Directive.Start start : List.copyOf(live.unsent.values())) {
+  LiveAttempt attempt = Objects.requireNonNull(attempts.get(start.order().attempt()));
+  if (!attempt.worker.suspect && !live.run.attempts().announced().contains(attempt.id)) {
+   live.unsent.remove(attempt.id);
+   attempt.startedNanos = now;
+   directives.accept(start);
   }
+ }
+}
 
   /// Counts an attempt as begun.
   LiveAttempt add(AttemptId id, TaskPlacement.Choice choice, long now) {
@@ -88,7 +104,7 @@ final class AttemptTable {
             attempt.piece,
             worker.node(),
             local || epoch == 0,
-            choice.cause(),
+            attempt.cause,
             now);
     return attempt;
   }
@@ -199,7 +215,7 @@ final class AttemptTable {
     if (worker.suspect != suspect) {
       worker.suspect = suspect;
       for (LiveAttempt attempt : of(worker)) {
-        attempt.blamed = suspect && attempt.inPlace && now - attempt.startedNanos >= SILENCE_NANOS;
+        attempt.blamed = suspect && attempt.computing() && now - attempt.startedNanos >= SILENCE_NANOS;
       }
     }
   }
@@ -207,11 +223,11 @@ final class AttemptTable {
   /// Ends the attempts of a worker that is gone.
   void lost(WorkerLoad worker, long now) {
     for (LiveAttempt attempt : of(worker)) {
-      boolean blamed = worker.suspect ? attempt.blamed : attempt.inPlace;
+      boolean blamed = worker.suspect ? attempt.blamed : attempt.computing();
       remove(attempt);
       if (attempt.wanted) {
         if (blamed) {
-          attempt.live.run.stage().note(attempt.piece.task(), TaskPast::died);
+          attempt.live.run.stage().note(attempt.piece.task(), past -> past.plusDeaths(1));
         }
         fail(attempt, loss(attempt), Outcome.LOST, now);
       }
@@ -221,17 +237,15 @@ final class AttemptTable {
   private static TaskFailure loss(LiveAttempt attempt) {
     JobRun run = attempt.live.run;
     int deaths = run.stage().past(attempt.piece.task()).deaths();
-    String task = "task " + attempt.task + ": ";
+    
     return deaths >= run.rule().deaths()
         ? attempt.failure(
             FailureKind.PROGRAM,
-            task
-                + deaths
-                + " workers ended while they ran it: look in their logs whether the program did that",
+            JobViews.deadly(attempt.task, deaths),
             "")
         : attempt.failure(
             FailureKind.LOST,
-            task + "node " + attempt.worker.node().brief() + " was lost: see 'millrace nodes'",
+            "task " + attempt.task + ": node " + attempt.worker.node().brief() + " was lost: see 'millrace nodes'",
             "");
   }
 
@@ -242,8 +256,7 @@ final class AttemptTable {
   /// Asks the attempts of a job to stop. The job does not wait for those of suspect workers.
   void cancel(LiveJob live, long now) {
     for (LiveAttempt attempt : live.allAttempts()) {
-      if (attempt.worker.suspect) {
-        discard(attempt, Outcome.CANCELLED, "", now);
+      if (attempt.worker.suspect || !attempt.sent()) { discard(attempt, Outcome.CANCELLED, "", now);
         if (!live.attempts.containsKey(attempt.piece.task())) {
           live.run.stage().stopped(attempt.piece.task());
         }
@@ -270,8 +283,7 @@ final class AttemptTable {
   }
 
   private void discard(LiveAttempt attempt, Outcome outcome, String detail, long now) {
-    detach(attempt, outcome, detail, now);
-    directives.accept(new Directive.Discard(attempt.worker.node(), attempt.id));
+    detach(attempt, outcome, detail, now); if (attempt.sent()) { directives.accept(new Directive.Discard(attempt.worker.node(), attempt.id)); } else { remove(attempt); }
   }
 
   /// Ends an attempt for its task.
@@ -287,7 +299,7 @@ final class AttemptTable {
 
   /// Ends an attempt for its worker.
   private void remove(LiveAttempt attempt) {
-    attempts.remove(attempt.id);
+    attempts.remove(attempt.id); attempt.live.unsent.remove(attempt.id);
     leavePlace(attempt);
     attempt.worker.countAttempts(attempt.live, -1);
   }

@@ -65,7 +65,9 @@ record FailureRule(boolean clustered, int deaths) {
         : CONFINED;
   }
 
-  FailureKind kind(ErrorCode code) {
+  boolean unconfined() { return deaths == UNCONFINED.deaths; }
+
+FailureKind kind(ErrorCode code) {
     return clustered && OF_ONE_WORKER.contains(code) ? FailureKind.LOST : FailureKind.of(code);
   }
 

@@ -31,8 +31,7 @@ record FairShare(WorkerLoad worker, int allSlots, long now) {
   /// A job is small when it has no more input for each slot.
   private static final long SMALL_BYTES_PER_SLOT = 64 * ByteUnits.MIB;
 
-  /// A task is brief when it is expected to take less.
-  private static final long BRIEF_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  
 
   private static final Comparator<LiveJob> ORDER =
       Comparator.<LiveJob>comparingInt(live -> (live.run.stage().runningTasks() + 1) * weight(live))
@@ -72,7 +71,7 @@ record FairShare(WorkerLoad worker, int allSlots, long now) {
   }
 
   private boolean mayTakeTurns(LiveJob live) {
-    if (live.run.rule().clustered() && brief(live.run.stage())) {
+    if (live.run.rule().clustered() && live.run.next(now).filter(live.run.stage()::brief).isPresent()) {
       return true;
     }
     if (worker.attemptsOf(live) >= worker.offer.slots()) {
@@ -83,10 +82,7 @@ record FairShare(WorkerLoad worker, int allSlots, long now) {
     return rest || (young(live) && live.layout.totalBytes() <= SMALL_BYTES_PER_SLOT * allSlots);
   }
 
-  private boolean brief(StageRun stage) {
-    return stage.measured()
-        && stage.next(now).filter(piece -> stage.expectedNanos(piece) < BRIEF_NANOS).isPresent();
-  }
+  
 
   private boolean young(LiveJob live) {
     return now - live.beganNanos < YOUNG_NANOS;

@@ -87,7 +87,7 @@ final class JobDriver implements Runnable {
 
   private void save(List<TaskResult> results) {
     JobHistory history = jobs.unsaved(live);
-    catalog.execute(new CatalogCommand.RecordTasks(id, results, history));
+    catalog.execute(new CatalogCommand.RecordTasks(id, results, history, jobs.outputsLost(live)));
     jobs.saved(live, history);
   }
 

@@ -352,7 +352,7 @@ final class JobRun {
       return await;
     }
     return switch (phase) {
-      case Phase.Running _ -> unrecorded.due(now) ? new Duty.Save(batch()) : await;
+      case Phase.Running _ -> unrecorded.due(now) || !attempts.announced().isEmpty() ? new Duty.Save(batch()) : await;
       // Recorded first: the next stage reads it from there, and publishing frees what the answer
       // does not name. A small reduction has the results in its order, and they have no chunks.
       case Phase.Planning _ ->

@@ -1,5 +1,7 @@
 package dev.millrace.balancer;
 
+import dev.millrace.model.task.JobHistory;
+import java.util.stream.Stream;
 import dev.millrace.balancer.JobAdmission.Admitted;
 import dev.millrace.balancer.TaskPlacement.Choice;
 import dev.millrace.balancer.plan.LearnedCosts;
@@ -44,7 +46,7 @@ final class JobTable {
   private final long epoch;
   private final Consumer<Directive> directives;
   private final AttemptTable attempts;
-  private final WorkerPool pool = new WorkerPool();
+  private final WorkerPool pool;
   private final Inheritance inheritance = new Inheritance();
   private final SequencedMap<JobId, LiveJob> jobs = new LinkedHashMap<>();
   private final LearnedCosts costs = new LearnedCosts();
@@ -65,8 +67,9 @@ final class JobTable {
   private boolean closed;
 
   /// @param epoch of the balancer; 0 outside a cluster
-  JobTable(long epoch, Consumer<Directive> directives, long now) {
-    this.epoch = epoch;
+  /// @param here the node of the balancer
+JobTable(long epoch, Optional<NodeId> here, Consumer<Directive> directives, long now) {
+    this.epoch = epoch; this.pool = new WorkerPool(here);
     this.directives = directives;
     this.attempts = new AttemptTable(epoch, directives);
     this.statusAsked = now;
@@ -138,7 +141,7 @@ final class JobTable {
       Inheritance.Item item = new Inheritance.Item(offer.node(), attempt);
       if (inheriting && attempt.attempt().epoch() < epoch && !jobs.containsKey(attempt.job())) {
         inheritance.add(item);
-      } else {
+      } else { find(attempt.job()).ifPresent(live -> live.missing.pardon(attempt.attempt()));
         find(attempt.job()).ifPresent(live -> live.run.attempts().passedOver(item, now));
         directives.accept(item.refusal());
       }
@@ -168,10 +171,15 @@ final class JobTable {
     }
   }
 
-  /// The pieces of a job that workers have from earlier balancers, the best first.
-  List<Piece> inherited(JobId job) {
-    return inheritance.pieces(job);
-  }
+  /// What earlier balancers have left unfinished of a job, if its tasks can be to blame.
+MissingAttempts missing(Admitted admitted, JobHistory earlier) {
+ return new MissingAttempts(clustered() && FailureRule.inCluster(admitted).unconfined() ? earlier : JobHistory.NONE);
+}
+
+/// The pieces of a job that earlier balancers have begun, the best first.
+List<Piece> inherited(JobId job, MissingAttempts missing) {
+ return Stream.concat(inheritance.pieces(job).stream(), missing.pieces().stream()).toList();
+}
 
   /// All jobs that go on were added. What workers hold of others is not needed.
   void resumed() {
@@ -188,7 +196,7 @@ final class JobTable {
       attempts.cancel(live, now);
     }
     if (!live.run.ended()) {
-      attempts.release(live);
+      attempts.release(live); if (!closed) { attempts.sendAnnounced(live, now); }
     } else if (jobs.remove(live.job.id(), live)) {
       attempts.discardAll(live, TaskAttempt.Outcome.CANCELLED, "", now);
       live.workers.forEach(node -> directives.accept(new Directive.EndJob(node, live.job.id())));
@@ -200,10 +208,9 @@ final class JobTable {
   private void adopt(LiveJob live, long now) {
     StageRun stage = live.run.stage();
     List<Inheritance.Item> adopted = new ArrayList<>();
-    for (Inheritance.Item item :
-        inheritance.take(one ->
-            one.held().job().equals(live.job.id())
-                && (one.held().task().stage() <= stage.stage() || live.run.ended()))) {
+    List<Inheritance.Item> held = inheritance.take(one -> one.held().job().equals(live.job.id()) && (one.held().task().stage() <= stage.stage() || live.run.ended()));
+live.missing.blame(stage, held, now);
+for (Inheritance.Item item : held) {
       if (item.held().task().stage() == stage.stage() && stage.waits(item.piece())) {
         WorkerLoad worker = pool.find(item.worker()).orElseThrow();
         attempts.add(
@@ -281,9 +288,11 @@ final class JobTable {
     return attempts.report(from, report, this::learn, now);
   }
 
-  /// Takes the volume map for a job, and repeats its tasks whose outputs are lost. No [Duty] of the
-  /// job may be under way.
-  void survey(LiveJob live, VolumeSites sites, long now) {
+  /// Looks after a job between two of its duties: takes the volume map, repeats the tasks whose
+/// outputs are lost, and does what has waited for the time or the catalog.
+void survey(LiveJob live, VolumeSites sites, long now) {
+ live.missing.judge(live.run, now);
+ changed(live, now);
     if (sites.equals(live.locality.sites())) {
       return;
     }

@@ -115,7 +115,10 @@ final class JobViews {
         "");
   }
 
-  static String cancelled(JobId id) {
+  static String deadly(TaskId task, int deaths) {
+return "task " + task + ": " + deaths + " workers ended while they ran it: look in their logs whether the program did that"; }
+
+static String cancelled(JobId id) {
     return "job " + id + ": it was cancelled: submit it again";
   }
 }

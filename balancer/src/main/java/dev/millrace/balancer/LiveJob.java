@@ -1,5 +1,7 @@
 package dev.millrace.balancer;
 
+import dev.millrace.model.task.JobHistory;
+import java.util.LinkedHashMap;
 import dev.millrace.balancer.JobAdmission.Admitted;
 import dev.millrace.balancer.plan.PieceSizes;
 import dev.millrace.base.Bytes;
@@ -71,7 +73,13 @@ final class LiveJob {
   /// The results that workers keep, in the order in which they are recorded.
   final Deque<Won> unreleased = new ArrayDeque<>();
 
-  /// The workers that have had an attempt.
+  /// Orders that wait until the catalog has their attempts.
+final Map<AttemptId, Directive.Start> unsent = new LinkedHashMap<>();
+
+/// Set before it is added to the table.
+MissingAttempts missing = new MissingAttempts(JobHistory.NONE);
+
+/// The workers that have had an attempt.
   final Set<NodeId> workers = new HashSet<>();
 
   /// An attempt whose result was accepted.
@@ -131,11 +139,11 @@ final class LiveJob {
     return run.stage().stage() == 0 ? locality.holders(piece) : Set.of();
   }
 
-  /// How many more workers may end with a task. Suspect ones count as ended.
+  /// How many more workers may end with a task. Those that have it now count as ended, unless they were silent before they got it.
   int deathsLeft(int task) {
     int left = run.rule().deaths() - run.stage().past(task).deaths();
     for (LiveAttempt attempt : attemptsOf(task)) {
-      left -= attempt.blamed ? 1 : 0;
+      left -= attempt.blamed || !attempt.worker.suspect ? 1 : 0;
     }
     return left;
   }

@@ -72,7 +72,7 @@ final class LiveJobs implements AutoCloseable {
     this.epoch = epoch;
     this.clock = clock;
     this.volumes = new VolumeWatch(catalog, clock);
-    this.table = new JobTable(epoch, this::send, clock.nanoTime());
+    this.table = new JobTable(epoch, workers.here(), this::send, clock.nanoTime());
     this.watch = workers.watch(new WorkerEvents());
   }
 
@@ -221,7 +221,7 @@ final class LiveJobs implements AutoCloseable {
             .toList();
     JobHistory earlier =
         JobHistory.whole(from -> catalog.query(new CatalogQuery.GetHistory(job.id(), from)));
-    List<Piece> begun = locked(jobs -> jobs.inherited(job.id()));
+    List<Piece> begun = locked(jobs -> jobs.inherited(job.id(), jobs.missing(admitted, earlier)));
     return begin(
         job,
         admitted,
@@ -256,7 +256,7 @@ final class LiveJobs implements AutoCloseable {
       live.locality.use(volumes.read(live.locality.locate(live.layout, admitted.contents())));
     }
     locked(jobs -> {
-      jobs.add(live, clock.nanoTime());
+      live.missing = jobs.missing(admitted, earlier); jobs.add(live, clock.nanoTime());
       decide(jobs);
       return true;
     });
@@ -446,7 +446,10 @@ final class LiveJobs implements AutoCloseable {
     return locked(_ -> live.run.ended() ? List.of() : live.run.batch());
   }
 
-  /// For the driver: the changes of the job's history that the catalog lacks.
+  /// For the driver: whether the job's results may have to replace recorded ones.
+boolean outputsLost(LiveJob live) { return locked(_ -> live.run.outputsLost()); }
+
+/// For the driver: the changes of the job's history that the catalog lacks.
   JobHistory unsaved(LiveJob live) {
     return locked(_ -> live.run.attempts().unsaved());
   }

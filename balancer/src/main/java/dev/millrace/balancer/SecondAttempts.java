@@ -26,8 +26,7 @@ final class SecondAttempts {
         pool.withRoom().stream().filter(worker -> !worker.onlyKeptLeft()).toList();
     return first(
         attempts.stream().filter(attempt -> attempt.worker.suspect && answering(attempt) == 0),
-        workers,
-        Cause.SUSPECT);
+        workers, pool, Cause.SUSPECT);
   }
 
   static Optional<TaskPlacement.Choice> forStraggler(
@@ -41,7 +40,7 @@ final class SecondAttempts {
     }
     List<WorkerLoad> workers = pool.withRoom().stream().filter(WorkerLoad::slotFree).toList();
     return first(
-        attempts.stream().filter(attempt -> straggles(attempt, now)), workers, Cause.STRAGGLER);
+        attempts.stream().filter(attempt -> straggles(attempt, now)), workers, pool, Cause.STRAGGLER);
   }
 
   private static boolean straggles(LiveAttempt attempt, long now) {
@@ -49,7 +48,7 @@ final class SecondAttempts {
     long elapsed = now - attempt.startedNanos;
     return elapsed > STRAGGLER_NANOS
         && stage.waitingTasks() == 0
-        && !attempt.worker.suspect
+        && attempt.sent() && !attempt.worker.suspect
         && answering(attempt) == 1
         && stage.measured()
         && elapsed / STRAGGLER_FACTOR > stage.medianNanos(attempt.piece);
@@ -63,14 +62,14 @@ final class SecondAttempts {
   }
 
   private static Optional<TaskPlacement.Choice> first(
-      Stream<LiveAttempt> needy, List<WorkerLoad> workers, Cause cause) {
+      Stream<LiveAttempt> needy, List<WorkerLoad> workers, WorkerPool pool, Cause cause) {
     return needy
         .filter(attempt -> attempt.wanted && !attempt.cancelled)
         .flatMap(attempt ->
             attempt
                 .live
                 .placement
-                .another(attempt.piece, workers)
+                .another(attempt.piece, workers, pool)
                 .map(worker -> new TaskPlacement.Choice(attempt.live, attempt.piece, worker, cause))
                 .stream())
         .findFirst();

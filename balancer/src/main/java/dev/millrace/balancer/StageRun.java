@@ -45,7 +45,9 @@ final class StageRun {
   /// What a piece is expected to take before anything is known.
   private static final long USUAL_PIECE_NANOS = 2_000_000_000L;
 
-  private static final class Running {
+  private static final long BRIEF_NANOS = 5 * NANOS_PER_MILLI;
+
+private static final class Running {
     private final Piece piece;
     private final long startedNanos;
     private long bytesRead;
@@ -244,9 +246,12 @@ final class StageRun {
     note(piece.task(), before -> before.next(cause));
   }
 
-  /// All running tasks wait again.
+  /// For a task whose latest worker has survived it.
+private void waitBlameless(Piece piece, TaskAttempt.Cause cause) { note(piece.task(), before -> before.plusDeaths(-before.deaths())); waitAgain(piece, cause); }
+
+/// All running tasks wait again.
   void interrupt() {
-    running.values().forEach(task -> waitAgain(task.piece, TaskAttempt.Cause.RETRY));
+    running.values().forEach(task -> waitBlameless(task.piece, TaskAttempt.Cause.RETRY));
     running.clear();
   }
 
@@ -261,8 +266,7 @@ final class StageRun {
         results[result.task()] = null;
         finished--;
         finishedBytes -= result.inputBytes();
-        waitAgain(
-            new Piece(result.task(), result.inputOffset(), result.inputBytes()),
+        waitBlameless(new Piece(result.task(), result.inputOffset(), result.inputBytes()),
             TaskAttempt.Cause.OUTPUT_LOST);
       }
     }
@@ -361,7 +365,10 @@ final class StageRun {
     return !paces.isEmpty();
   }
 
-  /// How long a piece takes at the mean pace.
+  /// Whether a piece is known to take no longer than a few messages.
+boolean brief(Piece piece) { return measured() && expectedNanos(piece) < BRIEF_NANOS; }
+
+/// How long a piece takes at the mean pace.
   long expectedNanos(Piece piece) {
     return (measured() ? Optional.of(together) : expected)
         .map(pace -> pace.nanosFor(piece.lengthBytes()))

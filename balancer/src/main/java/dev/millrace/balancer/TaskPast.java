@@ -41,7 +41,7 @@ record TaskPast(Try tried, Cause cause, int losses, int faults, int deaths, Set<
         : new TaskPast(limited, cause, losses, faults + 1, deaths, nodes);
   }
 
-  TaskPast died() {
-    return new TaskPast(tried, cause, losses, faults, deaths + 1, failedOn);
+  TaskPast plusDeaths(int more) {
+    return new TaskPast(tried, cause, losses, faults, Math.max(0, deaths + more), failedOn);
   }
 }

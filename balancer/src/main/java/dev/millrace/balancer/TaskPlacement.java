@@ -69,7 +69,7 @@ final class TaskPlacement {
       Piece piece = pieces.next();
       boolean first = stage.past(piece.task()).cause() == TaskAttempt.Cause.FIRST;
       left -= first ? 1 : 0;
-      List<WorkerLoad> possible = first ? usual : forRepeat(piece, capable, now);
+      List<WorkerLoad> possible = first ? usual : forRepeat(piece, capable, pool, now);
       if (!possible.contains(worker)) {
         continue;
       }
@@ -97,13 +97,11 @@ final class TaskPlacement {
         : among.stream().filter(worker -> nodes.contains(worker.node())).toList();
   }
 
-  private List<WorkerLoad> forRepeat(Piece piece, List<WorkerLoad> capable, long now) {
+  private List<WorkerLoad> forRepeat(Piece piece, List<WorkerLoad> capable, WorkerPool pool, long now) {
     StageRun stage = live.run.stage();
     return stage.paused(piece.task(), now)
         ? List.of()
-        : preferred(capable, stage.past(piece.task()), now).stream()
-            .filter(worker -> mayRisk(piece, worker))
-            .toList();
+        : riskable(piece, preferred(capable, stage.past(piece.task()), now), pool);
   }
 
   private List<WorkerLoad> preferred(List<WorkerLoad> capable, TaskPast past, long now) {
@@ -121,10 +119,11 @@ final class TaskPlacement {
     return others.isEmpty() ? workers : others;
   }
 
-  private boolean mayRisk(Piece piece, WorkerLoad worker) {
-    int deathsLeft = live.deathsLeft(piece.task());
-    return deathsLeft > 1 || (deathsLeft == 1 && worker.trials == 0);
-  }
+  /// The workers that may end with a task. Its last chance is not beside another one's, and if possible not beside the balancer.
+private List<WorkerLoad> riskable(Piece piece, List<WorkerLoad> workers, WorkerPool pool) {
+ int deathsLeft = live.deathsLeft(piece.task());
+ return deathsLeft > 1 ? workers : without(workers, pool.here()).stream().filter(worker -> deathsLeft == 1 && worker.trials == 0).toList();
+}
 
   private boolean hasWaited(WorkerLoad worker, Piece piece, long now) {
     waitNanos = Math.min(LOCAL_WAIT_NANOS, live.run.stage().expectedNanos(piece) / WAITS_PER_PIECE);
@@ -135,14 +134,11 @@ final class TaskPlacement {
   /// then a holder before others.
   ///
   /// @param withRoom the least loaded first
-  Optional<WorkerLoad> another(Piece piece, List<WorkerLoad> withRoom) {
+  Optional<WorkerLoad> another(Piece piece, List<WorkerLoad> withRoom, WorkerPool pool) {
     Set<NodeId> excluded = new HashSet<>(live.run.stage().past(piece.task()).failedOn());
     live.attemptsOf(piece.task()).forEach(attempt -> excluded.add(attempt.worker.node()));
-    return withRoom.stream()
-        .filter(worker ->
-            !excluded.contains(worker.node())
-                && worker.offer.canRun(live.program)
-                && mayRisk(piece, worker))
+    List<WorkerLoad> others = pool.capable(live.program).stream().filter(worker -> !excluded.contains(worker.node())).toList();
+return withRoom.stream().filter(riskable(piece, others, pool)::contains)
         .max(
             Comparator.comparing(WorkerLoad::slotFree)
                 .thenComparing(worker -> live.holders(piece).contains(worker.node())));

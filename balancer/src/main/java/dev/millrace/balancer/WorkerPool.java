@@ -26,7 +26,14 @@ final class WorkerPool {
   private final Map<NodeId, WorkerLoad> workers = new LinkedHashMap<>();
   private final Map<NodeId, Long> lostNanos = new HashMap<>();
 
-  /// Adds a worker, or takes its new offer.
+  /// The node of the balancer, if it has one.
+private final Set<NodeId> here;
+
+WorkerPool(Optional<NodeId> here) { this.here = here.map(Set::of).orElse(Set.of()); }
+
+Set<NodeId> here() { return here; }
+
+/// Adds a worker, or takes its new offer.
   void offered(WorkerOffer offer) {
     lostNanos.remove(offer.node());
     workers.computeIfAbsent(offer.node(), _ -> new WorkerLoad(offer)).offer = offer;

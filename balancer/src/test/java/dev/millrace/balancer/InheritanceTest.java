@@ -1,5 +1,9 @@
 package dev.millrace.balancer;
 
+import dev.millrace.model.TaskFailure;
+import java.util.Optional;
+import org.junit.jupiter.params.provider.CsvSource;
+import static dev.millrace.balancer.SimulatedCluster.BUILT_IN;
 import static dev.millrace.balancer.SimulatedCluster.PLUG_IN;
 import static dev.millrace.balancer.SimulatedCluster.SECOND;
 import static dev.millrace.balancer.SimulatedCluster.STEP;
@@ -19,11 +23,12 @@ final class InheritanceTest {
   private final SimulatedCluster cluster = new SimulatedCluster(5);
 
   @Test
-  void aWorkerKeepsAResultUntilItIsRecorded() {
-    SimulatedJob job = cluster.submit(PLUG_IN, 1024);
-    cluster.runUntil(() -> !job.recorded.isEmpty());
-    assertThat(kept()).containsAll(job.recorded.values());
-    cluster.run(STEP);
+  void aWorkerKeepsAResultUntilItIsRecorded() { SimulatedJob job = cluster.submit(BUILT_IN, 1024);
+    cluster.runUntil(() -> !kept().isEmpty());
+List<TaskResult> first = kept();
+cluster.run(Unrecorded.NANOS - STEP);
+assertThat(kept()).containsAll(first);
+cluster.run(STEP);
 
     assertThat(kept()).doesNotContainAnyElementsOf(job.recorded.values());
   }
@@ -51,8 +56,7 @@ final class InheritanceTest {
   }
 
   @Test
-  void whatAWorkerOffersAfterTheRestWasCutIsRefused() {
-    SimulatedJob job = cluster.submit(PLUG_IN, 1024);
+  void whatAWorkerOffersAfterTheRestWasCutIsRefused() { SimulatedJob job = cluster.submit(BUILT_IN, 1024);
     cluster.run(2 * SECOND);
     SimulatedWorker late = cluster.worker(2);
     List<HeldAttempt> held = late.held();
@@ -62,15 +66,48 @@ final class InheritanceTest {
     cluster.run(STEP);
 
     assertThat(late.held()).doesNotContainAnyElementsOf(held);
-    assertThat(job.attempts(Cause.ADOPTED))
-        .anyMatch(attempt -> !attempt.node().equals(late.node))
-        .filteredOn(attempt -> attempt.node().equals(late.node))
-        .isNotEmpty()
+    assertThat(job.attempts()).filteredOn(attempt -> held.stream().anyMatch(one -> one.result().isEmpty() && one.attempt().equals(attempt.id()))).isNotEmpty()
         .allMatch(attempt -> attempt.outcome() == TaskAttempt.Outcome.ABANDONED);
     cluster.finish(job);
   }
 
-  @Test
+  @ParameterizedTest
+@CsvSource({"true, false", "false, true", "true, true"})
+void noThirdWorkerEndsWhenTheBalancerChangesWithADeath(boolean atFirst, boolean atSecond) {
+ SimulatedJob job = cluster.submit(PLUG_IN, 256);
+ cluster.workers.forEach(worker -> worker.deadly = order -> order.inputOffset() == 0);
+ cluster.runUntil(() -> dead() == 1);
+ if (atFirst) { cluster.takeOver(0); }
+ cluster.runUntil(() -> dead() == 2);
+ if (atSecond) { cluster.takeOver(0); }
+ cluster.runUntil(job::ended);
+
+ assertThat(dead()).isEqualTo(2);
+ assertThat(job.end.orElseThrow().failures()).extracting(TaskFailure::inputOffset).containsExactly(0L);
+}
+
+private long dead() { return cluster.workers.stream().filter(worker -> worker.silent).count(); }
+
+@Test
+void aTrialAvoidsTheBalancerAndIsNotBlamedForAWorkerThatIsOnlyLate() {
+ SimulatedJob job = cluster.submit(PLUG_IN, 1);
+ cluster.run(STEP);
+ cluster.worker(2).silent = true;
+ cluster.primary = Optional.of(cluster.worker(3).node);
+ cluster.takeOver(0);
+ cluster.run(STEP);
+ SimulatedWorker late = cluster.worker(4);
+ assertThat(job.attempts(Cause.TRIAL)).extracting(TaskAttempt::node).containsExactly(late.node);
+
+ late.silent = true;
+ cluster.takeOver(0);
+ cluster.run(MissingAttempts.GRACE_NANOS - SECOND);
+ assertThat(cluster.waiting(job)).contains("the worker that had task 0 before the takeover has not returned");
+ late.silent = false;
+ cluster.finish(job);
+}
+
+@Test
   void attemptsOfAJobThatDoesNotGoOnAreStopped() {
     cluster.submit(PLUG_IN, 1024);
     cluster.run(2 * SECOND);

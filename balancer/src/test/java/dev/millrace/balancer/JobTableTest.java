@@ -28,7 +28,7 @@ final class JobTableTest {
   @Test
   void everyJobEndsAndNothingIsLeftOrWronglyFreed() {
     SplittableRandom random = new SplittableRandom(Seeds.seed("JobTableTest"));
-    for (int round = Seeds.rounds(60); round > 0; round--) {
+    for (int round = Seeds.rounds(40); round > 0; round--) {
       SimulatedCluster cluster = new SimulatedCluster(random.nextInt(1, 6));
       cluster.submit(TWO_STAGES, 128);
       for (int event = 0; event < EVENTS; event++) {

@@ -72,6 +72,11 @@ final class SimulatedCluster {
   final List<SimulatedWorker> workers = new ArrayList<>();
   final List<SimulatedJob> jobs = new ArrayList<>();
   JobTable table;
+
+/// The node of the balancer after the next takeover.
+Optional<NodeId> primary = Optional.empty();
+
+
   long now;
 
   private final List<Volume> volumes = new ArrayList<>();
@@ -79,7 +84,7 @@ final class SimulatedCluster {
   private long epoch = 1;
 
   SimulatedCluster(int workerCount) {
-    table = new JobTable(epoch, this::send, now);
+    table = new JobTable(epoch, Optional.empty(), this::send, now);
     table.resumed();
     for (int first = 0; first < HOLDERS; first++) {
       addVolume(List.of(node(first), node((first + 1) % HOLDERS), node((first + 2) % HOLDERS)));
@@ -198,7 +203,7 @@ final class SimulatedCluster {
   /// @param slowNanos between asking the workers and beginning the jobs
   void takeOver(long slowNanos) {
     table.close(now);
-    table = new JobTable(++epoch, this::send, now);
+    table = new JobTable(++epoch, primary, this::send, now);
     for (SimulatedWorker worker : workers) {
       worker.inbox.clear();
       if (worker.silent || worker.silentNanos > 0) {
@@ -236,7 +241,7 @@ final class SimulatedCluster {
   long runUntil(BooleanSupplier done) {
     long began = now;
     while (!done.getAsBoolean()) {
-      Check.that(now - began < 1000 * SECOND, "the simulation does not end");
+      if (now - began > 1000 * SECOND) { throw new AssertionError("no end: " + jobs.stream().filter(job -> !job.ended()).map(job -> waiting(job) + " after " + job.attempts().reversed().stream().limit(3).toList()).toList()); }
       step();
     }
     return now - began;
@@ -254,14 +259,8 @@ final class SimulatedCluster {
     lastRead = now % SECOND == 0 ? sites() : lastRead;
     table.asksForStatus(now);
     table.place(now);
-    workers.forEach(this::step);
-    for (SimulatedJob job : jobs) {
-      if (!job.ended()) {
-        table.survey(job.live, lastRead, now);
-        job.perform(table.duty(job.live, now), this::sites, now);
-        table.changed(job.live, now);
-      }
-    }
+ for (SimulatedJob job : jobs) { if (!job.ended()) { table.survey(job.live, lastRead, now); job.perform(table.duty(job.live, now), this::sites, now); table.changed(job.live, now); } }
+ workers.forEach(this::step);
   }
 
   private void step(SimulatedWorker worker) {

@@ -1,5 +1,8 @@
 package dev.millrace.balancer;
 
+import dev.millrace.model.NodeWork;
+import dev.millrace.model.task.JobHistory;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.balancer.JobAdmission.Admitted;
@@ -28,7 +31,7 @@ final class SimulatedJob {
   Optional<Duty.End> end = Optional.empty();
   LiveJob live;
 
-  private final Admitted admitted;
+  private final Admitted admitted; private final Map<Integer, TaskAttempt> savedAttempts = new TreeMap<>(); private List<NodeWork> savedSums = List.of();
 
   SimulatedJob(Job job, Admitted admitted, SimulatedCluster cluster) {
     this.job = job;
@@ -45,10 +48,10 @@ final class SimulatedJob {
         done.stream()
             .map(task -> new Piece(task.task(), task.inputOffset(), task.inputBytes()))
             .toList();
-    List<Piece> rest =
+    JobHistory earlier = new JobHistory(List.copyOf(savedAttempts.values()), savedSums); MissingAttempts missing = table.missing(admitted, earlier); List<Piece> rest =
         table
             .cutter(job.id(), admitted, admitted.layout())
-            .rest(finished, table.inherited(job.id()));
+            .rest(finished, table.inherited(job.id(), missing));
     JobRun run = new JobRun(job, admitted.call().combine(), rest, done, 0);
     LiveJob begun =
         new LiveJob(
@@ -59,7 +62,7 @@ final class SimulatedJob {
             new ReentrantLock().newCondition(),
             table.sizes(job.spec().program()),
             later);
-    begun.locality.locate(admitted.layout(), admitted.contents());
+    run.attempts().begin(earlier, List.copyOf(recorded.values()), 0, 0); begun.missing = missing; begun.locality.locate(admitted.layout(), admitted.contents());
     begun.locality.use(cluster.sites());
     table.add(begun, cluster.now);
     return begun;
@@ -69,9 +72,9 @@ final class SimulatedJob {
     return live.run.ended();
   }
 
-  /// Those of the present balancer.
+  
   List<TaskAttempt> attempts() {
-    return live.run.attempts().unsaved().attempts();
+    return JobHistory.whole(from -> live.run.attempts().page(from, 0)).attempts();
   }
 
   List<TaskAttempt> attempts(TaskAttempt.Cause cause) {
@@ -92,7 +95,7 @@ final class SimulatedJob {
                 .as("a task is recorded once")
                 .isTrue();
           }
-          run.recorded(save.results().size(), now);
+          JobHistory change = run.attempts().unsaved(); change.attempts().forEach(attempt -> savedAttempts.put(attempt.index(), attempt)); savedSums = change.nodes(); run.attempts().saved(change, now); run.recorded(save.results().size(), now);
         }
       }
       case Duty.Plan plan -> {

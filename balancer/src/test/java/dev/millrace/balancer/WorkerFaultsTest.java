@@ -46,7 +46,7 @@ final class WorkerFaultsTest {
             .toList();
     cluster.run(SECOND + STEP);
 
-    assertThat(job.attempts(Cause.SUSPECT))
+    assertThat(job.attempts(Cause.TRIAL))
         .extracting(TaskAttempt::task)
         .isNotEmpty()
         .containsExactlyInAnyOrderElementsOf(its);
@@ -169,7 +169,7 @@ final class WorkerFaultsTest {
     cluster.workers.forEach(worker -> worker.deadly = order -> order.tried().number() <= 3);
     cluster.finish(job);
 
-    assertThat(job.attempts()).hasSize(4);
+    assertThat(job.attempts(Cause.SUSPECT)).hasSize(3);
   }
 
   @Test

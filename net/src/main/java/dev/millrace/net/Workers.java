@@ -1,5 +1,6 @@
 package dev.millrace.net;
 
+import java.util.Optional;
 import dev.millrace.model.NodeId;
 
 /// The workers that a balancer can use. Thread-safe.
@@ -23,7 +24,10 @@ public interface Workers {
   /// Waits until every live worker has been offered, but at most for a second.
   default void awaitKnown() {}
 
-  /// How many reports were refused before they reached the balancer.
+  /// The node of the balancer itself, in a cluster.
+default Optional<NodeId> here() { return Optional.empty(); }
+
+/// How many reports were refused before they reached the balancer.
   default long refusedReports() {
     return 0;
   }

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /// (`ClosedByInterruptException`), and volumes are shared.
 final class LocalAttempt implements Runnable {
   /// The largest state of a result. It is stored in a row of the catalog.
-  static final long STATE_BYTES = ByteUnits.MIB;
+  static final long STATE_BYTES = TaskResult.STATE_BYTES;
 
   private static final Logger LOG = LoggerFactory.getLogger(LocalAttempt.class);
 

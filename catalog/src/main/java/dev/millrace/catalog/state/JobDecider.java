@@ -115,7 +115,8 @@ final class JobDecider {
     List<ChunkId> offered = new ArrayList<>();
     for (TaskResult result : command.results()) {
       List<ChunkId> chunks = Replay.chunks(result.output());
-      if (job.state().ended() || rows.hasTask(job.id(), result.id()) || !added.add(result.id())) {
+      boolean stays = !command.replacing() && rows.hasTask(job.id(), result.id());
+if (job.state().ended() || stays || !added.add(result.id())) {
         offered.addAll(chunks);
       } else {
         versions.refuseFreed(result.output());

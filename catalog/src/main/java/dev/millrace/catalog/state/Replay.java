@@ -104,13 +104,7 @@ final class Replay {
             Table.HELD, Keys.ofJob(held.id(), held.input()), RowCodec.writeHeld(held.chunks()));
         held.chunks().forEach(this::name);
       }
-      case CatalogRecord.TaskRecorded recorded -> {
-        tables.put(
-            Table.TASKS,
-            Keys.task(recorded.id(), recorded.result().id()),
-            RowCodec.write(recorded.result()));
-        chunks(recorded.result().output()).forEach(this::name);
-      }
+      case CatalogRecord.TaskRecorded recorded -> record(recorded);
       case CatalogRecord.HistoryChanged(JobId id, JobHistory change) ->
           HistoryRows.put(tables, id, change);
       case CatalogRecord.JobReleased released -> release(released);
@@ -211,7 +205,16 @@ final class Replay {
     }
   }
 
-  private void release(CatalogRecord.JobReleased released) {
+  private void record(CatalogRecord.TaskRecorded recorded) {
+ byte[] key = Keys.task(recorded.id(), recorded.result().id());
+ byte[] replaced = tables.get(Table.TASKS, key);
+ tables.put(Table.TASKS, key, RowCodec.write(recorded.result()));
+ // Named first, so that the chunks of a result that is sent twice never count zero.
+ chunks(recorded.result().output()).forEach(this::name);
+ if (replaced != null) { chunks(RowCodec.task(replaced).output()).forEach(this::unname); }
+}
+
+private void release(CatalogRecord.JobReleased released) {
     byte[] prefix = Keys.job(released.id());
     List<byte[]> taskKeys = new ArrayList<>();
     List<byte[]> heldKeys = new ArrayList<>();

@@ -83,7 +83,8 @@ public final class WorkText {
     return switch (cause) {
       case FIRST -> "";
       case RETRY -> " (repeat: the attempt before left no result)";
-      case STRAGGLER -> " (repeat: the attempt before was slow)";
+      case TRIAL -> " (repeat: the node before ended or fell silent with it)";
+case STRAGGLER -> " (repeat: the attempt before was slow)";
       case SUSPECT -> " (repeat: the node of the attempt before fell silent)";
       case OUTPUT_LOST -> " (repeat: the output of the attempt before was lost)";
       case RESUMED -> " (repeat: the job was resumed without a result for these bytes)";

@@ -1,5 +1,6 @@
 package dev.millrace.net.task;
 
+import java.util.Optional;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Waits;
 import dev.millrace.model.NodeId;
@@ -87,7 +88,9 @@ public final class RemoteWorkers implements Workers, Registration {
     }
   }
 
-  @Override
+  @Override public Optional<NodeId> here() { return Optional.of(shared.view().self()); }
+
+@Override
   public long refusedReports() {
     return shared.audience().refused();
   }
