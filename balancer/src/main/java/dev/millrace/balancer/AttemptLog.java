@@ -1,8 +1,5 @@
 package dev.millrace.balancer;
 
-import java.util.Collections;
-import java.util.HashSet;
-import java.util.Objects;
 import dev.millrace.base.Text;
 import dev.millrace.model.JobSpread;
 import dev.millrace.model.NodeId;
@@ -16,10 +13,13 @@ import dev.millrace.model.task.TaskAttempt.Cause;
 import dev.millrace.model.task.TaskAttempt.Outcome;
 import dev.millrace.program.Piece;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -40,9 +40,9 @@ final class AttemptLog {
   static final int DETAIL_CHARS = 200;
 
   /// So many of its first attempts a balancer can always [announce][#announce].
-private static final int FIRST_ATTEMPTS = 256;
+  private static final int FIRST_ATTEMPTS = 256;
 
-/// How long a change waits for another command that takes it along.
+  /// How long a change waits for another command that takes it along.
   static final long UNSAVED_NANOS = 1_000_000_000L;
 
   private final Map<AttemptId, TaskAttempt> running = new HashMap<>();
@@ -54,9 +54,10 @@ private static final int FIRST_ATTEMPTS = 256;
   private final List<TaskAttempt> unfinished = new ArrayList<>();
 
   /// Attempts whose orders wait until the catalog has them.
-private final Set<AttemptId> announced = new HashSet<>();
+  private final Set<AttemptId> announced = new HashSet<>();
 
-private int firstIndex; private int nextIndex;
+  private int firstIndex;
+  private int nextIndex;
   private long beganMillis;
   private long beganNanos;
   private long savedNanos;
@@ -68,7 +69,8 @@ private int firstIndex; private int nextIndex;
     beganMillis = nowMillis;
     beganNanos = now;
     savedNanos = now;
-    nextIndex = earlier.totalAttempts(); firstIndex = nextIndex;
+    nextIndex = earlier.totalAttempts();
+    firstIndex = nextIndex;
     earlier.nodes().forEach(work -> nodes.put(work.node(), work));
     Set<TaskId> done = recorded.stream().map(TaskResult::id).collect(Collectors.toSet());
     for (TaskAttempt attempt : earlier.attempts()) {
@@ -131,23 +133,30 @@ private int firstIndex; private int nextIndex;
   }
 
   /// Asks for an attempt that has just started to be saved at once.
-///
-/// @param brief whether it takes less time than saving it
-/// @return false when it is not worth that, or there is no room for it
-boolean announce(AttemptId id, boolean brief) {
- TaskAttempt attempt = Objects.requireNonNull(running.get(id));
- int index = attempt.index();
- boolean worth = attempt.unusual() || index - firstIndex < FIRST_ATTEMPTS || (index < USUAL_ATTEMPTS && !brief);
- if (!worth || kept.size() >= MOST_ATTEMPTS) { return false; }
- kept.put(index, attempt);
- unsaved.put(index, attempt);
- return announced.add(id);
-}
+  ///
+  /// @param brief whether it takes less time than saving it
+  /// @return false when it is not worth that, or there is no room for it
+  boolean announce(AttemptId id, boolean brief) {
+    TaskAttempt attempt = Objects.requireNonNull(running.get(id));
+    int index = attempt.index();
+    boolean worth =
+        attempt.unusual()
+            || index - firstIndex < FIRST_ATTEMPTS
+            || (index < USUAL_ATTEMPTS && !brief);
+    if (!worth || kept.size() >= MOST_ATTEMPTS) {
+      return false;
+    }
+    kept.put(index, attempt);
+    unsaved.put(index, attempt);
+    return announced.add(id);
+  }
 
-/// The announced attempts that are not saved yet.
-Set<AttemptId> announced() { return Collections.unmodifiableSet(announced); }
+  /// The announced attempts that are not saved yet.
+  Set<AttemptId> announced() {
+    return Collections.unmodifiableSet(announced);
+  }
 
-/// The worker has named the slot of a running attempt.
+  /// The worker has named the slot of a running attempt.
   void slot(AttemptId id, int slot) {
     TaskAttempt attempt = running.get(id);
     if (attempt != null && slot > 0 && slot != attempt.slot()) {
@@ -198,7 +207,8 @@ Set<AttemptId> announced() { return Collections.unmodifiableSet(announced); }
     }
     int index = attempt.index();
     if (index < USUAL_ATTEMPTS
-        || kept.containsKey(index) || (attempt.unusual() && kept.size() < MOST_ATTEMPTS)) {
+        || kept.containsKey(index)
+        || (attempt.unusual() && kept.size() < MOST_ATTEMPTS)) {
       kept.put(index, attempt);
       unsaved.put(index, attempt);
     }
@@ -222,7 +232,10 @@ Set<AttemptId> announced() { return Collections.unmodifiableSet(announced); }
   /// The catalog has what [#unsaved] returned. An attempt that has changed since stays unsaved.
   void saved(JobHistory change, long now) {
     savedNanos = now;
-    for (TaskAttempt attempt : change.attempts()) { unsaved.remove(attempt.index(), attempt); announced.remove(attempt.id()); }
+    for (TaskAttempt attempt : change.attempts()) {
+      unsaved.remove(attempt.index(), attempt);
+      announced.remove(attempt.id());
+    }
   }
 
   /// The kept and the running attempts from an index on.

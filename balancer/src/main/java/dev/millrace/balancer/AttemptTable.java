@@ -1,6 +1,5 @@
 package dev.millrace.balancer;
 
-import java.util.Objects;
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskFailure;
@@ -16,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -52,28 +52,31 @@ final class AttemptTable {
     return refusedReports;
   }
 
-  /// Orders an attempt. If it can end its worker, it can end this balancer too. Then the order waits
-/// until the next balancer would find the attempt in the catalog.
+  /// Orders an attempt. If it can end its worker, it can end this balancer too. Then the order
+  /// waits until the next balancer would find the attempt in the catalog.
   void start(TaskPlacement.Choice choice, long now) {
     LiveAttempt attempt = add(new AttemptId(epoch, ++lastNumber), choice, now);
     LiveJob live = choice.live();
- var start = new Directive.Start(choice.worker().node(), live.order(attempt.id, choice.piece()));
- if (live.run.rule().unconfined() && live.run.attempts().announce(attempt.id, live.run.stage().brief(choice.piece()))) {
-  live.unsent.put(attempt.id, start);
- } else { directives.accept(start); }
-}
-
-/// Sends the orders of a job whose attempts the catalog has by now.
-void sendAnnounced(LiveJob live, long now) {
- for (Directive.Start start : List.copyOf(live.unsent.values())) {
-  LiveAttempt attempt = Objects.requireNonNull(attempts.get(start.order().attempt()));
-  if (!attempt.worker.suspect && !live.run.attempts().announced().contains(attempt.id)) {
-   live.unsent.remove(attempt.id);
-   attempt.startedNanos = now;
-   directives.accept(start);
+    var start = new Directive.Start(choice.worker().node(), live.order(attempt.id, choice.piece()));
+    if (live.run.rule().unconfined()
+        && live.run.attempts().announce(attempt.id, live.run.stage().brief(choice.piece()))) {
+      live.unsent.put(attempt.id, start);
+    } else {
+      directives.accept(start);
+    }
   }
- }
-}
+
+  /// Sends the orders of a job whose attempts the catalog has by now.
+  void sendAnnounced(LiveJob live, long now) {
+    for (Directive.Start start : List.copyOf(live.unsent.values())) {
+      LiveAttempt attempt = Objects.requireNonNull(attempts.get(start.order().attempt()));
+      if (!attempt.worker.suspect && !live.run.attempts().announced().contains(attempt.id)) {
+        live.unsent.remove(attempt.id);
+        attempt.startedNanos = now;
+        directives.accept(start);
+      }
+    }
+  }
 
   /// Counts an attempt as begun.
   LiveAttempt add(AttemptId id, TaskPlacement.Choice choice, long now) {
@@ -215,7 +218,8 @@ void sendAnnounced(LiveJob live, long now) {
     if (worker.suspect != suspect) {
       worker.suspect = suspect;
       for (LiveAttempt attempt : of(worker)) {
-        attempt.blamed = suspect && attempt.computing() && now - attempt.startedNanos >= SILENCE_NANOS;
+        attempt.blamed =
+            suspect && attempt.computing() && now - attempt.startedNanos >= SILENCE_NANOS;
       }
     }
   }
@@ -237,15 +241,16 @@ void sendAnnounced(LiveJob live, long now) {
   private static TaskFailure loss(LiveAttempt attempt) {
     JobRun run = attempt.live.run;
     int deaths = run.stage().past(attempt.piece.task()).deaths();
-    
+
     return deaths >= run.rule().deaths()
-        ? attempt.failure(
-            FailureKind.PROGRAM,
-            JobViews.deadly(attempt.task, deaths),
-            "")
+        ? attempt.failure(FailureKind.PROGRAM, JobViews.deadly(attempt.task, deaths), "")
         : attempt.failure(
             FailureKind.LOST,
-            "task " + attempt.task + ": node " + attempt.worker.node().brief() + " was lost: see 'millrace nodes'",
+            "task "
+                + attempt.task
+                + ": node "
+                + attempt.worker.node().brief()
+                + " was lost: see 'millrace nodes'",
             "");
   }
 
@@ -256,7 +261,8 @@ void sendAnnounced(LiveJob live, long now) {
   /// Asks the attempts of a job to stop. The job does not wait for those of suspect workers.
   void cancel(LiveJob live, long now) {
     for (LiveAttempt attempt : live.allAttempts()) {
-      if (attempt.worker.suspect || !attempt.sent()) { discard(attempt, Outcome.CANCELLED, "", now);
+      if (attempt.worker.suspect || !attempt.sent()) {
+        discard(attempt, Outcome.CANCELLED, "", now);
         if (!live.attempts.containsKey(attempt.piece.task())) {
           live.run.stage().stopped(attempt.piece.task());
         }
@@ -283,7 +289,12 @@ void sendAnnounced(LiveJob live, long now) {
   }
 
   private void discard(LiveAttempt attempt, Outcome outcome, String detail, long now) {
-    detach(attempt, outcome, detail, now); if (attempt.sent()) { directives.accept(new Directive.Discard(attempt.worker.node(), attempt.id)); } else { remove(attempt); }
+    detach(attempt, outcome, detail, now);
+    if (attempt.sent()) {
+      directives.accept(new Directive.Discard(attempt.worker.node(), attempt.id));
+    } else {
+      remove(attempt);
+    }
   }
 
   /// Ends an attempt for its task.
@@ -299,7 +310,8 @@ void sendAnnounced(LiveJob live, long now) {
 
   /// Ends an attempt for its worker.
   private void remove(LiveAttempt attempt) {
-    attempts.remove(attempt.id); attempt.live.unsent.remove(attempt.id);
+    attempts.remove(attempt.id);
+    attempt.live.unsent.remove(attempt.id);
     leavePlace(attempt);
     attempt.worker.countAttempts(attempt.live, -1);
   }

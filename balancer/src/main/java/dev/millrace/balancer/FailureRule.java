@@ -65,9 +65,11 @@ record FailureRule(boolean clustered, int deaths) {
         : CONFINED;
   }
 
-  boolean unconfined() { return deaths == UNCONFINED.deaths; }
+  boolean unconfined() {
+    return deaths == UNCONFINED.deaths;
+  }
 
-FailureKind kind(ErrorCode code) {
+  FailureKind kind(ErrorCode code) {
     return clustered && OF_ONE_WORKER.contains(code) ? FailureKind.LOST : FailureKind.of(code);
   }
 

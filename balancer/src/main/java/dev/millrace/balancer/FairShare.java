@@ -31,8 +31,6 @@ record FairShare(WorkerLoad worker, int allSlots, long now) {
   /// A job is small when it has no more input for each slot.
   private static final long SMALL_BYTES_PER_SLOT = 64 * ByteUnits.MIB;
 
-  
-
   private static final Comparator<LiveJob> ORDER =
       Comparator.<LiveJob>comparingInt(live -> (live.run.stage().runningTasks() + 1) * weight(live))
           .thenComparing(live -> live.run.job().id());
@@ -71,7 +69,8 @@ record FairShare(WorkerLoad worker, int allSlots, long now) {
   }
 
   private boolean mayTakeTurns(LiveJob live) {
-    if (live.run.rule().clustered() && live.run.next(now).filter(live.run.stage()::brief).isPresent()) {
+    if (live.run.rule().clustered()
+        && live.run.next(now).filter(live.run.stage()::brief).isPresent()) {
       return true;
     }
     if (worker.attemptsOf(live) >= worker.offer.slots()) {
@@ -81,8 +80,6 @@ record FairShare(WorkerLoad worker, int allSlots, long now) {
     boolean rest = !worker.onlyKeptLeft() && (live.run.stage().runningTasks() == 0 || urgent);
     return rest || (young(live) && live.layout.totalBytes() <= SMALL_BYTES_PER_SLOT * allSlots);
   }
-
-  
 
   private boolean young(LiveJob live) {
     return now - live.beganNanos < YOUNG_NANOS;

@@ -96,7 +96,7 @@ final class JobDriver implements Runnable {
       save(results);
     } catch (MillraceException e) {
       LOG.warn("event=tasks-not-recorded job={} reason=\"{}\"", id, e.getMessage());
-      jobs.change(live, (run, now) -> run.recordFailed(now));
+      jobs.change(live, (run, now) -> run.recordFailed(e, now));
       return;
     }
     jobs.change(live, (run, now) -> run.recorded(results.size(), now));
@@ -121,7 +121,7 @@ final class JobDriver implements Runnable {
       whilePlanning((run, now) -> run.planFailed(bug, now));
       return;
     }
-    stage = next;
+    stage = next.or(() -> stage); // The last stage completes again after a lost output.
     whilePlanning((run, now) ->
         next.ifPresentOrElse(further -> live.begin(further, duty.results()), run::planned));
   }

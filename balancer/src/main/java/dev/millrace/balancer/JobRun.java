@@ -46,8 +46,9 @@ final class JobRun {
   /// How long attempts may take to stop before a job ends without them.
   private static final long STOP_NANOS = 2_000_000_000L;
 
-  /// How often publishing is tried again while the volume map doesn't show which output was lost.
-  private static final int UNEXPLAINED_REFUSALS = 8;
+  /// How often results are sent again whose chunks are gone, while the volume map doesn't show
+  /// which.
+  static final int UNEXPLAINED_REFUSALS = 8;
 
   private final Combine combine;
   private final AttemptLog attempts = new AttemptLog();
@@ -202,6 +203,14 @@ final class JobRun {
     if (ended()) {
       return;
     }
+    if (combine instanceof Combine.Stages && stage.departsFromLost(result)) {
+      // Later stages were planned from the lost result, and may have finished tasks.
+      if (!stopping()) {
+        stop(Optional.of(JobViews.notRepeatable(result.id())), now);
+      }
+      revision++;
+      return;
+    }
     stage.take(result);
     stage.learnPace(result);
     unrecorded.add(result, now);
@@ -352,7 +361,8 @@ final class JobRun {
       return await;
     }
     return switch (phase) {
-      case Phase.Running _ -> unrecorded.due(now) || !attempts.announced().isEmpty() ? new Duty.Save(batch()) : await;
+      case Phase.Running _ ->
+          unrecorded.due(now) || !attempts.announced().isEmpty() ? new Duty.Save(batch()) : await;
       // Recorded first: the next stage reads it from there, and publishing frees what the answer
       // does not name. A small reduction has the results in its order, and they have no chunks.
       case Phase.Planning _ ->
@@ -417,6 +427,7 @@ final class JobRun {
   /// The first `count` results of [#batch] are recorded.
   void recorded(int count, long now) {
     unrecorded.recorded(count, now);
+    refusals = 0;
     backoff.reset();
     if (planning() && wentBack() && unrecorded.isEmpty()) {
       turnTo(stage.stage() + 1);
@@ -426,12 +437,19 @@ final class JobRun {
   }
 
   /// Recording failed. While the job runs it is tried again later: it only saves work.
-  void recordFailed(long now) {
+  void recordFailed(MillraceException why, long now) {
     if (stopping()) {
       unrecorded.drop();
+    } else if (why.code() == ErrorCode.CHUNK_GONE && !awaitsExplanation()) {
+      stop(Optional.of(String.valueOf(why.getMessage())), now);
     } else {
       backoff.begin(now);
     }
+  }
+
+  private boolean awaitsExplanation() {
+    refusals++;
+    return rule.clustered() && refusals <= UNEXPLAINED_REFUSALS;
   }
 
   /// Publishing failed: tried again when the failure may pass and no one cancelled.
@@ -441,10 +459,7 @@ final class JobRun {
       stop(Optional.empty(), now);
     } else if (why.code().kind() == ErrorCode.Kind.RETRYABLE) {
       backoff.begin(now);
-    } else if (why.code() == ErrorCode.CHUNK_GONE
-        && rule.clustered()
-        && refusals < UNEXPLAINED_REFUSALS) {
-      refusals++;
+    } else if (why.code() == ErrorCode.CHUNK_GONE && awaitsExplanation()) {
       backoff.begin(now);
     } else {
       stop(Optional.of(String.valueOf(why.getMessage())), now);

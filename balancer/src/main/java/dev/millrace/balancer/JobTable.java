@@ -1,7 +1,5 @@
 package dev.millrace.balancer;
 
-import dev.millrace.model.task.JobHistory;
-import java.util.stream.Stream;
 import dev.millrace.balancer.JobAdmission.Admitted;
 import dev.millrace.balancer.TaskPlacement.Choice;
 import dev.millrace.balancer.plan.LearnedCosts;
@@ -14,6 +12,7 @@ import dev.millrace.model.Program;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.HeldAttempt;
+import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
@@ -30,6 +29,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// The jobs that have not ended, and the workers: which task goes where, and what follows when
 /// workers report, come and go. It takes events and yields [Directive]s. After any event, [#place]
@@ -68,8 +68,9 @@ final class JobTable {
 
   /// @param epoch of the balancer; 0 outside a cluster
   /// @param here the node of the balancer
-JobTable(long epoch, Optional<NodeId> here, Consumer<Directive> directives, long now) {
-    this.epoch = epoch; this.pool = new WorkerPool(here);
+  JobTable(long epoch, Optional<NodeId> here, Consumer<Directive> directives, long now) {
+    this.epoch = epoch;
+    this.pool = new WorkerPool(here);
     this.directives = directives;
     this.attempts = new AttemptTable(epoch, directives);
     this.statusAsked = now;
@@ -141,7 +142,8 @@ JobTable(long epoch, Optional<NodeId> here, Consumer<Directive> directives, long
       Inheritance.Item item = new Inheritance.Item(offer.node(), attempt);
       if (inheriting && attempt.attempt().epoch() < epoch && !jobs.containsKey(attempt.job())) {
         inheritance.add(item);
-      } else { find(attempt.job()).ifPresent(live -> live.missing.pardon(attempt.attempt()));
+      } else {
+        find(attempt.job()).ifPresent(live -> live.missing.pardon(attempt.attempt()));
         find(attempt.job()).ifPresent(live -> live.run.attempts().passedOver(item, now));
         directives.accept(item.refusal());
       }
@@ -172,14 +174,15 @@ JobTable(long epoch, Optional<NodeId> here, Consumer<Directive> directives, long
   }
 
   /// What earlier balancers have left unfinished of a job, if its tasks can be to blame.
-MissingAttempts missing(Admitted admitted, JobHistory earlier) {
- return new MissingAttempts(clustered() && FailureRule.inCluster(admitted).unconfined() ? earlier : JobHistory.NONE);
-}
+  MissingAttempts missing(Admitted admitted, JobHistory earlier) {
+    return new MissingAttempts(
+        clustered() && FailureRule.inCluster(admitted).unconfined() ? earlier : JobHistory.NONE);
+  }
 
-/// The pieces of a job that earlier balancers have begun, the best first.
-List<Piece> inherited(JobId job, MissingAttempts missing) {
- return Stream.concat(inheritance.pieces(job).stream(), missing.pieces().stream()).toList();
-}
+  /// The pieces of a job that earlier balancers have begun, the best first.
+  List<Piece> inherited(JobId job, MissingAttempts missing) {
+    return Stream.concat(inheritance.pieces(job).stream(), missing.pieces().stream()).toList();
+  }
 
   /// All jobs that go on were added. What workers hold of others is not needed.
   void resumed() {
@@ -196,7 +199,10 @@ List<Piece> inherited(JobId job, MissingAttempts missing) {
       attempts.cancel(live, now);
     }
     if (!live.run.ended()) {
-      attempts.release(live); if (!closed) { attempts.sendAnnounced(live, now); }
+      attempts.release(live);
+      if (!closed) {
+        attempts.sendAnnounced(live, now);
+      }
     } else if (jobs.remove(live.job.id(), live)) {
       attempts.discardAll(live, TaskAttempt.Outcome.CANCELLED, "", now);
       live.workers.forEach(node -> directives.accept(new Directive.EndJob(node, live.job.id())));
@@ -208,9 +214,12 @@ List<Piece> inherited(JobId job, MissingAttempts missing) {
   private void adopt(LiveJob live, long now) {
     StageRun stage = live.run.stage();
     List<Inheritance.Item> adopted = new ArrayList<>();
-    List<Inheritance.Item> held = inheritance.take(one -> one.held().job().equals(live.job.id()) && (one.held().task().stage() <= stage.stage() || live.run.ended()));
-live.missing.blame(stage, held, now);
-for (Inheritance.Item item : held) {
+    List<Inheritance.Item> held =
+        inheritance.take(one ->
+            one.held().job().equals(live.job.id())
+                && (one.held().task().stage() <= stage.stage() || live.run.ended()));
+    live.missing.blame(stage, held, now);
+    for (Inheritance.Item item : held) {
       if (item.held().task().stage() == stage.stage() && stage.waits(item.piece())) {
         WorkerLoad worker = pool.find(item.worker()).orElseThrow();
         attempts.add(
@@ -289,10 +298,10 @@ for (Inheritance.Item item : held) {
   }
 
   /// Looks after a job between two of its duties: takes the volume map, repeats the tasks whose
-/// outputs are lost, and does what has waited for the time or the catalog.
-void survey(LiveJob live, VolumeSites sites, long now) {
- live.missing.judge(live.run, now);
- changed(live, now);
+  /// outputs are lost, and does what has waited for the time or the catalog.
+  void survey(LiveJob live, VolumeSites sites, long now) {
+    live.missing.judge(live.run, now);
+    changed(live, now);
     if (sites.equals(live.locality.sites())) {
       return;
     }

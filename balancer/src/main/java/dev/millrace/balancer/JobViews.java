@@ -116,9 +116,20 @@ final class JobViews {
   }
 
   static String deadly(TaskId task, int deaths) {
-return "task " + task + ": " + deaths + " workers ended while they ran it: look in their logs whether the program did that"; }
+    return "task "
+        + task
+        + ": "
+        + deaths
+        + " workers ended while they ran it: look in their logs whether the program did that";
+  }
 
-static String cancelled(JobId id) {
+  static String notRepeatable(TaskId task) {
+    return "task "
+        + task
+        + ": its output was lost, and running it again gave another result: run the job again";
+  }
+
+  static String cancelled(JobId id) {
     return "job " + id + ": it was cancelled: submit it again";
   }
 }

@@ -18,9 +18,9 @@ final class LiveAttempt {
   final Piece piece;
   final WorkerLoad worker;
   final TaskAttempt.Cause cause;
-  
-/// When its order was sent, or decided while it is not sent.
-long startedNanos;
+
+  /// When its order was sent, or decided while it is not sent.
+  long startedNanos;
 
   /// Which of the task's tries it is.
   final int tried;
@@ -46,22 +46,28 @@ long startedNanos;
     this.live = choice.live();
     this.piece = choice.piece();
     this.worker = choice.worker();
-    
+
     this.startedNanos = now;
     this.task = new TaskId(live.run.stage().stage(), piece.task());
     this.tried = live.run.stage().attempt(piece.task()).number();
     this.onTrial = live.deathsLeft(piece.task()) == 1;
-this.cause = switch (choice.cause()) {
- case SUSPECT, RETRY, RESUMED -> onTrial && live.run.rule().unconfined() ? TaskAttempt.Cause.TRIAL : choice.cause();
- case FIRST, STRAGGLER, TRIAL, OUTPUT_LOST, ADOPTED -> choice.cause();
-};
+    this.cause =
+        switch (choice.cause()) {
+          case SUSPECT, RETRY, RESUMED ->
+              onTrial && live.run.rule().unconfined() ? TaskAttempt.Cause.TRIAL : choice.cause();
+          case FIRST, STRAGGLER, TRIAL, OUTPUT_LOST, ADOPTED -> choice.cause();
+        };
   }
 
-  boolean sent() { return !live.unsent.containsKey(id); }
+  boolean sent() {
+    return !live.unsent.containsKey(id);
+  }
 
-boolean computing() { return inPlace && sent(); }
+  boolean computing() {
+    return inPlace && sent();
+  }
 
-TaskFailure failure(FailureKind kind, String message, String log) {
+  TaskFailure failure(FailureKind kind, String message, String log) {
     return new TaskFailure(
         task, tried, worker.node(), piece.offset(), piece.lengthBytes(), kind, message, log);
   }

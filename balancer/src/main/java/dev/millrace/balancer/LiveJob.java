@@ -1,7 +1,5 @@
 package dev.millrace.balancer;
 
-import dev.millrace.model.task.JobHistory;
-import java.util.LinkedHashMap;
 import dev.millrace.balancer.JobAdmission.Admitted;
 import dev.millrace.balancer.plan.PieceSizes;
 import dev.millrace.base.Bytes;
@@ -13,7 +11,9 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.InputPart;
+import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.JobProgram;
 import dev.millrace.model.task.ReductionInput;
 import dev.millrace.model.task.TaskOrder;
@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,12 +75,12 @@ final class LiveJob {
   final Deque<Won> unreleased = new ArrayDeque<>();
 
   /// Orders that wait until the catalog has their attempts.
-final Map<AttemptId, Directive.Start> unsent = new LinkedHashMap<>();
+  final Map<AttemptId, Directive.Start> unsent = new LinkedHashMap<>();
 
-/// Set before it is added to the table.
-MissingAttempts missing = new MissingAttempts(JobHistory.NONE);
+  /// Set before it is added to the table.
+  MissingAttempts missing = new MissingAttempts(JobHistory.NONE);
 
-/// The workers that have had an attempt.
+  /// The workers that have had an attempt.
   final Set<NodeId> workers = new HashSet<>();
 
   /// An attempt whose result was accepted.
@@ -139,7 +140,8 @@ MissingAttempts missing = new MissingAttempts(JobHistory.NONE);
     return run.stage().stage() == 0 ? locality.holders(piece) : Set.of();
   }
 
-  /// How many more workers may end with a task. Those that have it now count as ended, unless they were silent before they got it.
+  /// How many more workers may end with a task. Those that have it now count as ended, unless they
+  /// were silent before they got it.
   int deathsLeft(int task) {
     int left = run.rule().deaths() - run.stage().past(task).deaths();
     for (LiveAttempt attempt : attemptsOf(task)) {

@@ -256,7 +256,8 @@ final class LiveJobs implements AutoCloseable {
       live.locality.use(volumes.read(live.locality.locate(live.layout, admitted.contents())));
     }
     locked(jobs -> {
-      live.missing = jobs.missing(admitted, earlier); jobs.add(live, clock.nanoTime());
+      live.missing = jobs.missing(admitted, earlier);
+      jobs.add(live, clock.nanoTime());
       decide(jobs);
       return true;
     });
@@ -447,9 +448,11 @@ final class LiveJobs implements AutoCloseable {
   }
 
   /// For the driver: whether the job's results may have to replace recorded ones.
-boolean outputsLost(LiveJob live) { return locked(_ -> live.run.outputsLost()); }
+  boolean outputsLost(LiveJob live) {
+    return locked(_ -> live.run.outputsLost());
+  }
 
-/// For the driver: the changes of the job's history that the catalog lacks.
+  /// For the driver: the changes of the job's history that the catalog lacks.
   JobHistory unsaved(LiveJob live) {
     return locked(_ -> live.run.attempts().unsaved());
   }

@@ -5,15 +5,15 @@ import dev.millrace.model.TaskFailure;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.program.Piece;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import dev.millrace.program.Piece;
 
-/// Carries the blame for dead workers across a takeover, for one job. An attempt that runs according
-/// to the job's history, and that no worker holds, counts as having ended its worker. Not
+/// Carries the blame for dead workers across a takeover, for one job. An attempt that runs
+/// according to the job's history, and that no worker holds, counts as having ended its worker. Not
 /// thread-safe.
 final class MissingAttempts {
   /// How long a slow worker has to show that it still holds an attempt.
@@ -24,17 +24,22 @@ final class MissingAttempts {
 
   private record Blamed(TaskAttempt attempt, StageRun stage) {}
 
-private final Map<AttemptId, Blamed> missing = new LinkedHashMap<>();
+  private final Map<AttemptId, Blamed> missing = new LinkedHashMap<>();
   private long blamedNanos;
 
   /// @param earlier as the catalog has it
   MissingAttempts(JobHistory earlier) {
-    earlier.attempts().stream().filter(one -> one.outcome() == TaskAttempt.Outcome.RUNNING).forEach(running::add);
+    earlier.attempts().stream()
+        .filter(one -> one.outcome() == TaskAttempt.Outcome.RUNNING)
+        .forEach(running::add);
   }
 
   /// The pieces of the input that must be cut as before, to keep their blame.
   List<Piece> pieces() {
-    return running.stream().filter(one -> one.task().stage() == 0).map(MissingAttempts::piece).toList();
+    return running.stream()
+        .filter(one -> one.task().stage() == 0)
+        .map(MissingAttempts::piece)
+        .toList();
   }
 
   private static Piece piece(TaskAttempt attempt) {
@@ -64,7 +69,10 @@ private final Map<AttemptId, Blamed> missing = new LinkedHashMap<>();
   }
 
   /// A worker that has answered late holds this attempt, so it has not ended.
-  void pardon(AttemptId id) { Blamed blamed = missing.remove(id); if (blamed != null) { blamed.stage().note(blamed.attempt().task().task(), past -> past.plusDeaths(-1));
+  void pardon(AttemptId id) {
+    Blamed blamed = missing.remove(id);
+    if (blamed != null) {
+      blamed.stage().note(blamed.attempt().task().task(), past -> past.plusDeaths(-1));
     }
   }
 
@@ -79,7 +87,18 @@ private final Map<AttemptId, Blamed> missing = new LinkedHashMap<>();
       if (waits(attempt, run.stage()) && deaths >= run.rule().deaths()) {
         String message = JobViews.deadly(attempt.task(), deaths);
         run.started(piece.task(), now);
-        run.failed(piece, new TaskFailure(attempt.task(), deaths, attempt.node(), piece.offset(), piece.lengthBytes(), FailureKind.PROGRAM, message, ""), now);
+        run.failed(
+            piece,
+            new TaskFailure(
+                attempt.task(),
+                deaths,
+                attempt.node(),
+                piece.offset(),
+                piece.lengthBytes(),
+                FailureKind.PROGRAM,
+                message,
+                ""),
+            now);
       }
     }
     missing.clear();

@@ -26,7 +26,9 @@ final class SecondAttempts {
         pool.withRoom().stream().filter(worker -> !worker.onlyKeptLeft()).toList();
     return first(
         attempts.stream().filter(attempt -> attempt.worker.suspect && answering(attempt) == 0),
-        workers, pool, Cause.SUSPECT);
+        workers,
+        pool,
+        Cause.SUSPECT);
   }
 
   static Optional<TaskPlacement.Choice> forStraggler(
@@ -40,7 +42,10 @@ final class SecondAttempts {
     }
     List<WorkerLoad> workers = pool.withRoom().stream().filter(WorkerLoad::slotFree).toList();
     return first(
-        attempts.stream().filter(attempt -> straggles(attempt, now)), workers, pool, Cause.STRAGGLER);
+        attempts.stream().filter(attempt -> straggles(attempt, now)),
+        workers,
+        pool,
+        Cause.STRAGGLER);
   }
 
   private static boolean straggles(LiveAttempt attempt, long now) {
@@ -48,7 +53,8 @@ final class SecondAttempts {
     long elapsed = now - attempt.startedNanos;
     return elapsed > STRAGGLER_NANOS
         && stage.waitingTasks() == 0
-        && attempt.sent() && !attempt.worker.suspect
+        && attempt.sent()
+        && !attempt.worker.suspect
         && answering(attempt) == 1
         && stage.measured()
         && elapsed / STRAGGLER_FACTOR > stage.medianNanos(attempt.piece);

@@ -47,7 +47,7 @@ final class StageRun {
 
   private static final long BRIEF_NANOS = 5 * NANOS_PER_MILLI;
 
-private static final class Running {
+  private static final class Running {
     private final Piece piece;
     private final long startedNanos;
     private long bytesRead;
@@ -67,6 +67,10 @@ private static final class Running {
   private final Map<Integer, Running> running = new HashMap<>();
   private final Map<Integer, TaskPast> past = new HashMap<>();
   private final Map<Integer, Long> notBeforeNanos = new HashMap<>();
+
+  /// Results that were lost after the stage had been complete.
+  private final Map<Integer, TaskResult> lostWhenComplete = new HashMap<>();
+
   private final Deque<Pace> paces = new ArrayDeque<>();
 
   /// The pace of earlier jobs.
@@ -247,9 +251,12 @@ private static final class Running {
   }
 
   /// For a task whose latest worker has survived it.
-private void waitBlameless(Piece piece, TaskAttempt.Cause cause) { note(piece.task(), before -> before.plusDeaths(-before.deaths())); waitAgain(piece, cause); }
+  private void waitBlameless(Piece piece, TaskAttempt.Cause cause) {
+    note(piece.task(), before -> before.plusDeaths(-before.deaths()));
+    waitAgain(piece, cause);
+  }
 
-/// All running tasks wait again.
+  /// All running tasks wait again.
   void interrupt() {
     running.values().forEach(task -> waitBlameless(task.piece, TaskAttempt.Cause.RETRY));
     running.clear();
@@ -259,6 +266,7 @@ private void waitBlameless(Piece piece, TaskAttempt.Cause cause) { note(piece.ta
   ///
   /// @return their results
   List<TaskResult> repeat(Predicate<TaskResult> lost) {
+    boolean wasComplete = complete() || !lostWhenComplete.isEmpty();
     List<TaskResult> gone = new ArrayList<>();
     for (TaskResult result : results) {
       if (result != null && lost.test(result)) {
@@ -266,14 +274,27 @@ private void waitBlameless(Piece piece, TaskAttempt.Cause cause) { note(piece.ta
         results[result.task()] = null;
         finished--;
         finishedBytes -= result.inputBytes();
-        waitBlameless(new Piece(result.task(), result.inputOffset(), result.inputBytes()),
+        waitBlameless(
+            new Piece(result.task(), result.inputOffset(), result.inputBytes()),
             TaskAttempt.Cause.OUTPUT_LOST);
       }
+    }
+    if (wasComplete) {
+      gone.forEach(result -> lostWhenComplete.put(result.task(), result));
     }
     inOrder = 0;
     bytesInOrder = 0;
     countInOrder();
     return gone;
+  }
+
+  /// Whether a plan could tell this result from the lost one with which the stage had been
+  /// complete.
+  boolean departsFromLost(TaskResult result) {
+    TaskResult lost = lostWhenComplete.get(result.task());
+    return lost != null
+        && (!lost.state().equals(result.state())
+            || lost.output().sizeBytes() != result.output().sizeBytes());
   }
 
   /// A task that has ended is not tried again.
@@ -366,9 +387,11 @@ private void waitBlameless(Piece piece, TaskAttempt.Cause cause) { note(piece.ta
   }
 
   /// Whether a piece is known to take no longer than a few messages.
-boolean brief(Piece piece) { return measured() && expectedNanos(piece) < BRIEF_NANOS; }
+  boolean brief(Piece piece) {
+    return measured() && expectedNanos(piece) < BRIEF_NANOS;
+  }
 
-/// How long a piece takes at the mean pace.
+  /// How long a piece takes at the mean pace.
   long expectedNanos(Piece piece) {
     return (measured() ? Optional.of(together) : expected)
         .map(pace -> pace.nanosFor(piece.lengthBytes()))

@@ -97,7 +97,8 @@ final class TaskPlacement {
         : among.stream().filter(worker -> nodes.contains(worker.node())).toList();
   }
 
-  private List<WorkerLoad> forRepeat(Piece piece, List<WorkerLoad> capable, WorkerPool pool, long now) {
+  private List<WorkerLoad> forRepeat(
+      Piece piece, List<WorkerLoad> capable, WorkerPool pool, long now) {
     StageRun stage = live.run.stage();
     return stage.paused(piece.task(), now)
         ? List.of()
@@ -119,11 +120,16 @@ final class TaskPlacement {
     return others.isEmpty() ? workers : others;
   }
 
-  /// The workers that may end with a task. Its last chance is not beside another one's, and if possible not beside the balancer.
-private List<WorkerLoad> riskable(Piece piece, List<WorkerLoad> workers, WorkerPool pool) {
- int deathsLeft = live.deathsLeft(piece.task());
- return deathsLeft > 1 ? workers : without(workers, pool.here()).stream().filter(worker -> deathsLeft == 1 && worker.trials == 0).toList();
-}
+  /// The workers that may end with a task. Its last chance is not beside another one's, and if
+  /// possible not beside the balancer.
+  private List<WorkerLoad> riskable(Piece piece, List<WorkerLoad> workers, WorkerPool pool) {
+    int deathsLeft = live.deathsLeft(piece.task());
+    return deathsLeft > 1
+        ? workers
+        : without(workers, pool.here()).stream()
+            .filter(worker -> deathsLeft == 1 && worker.trials == 0)
+            .toList();
+  }
 
   private boolean hasWaited(WorkerLoad worker, Piece piece, long now) {
     waitNanos = Math.min(LOCAL_WAIT_NANOS, live.run.stage().expectedNanos(piece) / WAITS_PER_PIECE);
@@ -137,8 +143,12 @@ private List<WorkerLoad> riskable(Piece piece, List<WorkerLoad> workers, WorkerP
   Optional<WorkerLoad> another(Piece piece, List<WorkerLoad> withRoom, WorkerPool pool) {
     Set<NodeId> excluded = new HashSet<>(live.run.stage().past(piece.task()).failedOn());
     live.attemptsOf(piece.task()).forEach(attempt -> excluded.add(attempt.worker.node()));
-    List<WorkerLoad> others = pool.capable(live.program).stream().filter(worker -> !excluded.contains(worker.node())).toList();
-return withRoom.stream().filter(riskable(piece, others, pool)::contains)
+    List<WorkerLoad> others =
+        pool.capable(live.program).stream()
+            .filter(worker -> !excluded.contains(worker.node()))
+            .toList();
+    return withRoom.stream()
+        .filter(riskable(piece, others, pool)::contains)
         .max(
             Comparator.comparing(WorkerLoad::slotFree)
                 .thenComparing(worker -> live.holders(piece).contains(worker.node())));

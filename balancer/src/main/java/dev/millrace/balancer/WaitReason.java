@@ -1,8 +1,8 @@
 package dev.millrace.balancer;
 
-import dev.millrace.model.TaskId;
 import dev.millrace.base.Text;
 import dev.millrace.model.Program;
+import dev.millrace.model.TaskId;
 import dev.millrace.program.Piece;
 import java.util.List;
 import java.util.Optional;
@@ -56,8 +56,12 @@ final class WaitReason {
     if (next.isEmpty()) {
       return "an attempt was lost, and its task is tried again in a moment";
     }
-    if (live.deathsLeft(next.get().task()) <= 0) { return "the worker that had task " + new TaskId(live.run.stage().stage(), next.get().task()) + " before the takeover has not returned"; }
-if (capable.stream().noneMatch(WorkerLoad::slotFree)) {
+    if (live.deathsLeft(next.get().task()) <= 0) {
+      return "the worker that had task "
+          + new TaskId(live.run.stage().stage(), next.get().task())
+          + " before the takeover has not returned";
+    }
+    if (capable.stream().noneMatch(WorkerLoad::slotFree)) {
       return "other jobs use all slots that can run it";
     }
     return live.run.stage().past(next.get().task()).failedOn().isEmpty()

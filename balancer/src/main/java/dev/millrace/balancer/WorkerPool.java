@@ -27,13 +27,17 @@ final class WorkerPool {
   private final Map<NodeId, Long> lostNanos = new HashMap<>();
 
   /// The node of the balancer, if it has one.
-private final Set<NodeId> here;
+  private final Set<NodeId> here;
 
-WorkerPool(Optional<NodeId> here) { this.here = here.map(Set::of).orElse(Set.of()); }
+  WorkerPool(Optional<NodeId> here) {
+    this.here = here.map(Set::of).orElse(Set.of());
+  }
 
-Set<NodeId> here() { return here; }
+  Set<NodeId> here() {
+    return here;
+  }
 
-/// Adds a worker, or takes its new offer.
+  /// Adds a worker, or takes its new offer.
   void offered(WorkerOffer offer) {
     lostNanos.remove(offer.node());
     workers.computeIfAbsent(offer.node(), _ -> new WorkerLoad(offer)).offer = offer;

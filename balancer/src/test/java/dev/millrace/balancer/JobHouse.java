@@ -52,6 +52,7 @@ final class JobHouse implements AutoCloseable {
   private final LocalPrograms programs;
   private LocalWorker worker;
   private Balancer balancer;
+  private long epoch;
 
   /// @param more instructions beside those of Millrace
   JobHouse(Instruction... more) {
@@ -75,11 +76,19 @@ final class JobHouse implements AutoCloseable {
 
   private Balancer newBalancer() {
     return new Balancer(
-        catalog, JobContent.of(store), Workers.of(worker), programs, 0, ids, Clock.system());
+        catalog, JobContent.of(store), Workers.of(worker), programs, epoch, ids, Clock.system());
   }
 
   Balancer jobs() {
     return balancer;
+  }
+
+  /// The balancer of the next epoch goes on with the same worker.
+  void takeOver() {
+    balancer.close();
+    epoch++;
+    balancer = newBalancer();
+    balancer.resumeAll();
   }
 
   /// Stops the node and starts it again, without going on with its jobs.

@@ -313,7 +313,7 @@ final class JobRunTest {
           save.results().forEach(result -> records.tasks.putIfAbsent(result.id(), result));
         }
         if (fails) {
-          run.recordFailed(now);
+          run.recordFailed(failure, now);
         } else {
           run.recorded(save.results().size(), now);
         }

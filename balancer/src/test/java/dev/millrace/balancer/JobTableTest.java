@@ -15,7 +15,9 @@ import dev.millrace.testkit.Seeds;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import org.junit.jupiter.api.Test;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Jobs under random faults of workers, volumes and balancers. The simulation itself checks every
 /// order and every answer.
@@ -25,24 +27,28 @@ final class JobTableTest {
   private static final List<ErrorCode> CODES =
       List.of(ErrorCode.DISK_FULL, ErrorCode.TIMEOUT, ErrorCode.PROGRAM_FAILED);
 
-  @Test
-  void everyJobEndsAndNothingIsLeftOrWronglyFreed() {
-    SplittableRandom random = new SplittableRandom(Seeds.seed("JobTableTest"));
-    for (int round = Seeds.rounds(40); round > 0; round--) {
-      SimulatedCluster cluster = new SimulatedCluster(random.nextInt(1, 6));
-      cluster.submit(TWO_STAGES, 128);
-      for (int event = 0; event < EVENTS; event++) {
-        disturb(cluster, random);
-        cluster.run(random.nextLong(random.nextInt(15) == 0 ? 12 * SECOND : SECOND));
-      }
-      for (SimulatedWorker worker : cluster.workers) {
-        worker.silent = false;
-        worker.failure = _ -> Optional.empty();
-      }
-      cluster.runUntil(() -> cluster.jobs.stream().allMatch(SimulatedJob::ended));
-      cluster.run(2 * STEP);
-      assertClean(cluster);
+  /// `-Dmillrace.rounds` asks for more seeds.
+  static IntStream seeds() {
+    return IntStream.range(0, Seeds.rounds(40));
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void everyJobEndsAndNothingIsLeftOrWronglyFreed(int seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    SimulatedCluster cluster = new SimulatedCluster(random.nextInt(1, 6));
+    cluster.submit(TWO_STAGES, 128);
+    for (int event = 0; event < EVENTS; event++) {
+      disturb(cluster, random);
+      cluster.run(random.nextLong(random.nextInt(15) == 0 ? 12 * SECOND : SECOND));
     }
+    for (SimulatedWorker worker : cluster.workers) {
+      worker.silent = false;
+      worker.failure = _ -> Optional.empty();
+    }
+    cluster.runUntil(() -> cluster.jobs.stream().allMatch(SimulatedJob::ended));
+    cluster.run(2 * STEP);
+    assertClean(cluster);
   }
 
   private static void disturb(SimulatedCluster cluster, SplittableRandom random) {

@@ -73,9 +73,8 @@ final class SimulatedCluster {
   final List<SimulatedJob> jobs = new ArrayList<>();
   JobTable table;
 
-/// The node of the balancer after the next takeover.
-Optional<NodeId> primary = Optional.empty();
-
+  /// The node of the balancer after the next takeover.
+  Optional<NodeId> primary = Optional.empty();
 
   long now;
 
@@ -241,7 +240,17 @@ Optional<NodeId> primary = Optional.empty();
   long runUntil(BooleanSupplier done) {
     long began = now;
     while (!done.getAsBoolean()) {
-      if (now - began > 1000 * SECOND) { throw new AssertionError("no end: " + jobs.stream().filter(job -> !job.ended()).map(job -> waiting(job) + " after " + job.attempts().reversed().stream().limit(3).toList()).toList()); }
+      if (now - began > 1000 * SECOND) {
+        throw new AssertionError(
+            "no end: "
+                + jobs.stream()
+                    .filter(job -> !job.ended())
+                    .map(job ->
+                        waiting(job)
+                            + " after "
+                            + job.attempts().reversed().stream().limit(3).toList())
+                    .toList());
+      }
       step();
     }
     return now - began;
@@ -259,8 +268,14 @@ Optional<NodeId> primary = Optional.empty();
     lastRead = now % SECOND == 0 ? sites() : lastRead;
     table.asksForStatus(now);
     table.place(now);
- for (SimulatedJob job : jobs) { if (!job.ended()) { table.survey(job.live, lastRead, now); job.perform(table.duty(job.live, now), this::sites, now); table.changed(job.live, now); } }
- workers.forEach(this::step);
+    for (SimulatedJob job : jobs) {
+      if (!job.ended()) {
+        table.survey(job.live, lastRead, now);
+        job.perform(table.duty(job.live, now), this::sites, now);
+        table.changed(job.live, now);
+      }
+    }
+    workers.forEach(this::step);
   }
 
   private void step(SimulatedWorker worker) {

@@ -1,8 +1,5 @@
 package dev.millrace.balancer;
 
-import dev.millrace.model.NodeWork;
-import dev.millrace.model.task.JobHistory;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.balancer.JobAdmission.Admitted;
@@ -10,11 +7,14 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobVersions;
+import dev.millrace.model.NodeWork;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.program.Piece;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -31,7 +31,9 @@ final class SimulatedJob {
   Optional<Duty.End> end = Optional.empty();
   LiveJob live;
 
-  private final Admitted admitted; private final Map<Integer, TaskAttempt> savedAttempts = new TreeMap<>(); private List<NodeWork> savedSums = List.of();
+  private final Admitted admitted;
+  private final Map<Integer, TaskAttempt> savedAttempts = new TreeMap<>();
+  private List<NodeWork> savedSums = List.of();
 
   SimulatedJob(Job job, Admitted admitted, SimulatedCluster cluster) {
     this.job = job;
@@ -48,7 +50,9 @@ final class SimulatedJob {
         done.stream()
             .map(task -> new Piece(task.task(), task.inputOffset(), task.inputBytes()))
             .toList();
-    JobHistory earlier = new JobHistory(List.copyOf(savedAttempts.values()), savedSums); MissingAttempts missing = table.missing(admitted, earlier); List<Piece> rest =
+    JobHistory earlier = new JobHistory(List.copyOf(savedAttempts.values()), savedSums);
+    MissingAttempts missing = table.missing(admitted, earlier);
+    List<Piece> rest =
         table
             .cutter(job.id(), admitted, admitted.layout())
             .rest(finished, table.inherited(job.id(), missing));
@@ -62,7 +66,9 @@ final class SimulatedJob {
             new ReentrantLock().newCondition(),
             table.sizes(job.spec().program()),
             later);
-    run.attempts().begin(earlier, List.copyOf(recorded.values()), 0, 0); begun.missing = missing; begun.locality.locate(admitted.layout(), admitted.contents());
+    run.attempts().begin(earlier, List.copyOf(recorded.values()), 0, 0);
+    begun.missing = missing;
+    begun.locality.locate(admitted.layout(), admitted.contents());
     begun.locality.use(cluster.sites());
     table.add(begun, cluster.now);
     return begun;
@@ -72,7 +78,6 @@ final class SimulatedJob {
     return live.run.ended();
   }
 
-  
   List<TaskAttempt> attempts() {
     return JobHistory.whole(from -> live.run.attempts().page(from, 0)).attempts();
   }
@@ -88,14 +93,18 @@ final class SimulatedJob {
       case Duty.Await _, Duty.Note _, Duty.Done _ -> {}
       case Duty.Save save -> {
         if (save.results().stream().anyMatch(truth.get()::lost)) {
-          run.recordFailed(now);
+          run.recordFailed(new MillraceException(ErrorCode.CHUNK_GONE, "gone"), now);
         } else {
           for (TaskResult result : save.results()) {
             assertThat(recorded.put(result.id(), result) == null || run.outputsLost())
                 .as("a task is recorded once")
                 .isTrue();
           }
-          JobHistory change = run.attempts().unsaved(); change.attempts().forEach(attempt -> savedAttempts.put(attempt.index(), attempt)); savedSums = change.nodes(); run.attempts().saved(change, now); run.recorded(save.results().size(), now);
+          JobHistory change = run.attempts().unsaved();
+          change.attempts().forEach(attempt -> savedAttempts.put(attempt.index(), attempt));
+          savedSums = change.nodes();
+          run.attempts().saved(change, now);
+          run.recorded(save.results().size(), now);
         }
       }
       case Duty.Plan plan -> {

@@ -46,6 +46,7 @@ final class SimulatedWorker {
   /// Where it writes.
   long volume;
 
+  Bytes state = Bytes.EMPTY;
   boolean silent;
   long silentNanos;
 
@@ -114,7 +115,7 @@ final class SimulatedWorker {
         order.inputBytes(),
         output,
         Map.of(),
-        Bytes.EMPTY,
+        state,
         node,
         neededNanos(order) / 1_000_000);
   }

@@ -8,7 +8,9 @@ import static dev.millrace.balancer.SimulatedCluster.STEP;
 import static dev.millrace.balancer.SimulatedCluster.TWO_STAGES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.JobVersions;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskId;
@@ -222,6 +224,34 @@ final class WorkerFaultsTest {
     assertThat(job.attempts())
         .extracting(TaskAttempt::cause)
         .containsExactly(Cause.FIRST, Cause.OUTPUT_LOST);
+  }
+
+  @Test
+  void aLaterStageNeverContinuesWithAnotherResultThanItWasPlannedFrom() {
+    victim.state = Bytes.copyOf(new byte[1]);
+    SimulatedJob job = cluster.submit(TWO_STAGES, 64);
+    cluster.runUntil(() -> job.live.run.stage().stage() == 1);
+    List<TaskResult> planned = List.copyOf(job.recorded.values());
+    victim.state = Bytes.EMPTY;
+    cluster.loseOutputs(victim);
+    cluster.runUntil(job::ended);
+
+    assertThat(job.end.orElseThrow().failure()).contains("gave another result");
+    assertThat(job.recorded.values()).containsAll(planned);
+  }
+
+  @Test
+  void aJobEndsWhenChunksAreGoneAndNoVolumeIsLost() {
+    SimulatedJob job = cluster.submit(TWO_STAGES, 1);
+    cluster.runUntil(job.live.run::planning);
+    MillraceException gone = new MillraceException(ErrorCode.CHUNK_GONE, "gone");
+    for (int i = 0; i <= JobRun.UNEXPLAINED_REFUSALS; i++) {
+      assertThat(job.live.run.stopping()).isFalse();
+      job.live.run.recordFailed(gone, cluster.now);
+    }
+    cluster.runUntil(job::ended);
+
+    assertThat(job.end.orElseThrow().failure()).isEqualTo("gone");
   }
 
   @Test

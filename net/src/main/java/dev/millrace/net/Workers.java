@@ -1,7 +1,7 @@
 package dev.millrace.net;
 
-import java.util.Optional;
 import dev.millrace.model.NodeId;
+import java.util.Optional;
 
 /// The workers that a balancer can use. Thread-safe.
 public interface Workers {
@@ -25,9 +25,11 @@ public interface Workers {
   default void awaitKnown() {}
 
   /// The node of the balancer itself, in a cluster.
-default Optional<NodeId> here() { return Optional.empty(); }
+  default Optional<NodeId> here() {
+    return Optional.empty();
+  }
 
-/// How many reports were refused before they reached the balancer.
+  /// How many reports were refused before they reached the balancer.
   default long refusedReports() {
     return 0;
   }

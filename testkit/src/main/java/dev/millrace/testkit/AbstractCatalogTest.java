@@ -262,8 +262,7 @@ public abstract class AbstractCatalogTest {
         .containsExactly(orphan);
     assertFails(ErrorCode.CHUNK_GONE, () -> committed(KEY, chunks(4, 2)));
     Job job = accepted(List.of());
-    TaskResult result =
-        resultWith(chunks(2));
+    TaskResult result = resultWith(chunks(2));
     assertFails(
         ErrorCode.CHUNK_GONE,
         () -> catalog.execute(new CatalogCommand.RecordTasks(job.id(), List.of(result))));
@@ -271,24 +270,34 @@ public abstract class AbstractCatalogTest {
   }
 
   @Test
-void aResultTakesThePlaceOfALostOneAlsoWhenItIsSentTwice() {
- JobId id = accepted(List.of()).id();
- TaskResult lost = resultWith(chunks(1));
- TaskResult again = resultWith(chunks(2));
- catalog.execute(new CatalogCommand.RecordTasks(id, List.of(lost)));
- var replace = new CatalogCommand.RecordTasks(id, List.of(again), JobHistory.NONE, true);
- catalog.execute(replace);
- catalog.execute(replace);
+  void aResultTakesThePlaceOfALostOneAlsoWhenItIsSentTwice() {
+    JobId id = accepted(List.of()).id();
+    TaskResult lost = resultWith(chunks(1));
+    TaskResult again = resultWith(chunks(2));
+    catalog.execute(new CatalogCommand.RecordTasks(id, List.of(lost)));
+    var replace = new CatalogCommand.RecordTasks(id, List.of(again), JobHistory.NONE, true);
+    catalog.execute(replace);
+    catalog.execute(replace);
 
- assertThat(catalog.query(new CatalogQuery.GetTasks(id, Optional.empty())).entries()).containsExactly(again);
- assertThat(catalog.query(new CatalogQuery.ListGarbage(Optional.empty(), 10))).containsExactly(lost.output().extents().getFirst().chunk());
-}
+    assertThat(catalog.query(new CatalogQuery.GetTasks(id, Optional.empty())).entries())
+        .containsExactly(again);
+    assertThat(catalog.query(new CatalogQuery.ListGarbage(Optional.empty(), 10)))
+        .containsExactly(lost.output().extents().getFirst().chunk());
+  }
 
-private static TaskResult resultWith(Content output) {
- return new TaskResult(new TaskId(0, 0), 0, 1, ((Content.Chunked) output).manifest(), Map.of(), Bytes.EMPTY, NODE, 5);
-}
+  private static TaskResult resultWith(Content output) {
+    return new TaskResult(
+        new TaskId(0, 0),
+        0,
+        1,
+        ((Content.Chunked) output).manifest(),
+        Map.of(),
+        Bytes.EMPTY,
+        NODE,
+        5);
+  }
 
-@Test
+  @Test
   void bucketsComeInPages() {
     List<BucketName> names = new ArrayList<>(List.of(BUCKET));
     for (int i = 0; i <= Limits.PAGE_ENTRIES; i++) {

@@ -104,11 +104,17 @@ final class MemoryJobs {
     Row row = row(command.id());
     note(row.job(), command.history());
     for (TaskResult result : command.results()) {
-      if (row.job().state().ended() || (!command.replacing() && row.tasks().containsKey(result.id()))) {
+      if (row.job().state().ended()
+          || (!command.replacing() && row.tasks().containsKey(result.id()))) {
         if (!result.equals(row.tasks().get(result.id()))) {
           counts.discard(result.output());
         }
-      } else { counts.add(result.output()); TaskResult replaced = row.tasks().put(result.id(), result); if (replaced != null) { counts.remove(replaced.output()); }
+      } else {
+        counts.add(result.output());
+        TaskResult replaced = row.tasks().put(result.id(), result);
+        if (replaced != null) {
+          counts.remove(replaced.output());
+        }
       }
     }
     return Done.DONE;

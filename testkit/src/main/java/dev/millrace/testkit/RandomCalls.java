@@ -91,7 +91,10 @@ public final class RandomCalls {
         new CatalogCommand.ReuseResult(
             nouns.digest(), nouns.jobId(), nouns.versionId(), nouns.bucketName(), nouns.key()),
         new CatalogCommand.RecordTasks(
-            nouns.jobId(), nouns.some(3, nouns::taskResult), jobs.history(), nouns.pick(List.of(false, true))),
+            nouns.jobId(),
+            nouns.some(3, nouns::taskResult),
+            jobs.history(),
+            nouns.pick(List.of(false, true))),
         new CatalogCommand.PublishJob(
             nouns.jobId(),
             nouns.versionId(),

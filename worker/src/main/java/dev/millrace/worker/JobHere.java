@@ -79,6 +79,11 @@ final class JobHere {
     return made;
   }
 
+  /// Has the results of the stage before read again, because a lost one may be replaced.
+  synchronized void forgetStage() {
+    later = null;
+  }
+
   private static Stage stageOf(Call call, TaskOrder order, List<TaskResult> results) {
     return switch (call.combine()) {
       case Combine.Stages stages -> stages.plan().after(order.task().stage() - 1, results);

@@ -1,6 +1,5 @@
 package dev.millrace.worker;
 
-import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
@@ -164,6 +163,7 @@ final class LocalAttempt implements Runnable {
       // A plug-in's failure must not end the worker.
       why = failure(ErrorCode.BUG, e);
     }
+    job.forgetStage();
     keepLog();
     String message = String.valueOf(why.getMessage());
     report(new TaskReport.Failed(order.attempt(), why.code(), message, log.text()));

@@ -116,7 +116,7 @@ final class JobDecider {
     for (TaskResult result : command.results()) {
       List<ChunkId> chunks = Replay.chunks(result.output());
       boolean stays = !command.replacing() && rows.hasTask(job.id(), result.id());
-if (job.state().ended() || stays || !added.add(result.id())) {
+      if (job.state().ended() || stays || !added.add(result.id())) {
         offered.addAll(chunks);
       } else {
         versions.refuseFreed(result.output());

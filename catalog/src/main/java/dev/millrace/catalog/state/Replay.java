@@ -206,15 +206,17 @@ final class Replay {
   }
 
   private void record(CatalogRecord.TaskRecorded recorded) {
- byte[] key = Keys.task(recorded.id(), recorded.result().id());
- byte[] replaced = tables.get(Table.TASKS, key);
- tables.put(Table.TASKS, key, RowCodec.write(recorded.result()));
- // Named first, so that the chunks of a result that is sent twice never count zero.
- chunks(recorded.result().output()).forEach(this::name);
- if (replaced != null) { chunks(RowCodec.task(replaced).output()).forEach(this::unname); }
-}
+    byte[] key = Keys.task(recorded.id(), recorded.result().id());
+    byte[] replaced = tables.get(Table.TASKS, key);
+    tables.put(Table.TASKS, key, RowCodec.write(recorded.result()));
+    // Named first, so that the chunks of a result that is sent twice never count zero.
+    chunks(recorded.result().output()).forEach(this::name);
+    if (replaced != null) {
+      chunks(RowCodec.task(replaced).output()).forEach(this::unname);
+    }
+  }
 
-private void release(CatalogRecord.JobReleased released) {
+  private void release(CatalogRecord.JobReleased released) {
     byte[] prefix = Keys.job(released.id());
     List<byte[]> taskKeys = new ArrayList<>();
     List<byte[]> heldKeys = new ArrayList<>();

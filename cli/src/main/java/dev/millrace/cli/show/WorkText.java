@@ -84,7 +84,7 @@ public final class WorkText {
       case FIRST -> "";
       case RETRY -> " (repeat: the attempt before left no result)";
       case TRIAL -> " (repeat: the node before ended or fell silent with it)";
-case STRAGGLER -> " (repeat: the attempt before was slow)";
+      case STRAGGLER -> " (repeat: the attempt before was slow)";
       case SUSPECT -> " (repeat: the node of the attempt before fell silent)";
       case OUTPUT_LOST -> " (repeat: the output of the attempt before was lost)";
       case RESUMED -> " (repeat: the job was resumed without a result for these bytes)";

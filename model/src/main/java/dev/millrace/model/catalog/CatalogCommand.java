@@ -223,16 +223,19 @@ public sealed interface CatalogCommand<R> {
   ///
   /// @param history replaces the job's sums, and its attempts with the same indexes, unless the job
   ///   has ended. The commands that end a job carry the last such change
-  /// @param replacing whether results do take the place of recorded ones, whose outputs were lost. Then the chunks of those become garbage
-record RecordTasks(JobId id, List<TaskResult> results, JobHistory history, boolean replacing)
+  /// @param replacing whether results do take the place of recorded ones, whose outputs were lost.
+  ///   Then the chunks of those become garbage
+  record RecordTasks(JobId id, List<TaskResult> results, JobHistory history, boolean replacing)
       implements CatalogCommand<Done> {
     public RecordTasks {
       results = List.copyOf(results);
     }
 
-    public RecordTasks(JobId id, List<TaskResult> results, JobHistory history) { this(id, results, history, false); }
+    public RecordTasks(JobId id, List<TaskResult> results, JobHistory history) {
+      this(id, results, history, false);
+    }
 
-public RecordTasks(JobId id, List<TaskResult> results) {
+    public RecordTasks(JobId id, List<TaskResult> results) {
       this(id, results, JobHistory.NONE);
     }
   }

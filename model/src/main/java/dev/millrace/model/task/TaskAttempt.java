@@ -38,8 +38,9 @@ public record TaskAttempt(
     RETRY,
     /// Another attempt still runs, and takes much longer than usual.
     STRAGGLER,
-/// A worker ended or fell silent with the task, and its program can cause that. If this worker ends too, the task is set aside.
-TRIAL,
+    /// A worker ended or fell silent with the task, and its program can cause that. If this worker
+    /// ends too, the task is set aside.
+    TRIAL,
     /// Another attempt still runs, on a node that has fallen silent.
     SUSPECT,
     /// The task had finished, and its output was lost.

@@ -1,6 +1,5 @@
 package dev.millrace.net.task;
 
-import java.util.Optional;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Waits;
 import dev.millrace.model.NodeId;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
@@ -88,9 +88,12 @@ public final class RemoteWorkers implements Workers, Registration {
     }
   }
 
-  @Override public Optional<NodeId> here() { return Optional.of(shared.view().self()); }
+  @Override
+  public Optional<NodeId> here() {
+    return Optional.of(shared.view().self());
+  }
 
-@Override
+  @Override
   public long refusedReports() {
     return shared.audience().refused();
   }

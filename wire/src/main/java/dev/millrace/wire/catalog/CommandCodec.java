@@ -125,7 +125,8 @@ public final class CommandCodec {
         Command.RecordTasks.Builder record =
             Command.RecordTasks.newBuilder().setId(NounCodec.write(tasks.id().value()));
         tasks.results().forEach(task -> record.addResults(RowCodec.message(task)));
-        message.setRecordTasks(record.setReplacing(tasks.replacing()).setHistory(HistoryCodec.field(tasks.history())));
+        message.setRecordTasks(
+            record.setReplacing(tasks.replacing()).setHistory(HistoryCodec.field(tasks.history())));
       }
       case CatalogCommand.PublishJob publish -> {
         Command.PublishJob.Builder job =
@@ -326,7 +327,8 @@ public final class CommandCodec {
           new CatalogCommand.RecordTasks(
               new JobId(NounCodec.read(message.getRecordTasks().getId())),
               message.getRecordTasks().getResultsList().stream().map(RowCodec::noun).toList(),
-              HistoryCodec.read(message.getRecordTasks().getHistory()), message.getRecordTasks().getReplacing());
+              HistoryCodec.read(message.getRecordTasks().getHistory()),
+              message.getRecordTasks().getReplacing());
       case PUBLISH_JOB -> publishJob(message.getPublishJob());
       case REUSE_RESULT -> {
         Command.ReuseResult reuse = message.getReuseResult();
