@@ -344,7 +344,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     Optional<String> why = starts.whyPostponed(id);
     return why.isEmpty() || progress.job().state().ended()
         ? progress
-        : progress.with(new JobSpread(List.of(), 0, why));
+        : progress.with(
+            new JobSpread(progress.spread().map(JobSpread::nodes).orElse(List.of()), 0, why));
   }
 
   private boolean isPostponed(JobId id) {

@@ -98,6 +98,12 @@ final class JobHouse implements AutoCloseable {
     balancer = newBalancer();
   }
 
+  /// The same, with the balancer of the next epoch of a cluster.
+  void restartInCluster() {
+    epoch++;
+    restart();
+  }
+
   ObjectRef put(String key, String content) {
     return put(key, content.getBytes(UTF_8));
   }

@@ -262,6 +262,14 @@ final class ClusterCommandsTest {
   }
 
   @Test
+  void balancersSaysThatJobsWaitWithoutAPrimary() {
+    assertThat(run(0, "balancers"))
+        .containsPattern("primary +- ")
+        .contains("refused: 0 commands", "jobs wait");
+    assertThat(run(0, "balancers --json")).containsPattern("\"primary\" ?: ?null");
+  }
+
+  @Test
   void aHomeThatLeadsToNoGatewaySaysWhatIsMissing() throws IOException {
     Files.writeString(home.resolve("gateways"), "10.0.0.1\n");
     assertThat(run(1, "ls")).contains("'10.0.0.1' is not an address");

@@ -91,6 +91,32 @@ final class InterruptTest {
     repeat(cli, work, large, answers);
   }
 
+  @Test
+  void atATerminalTheFirstCtrlCAsksAndTheSecondCancels() throws Exception {
+    String person =
+        """
+        import os, signal, subprocess, sys
+        screen, terminal = os.openpty()
+        run = subprocess.Popen(sys.argv[1:], stderr=terminal)
+        os.close(terminal)
+        shown = b""
+        for awaited in (b"run   0%", b"Press Ctrl-C again"):
+            while awaited not in shown:
+                shown += os.read(screen, 4096)
+            run.send_signal(signal.SIGINT)
+        run.wait()
+        """;
+    Cli cli = Cli.of(temp.resolve("home"), temp);
+    Files.writeString(temp.resolve("in"), "line\n");
+    try (UpNode _ = UpNode.start(cli)) {
+      Cli.Result typed =
+          cli.wrappedBy("python3", "-c", person)
+              .run("run", "--unsandboxed", "--exec", "sleep 600", "in");
+      assertThat(typed.status()).as(typed.err()).isZero();
+      assertThat(cli.run("jobs").out()).contains("cancelled");
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"INT", "TERM"})
   void aNodeThatIsAskedToStopDoes(String signal) throws Exception {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.base.Id128;
 import dev.millrace.cli.show.Progress;
+import dev.millrace.cli.show.WorkShapes;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
@@ -14,6 +15,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.NodeWork;
 import dev.millrace.model.Remaining;
 import dev.millrace.model.TaskId;
+import dev.millrace.model.cluster.BalancerStatus;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.TaskAttempt;
@@ -24,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// What a person sees of a job that other processes run.
 @Timeout(120)
-final class ClusterJobsTest {
+final class JobViewTest {
   private static final NodeId NEAR = new NodeId(new Id128(0, 0xa));
   private static final NodeId FAR = new NodeId(new Id128(0, 0xb));
   private static final List<NodeWork> NODES =
@@ -147,6 +150,17 @@ final class ClusterJobsTest {
     assertThat(attempts.at("/0/slot").isNull()).isTrue();
     assertThat(attempts.at("/1/cause").asText()).isEqualTo("output_lost");
     assertThat(attempts.at("/1/epoch").asLong()).isEqualTo(7);
+  }
+
+  @Test
+  void aBalancerHasItsNodePidEpochAndTime() {
+    BalancerStatus status =
+        new BalancerStatus(
+            Optional.empty(), Optional.of(new BalancerStatus.Post(FAR, 42, 7, 0)), 0, 0);
+    assertThat(WorkShapes.balancers(status).get("auxiliary"))
+        .isEqualTo(
+            Map.of(
+                "node", FAR.toString(), "pid", 42L, "epoch", 7L, "since", "1970-01-01T00:00:00Z"));
   }
 
   @Test

@@ -1,0 +1,51 @@
+package dev.millrace.catalog.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.catalog.state.CatalogTables.Applied;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobState;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.testkit.RandomJobs;
+import dev.millrace.testkit.RandomNouns;
+import dev.millrace.wire.FeatureFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+final class HistoryRowsTest extends AbstractResultsTest {
+  private final JobHistory history =
+      new RandomJobs(new RandomNouns(new SplittableRandom(1), 1)).history();
+
+  @Test
+  void anOlderFormatKeepsNoHistory() {
+    makeBuckets();
+    JobId id = accept(Optional.empty());
+    List<String> before = rows();
+    CatalogCommand<?> command = new CatalogCommand.RecordTasks(id, List.of(), history);
+
+    core.apply(
+        new Applied(1, index++),
+        new EntryCodec.Entry(index, List.of(command), List.of(), FeatureFormat.CLUSTER));
+
+    assertThat(rows()).isEqualTo(before);
+  }
+
+  @Test
+  void aForgottenJobLeavesNoRow() {
+    makeBuckets();
+    List<String> before = rows();
+    JobId id = accept(Optional.empty());
+    run(
+        new CatalogCommand.EndJob(
+            id, JobState.CANCELLED, "it: was: so", List.of(), false, history));
+    assertThat(ask(new CatalogQuery.GetHistory(id, 0))).isEqualTo(history);
+
+    run(new CatalogCommand.ForgetJob(id));
+
+    assertThat(rows()).isEqualTo(before);
+  }
+}
