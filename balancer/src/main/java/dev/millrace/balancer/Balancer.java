@@ -61,6 +61,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private final Reuse reuse;
   private final PartialReuse partial;
   private final Origins origins;
+  private final PastCosts pastCosts;
   private final LiveJobs live;
   private final AnswerFinder answers;
   private final JobStarts starts = new JobStarts();
@@ -92,6 +93,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     this.reuse = new Reuse(catalog, content);
     this.partial = new PartialReuse(catalog, content);
     this.origins = new Origins(catalog);
+    this.pastCosts = new PastCosts(catalog);
     this.inCluster = epoch > 0;
     this.live = new LiveJobs(catalog, workers, epoch, ids, clock);
     this.answers = new AnswerFinder(live, catalog);
@@ -117,6 +119,9 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     do { // not all at once: records are kept as long as answers
       page = catalog.query(new CatalogQuery.ListJobs(before, RESUME_PAGE));
       for (Job job : page.entries()) {
+        if (inCluster) {
+          pastCosts.add(job);
+        }
         if (!job.state().ended() && resumeOrPostpone(job.id())) {
           resumed++;
         }
@@ -267,6 +272,9 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       }
     }
     Admitted admitted = admission.admit(asked);
+    if (inCluster) {
+      live.recall(asked.program(), pastCosts.take(asked.program()));
+    }
     Optional<PartialReuse.Found> found =
         request.reuse() == JobRequest.Reuse.ALLOWED
             ? partial.find(admitted, layout -> live.cutter(id, admitted, layout).cut())

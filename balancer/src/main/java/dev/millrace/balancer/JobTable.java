@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -129,7 +130,8 @@ final class JobTable {
         ? progress.with(
             live.run
                 .attempts()
-                .spread(live.run.ended() ? 0 : share, WaitReason.of(live, pool, now)))
+                .spread(live.run.ended() ? 0 : share, WaitReason.of(live, pool, now))
+                .withRestriction(pool.restriction(live.program)))
         : progress;
   }
 
@@ -320,6 +322,16 @@ final class JobTable {
   /// What a job needs done in the catalog now.
   Duty duty(LiveJob live, long now) {
     return live.outputInDoubt(pool, now) ? new Duty.Await() : live.run.duty(now);
+  }
+
+  /// Learns what a program costs from pieces that an earlier balancer ran.
+  void recall(Program program, List<TaskAttempt> pieces) {
+    for (TaskAttempt piece : pieces) {
+      costs.learn(
+          program.displayName(),
+          piece.inputBytes(),
+          TimeUnit.MILLISECONDS.toNanos(piece.elapsedMillis()));
+    }
   }
 
   /// Cuts the rest of a job again, when its finished pieces tell that others would do better.

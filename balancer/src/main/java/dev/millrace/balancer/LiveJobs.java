@@ -13,10 +13,12 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Program;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.WorkerOffer;
@@ -190,6 +192,14 @@ final class LiveJobs implements AutoCloseable {
             ErrorCode.UNAVAILABLE, "job: the node is stopping: submit it again later");
       }
       JobRoom.check(jobs.all());
+      return true;
+    });
+  }
+
+  /// As [JobTable#recall].
+  void recall(Program program, List<TaskAttempt> pieces) {
+    locked(jobs -> {
+      jobs.recall(program, pieces);
       return true;
     });
   }

@@ -68,6 +68,23 @@ final class WorkerPool {
     return usable(worker -> worker.offer.canRun(program));
   }
 
+  /// Names the workers that can run a job, when some usable ones can and others can't.
+  Optional<String> restriction(JobProgram program) {
+    List<NodeId> able = capable(program).stream().map(WorkerLoad::node).toList();
+    // A foreign worker has only its own program, which is not worth saying.
+    int all = usable(worker -> !worker.offer.foreign() || worker.offer.canRun(program)).size();
+    return able.isEmpty() || able.size() == all
+        ? Optional.empty()
+        : Optional.of(
+            "only "
+                + able.size()
+                + " of "
+                + all
+                + " workers can run it ("
+                + ProgramVersions.nodes(able)
+                + ")");
+  }
+
   private List<WorkerLoad> usable(Predicate<WorkerLoad> wanted) {
     List<WorkerLoad> found = new ArrayList<>();
     for (WorkerLoad worker : workers.values()) {

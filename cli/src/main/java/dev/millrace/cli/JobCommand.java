@@ -108,6 +108,10 @@ final class JobCommand implements Command {
     progress.spread().flatMap(JobSpread::waiting).ifPresent(why -> line(session, "waiting", why));
     Optional<JobSpread> begun = progress.spread().filter(spread -> !spread.nodes().isEmpty());
     begun.ifPresent(spread -> line(session, "workers", WorkText.summary(spread)));
+    progress
+        .spread()
+        .flatMap(JobSpread::restriction)
+        .ifPresent(only -> line(session, "note", only));
     if (!progress.notLimited().isEmpty()) {
       line(session, "limits", JobText.notLimited(progress) + " not limited: see 'millrace doctor'");
     }

@@ -62,6 +62,7 @@ final class JobText {
       facts.add(remainingRange(progress) + " left");
     }
     facts.add(WorkText.summary(spread));
+    spread.restriction().ifPresent(facts::add);
     if (progress.bytesPerSecond() > 0) {
       facts.add(speed(progress));
     }

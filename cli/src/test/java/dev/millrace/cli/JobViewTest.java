@@ -87,7 +87,8 @@ final class JobViewTest {
       line.at(45, 100, "");
     }
     assertThat(err.toString(UTF_8))
-        .contains("run  45%, 30.0 s (25.0 s to 41.0 s) left, 2 nodes, 4 slots, 75% local\n");
+        .contains("run  45%, 30.0 s (25.0 s to 41.0 s) left, 2 nodes, 4 slots, 75% local\n")
+        .contains("note      only 2 of 5\n");
     shell.millrace.jobs.remaining = Optional.empty();
     assertThat(shell.run("run", "count", "--progress", "f").err())
         .contains("run 100%, 2 nodes, 4 slots, 75% local, 1 of 1 piece");
@@ -96,7 +97,8 @@ final class JobViewTest {
   @Test
   void aJobIsShownByNodeAndSaysWhyItWaits() {
     shell.millrace.jobs.spread =
-        Optional.of(new JobSpread(NODES, 4, Optional.of("all slots are busy")));
+        Optional.of(
+            new JobSpread(NODES, 4, Optional.of("all slots are busy"), Optional.of("only 2 of 5")));
     String id = detached();
 
     assertThat(shell.run("job", id).out())

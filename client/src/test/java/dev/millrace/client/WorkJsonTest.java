@@ -44,7 +44,8 @@ final class WorkJsonTest {
     JobProgress alone =
         new JobProgress(
             JobInfo.of(jobs.job()), 1, 0, 0, 0, 0, 0, 0, 0, Optional.empty(), Optional.empty(), 0);
-    JobSpread spread = new JobSpread(List.of(jobs.work()), 3, Optional.of("no worker"));
+    JobSpread spread =
+        new JobSpread(List.of(jobs.work()), 3, Optional.of("no worker"), Optional.of("only one"));
     assertThat(sent(JobJson.of(alone)).has("spread")).isFalse();
     assertThat(JobJson.progress(sent(JobJson.of(alone.with(spread)))).spread()).contains(spread);
   }

@@ -8,9 +8,19 @@ import java.util.Optional;
 /// @param nodes those that have had an attempt, by id
 /// @param slots that the job can count on; 0 when it has ended
 /// @param waiting one sentence that says why the job waits
-public record JobSpread(List<NodeWork> nodes, int slots, Optional<String> waiting) {
+/// @param restriction one sentence that names the workers that can run it, unless all can
+public record JobSpread(
+    List<NodeWork> nodes, int slots, Optional<String> waiting, Optional<String> restriction) {
   public JobSpread {
     nodes = List.copyOf(nodes);
+  }
+
+  public JobSpread(List<NodeWork> nodes, int slots, Optional<String> waiting) {
+    this(nodes, slots, waiting, Optional.empty());
+  }
+
+  public JobSpread withRestriction(Optional<String> sentence) {
+    return new JobSpread(nodes, slots, waiting, sentence);
   }
 
   /// The spread of a job that does not run.

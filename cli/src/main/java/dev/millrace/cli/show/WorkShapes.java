@@ -21,6 +21,7 @@ public final class WorkShapes {
     fields.put("slots", spread.slots());
     fields.put("locality", spread.locality().orElse(null));
     fields.put("waiting", spread.waiting().orElse(null));
+    fields.put("restriction", spread.restriction().orElse(null));
     return fields;
   }
 

@@ -30,12 +30,16 @@ public final class WorkJson {
     return new JsonObject()
         .withObjects("nodes", spread.nodes(), WorkJson::of)
         .with("slots", spread.slots())
-        .withOptional("waiting", spread.waiting());
+        .withOptional("waiting", spread.waiting())
+        .withOptional("restriction", spread.restriction());
   }
 
   static JobSpread spread(JsonObject json) {
     return new JobSpread(
-        json.objects("nodes", WorkJson::work), json.integer("slots"), json.optionalText("waiting"));
+        json.objects("nodes", WorkJson::work),
+        json.integer("slots"),
+        json.optionalText("waiting"),
+        json.optionalText("restriction"));
   }
 
   private static JsonObject of(TaskAttempt attempt) {

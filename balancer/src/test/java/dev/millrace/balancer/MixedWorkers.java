@@ -1,0 +1,153 @@
+package dev.millrace.balancer;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.Id128;
+import dev.millrace.base.IdSource;
+import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.Program;
+import dev.millrace.model.cluster.Equipment;
+import dev.millrace.net.Registration;
+import dev.millrace.net.Workers;
+import dev.millrace.program.Instruction;
+import dev.millrace.program.Instructions;
+import dev.millrace.sandbox.Running;
+import dev.millrace.sandbox.Sandbox;
+import dev.millrace.sandbox.SandboxOrder;
+import dev.millrace.sandbox.SandboxReport;
+import dev.millrace.worker.LocalWorker;
+import dev.millrace.worker.data.CatalogTaskData;
+import dev.millrace.worker.executable.LocalPrograms;
+import dev.millrace.worker.executable.PlainSandbox;
+import dev.millrace.worker.executable.ShippedFiles;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+/// Real workers with different programs and sandboxes, over the catalog and the content of a house.
+final class MixedWorkers implements Workers, AutoCloseable {
+  private final JobHouse house;
+  private final IdSource ids = new IdSource(Clock.system(), new SecureRandom());
+  private final PlainSandbox plain = new PlainSandbox();
+  private final List<Workers.Listener> listeners = new CopyOnWriteArrayList<>();
+  private final Map<NodeId, LocalWorker> workers = new ConcurrentHashMap<>();
+  private final List<Balancer> balancers = new ArrayList<>();
+
+  MixedWorkers(JobHouse house) {
+    this.house = house;
+  }
+
+  static NodeId node(int number) {
+    return new NodeId(new Id128(0, number));
+  }
+
+  /// Replaces the balancer. It has no plug-in, and its sandbox is incomplete.
+  Balancer takeOver() {
+    if (!balancers.isEmpty()) {
+      balancers.getLast().close();
+    }
+    Balancer next =
+        new Balancer(
+            house.catalog,
+            JobContent.of(house.store),
+            this,
+            programs(new TestedSandbox(node(0), false)),
+            balancers.size() + 1L,
+            ids,
+            Clock.system());
+    balancers.add(next);
+    next.resumeAll();
+    return next;
+  }
+
+  /// Adds a worker whose sandbox was not tested yet.
+  ///
+  /// @param more are added to the built-in instructions, or replace those of the same name
+  void join(int number, boolean sandboxComplete, Instruction... more) {
+    TestedSandbox sandbox = new TestedSandbox(node(number), sandboxComplete);
+    LocalPrograms programs = programs(sandbox, more);
+    Map<String, String> digests = new HashMap<>();
+    for (InstructionInfo info : programs.instructions().infos()) {
+      digests.put(
+          info.name(), programs.digest(new Program.Instruction(info.name(), List.of())).toString());
+    }
+    LocalWorker worker =
+        new LocalWorker(
+            new CatalogTaskData.Source(house.catalog, house.store, ids),
+            programs,
+            node(number),
+            1,
+            Clock.system());
+    worker.advertise(() -> new Equipment(1, 0, digests, sandbox.holds), () -> 1);
+    workers.put(node(number), worker);
+    offer(node(number));
+  }
+
+  void lose(int number) {
+    listeners.forEach(listener -> listener.lost(node(number)));
+    Objects.requireNonNull(workers.remove(node(number))).close();
+  }
+
+  private synchronized void offer(NodeId node) {
+    listeners.forEach(listener -> listener.offered(Objects.requireNonNull(workers.get(node))));
+  }
+
+  private static LocalPrograms programs(Sandbox sandbox, Instruction... more) {
+    Map<String, Instruction> all = new HashMap<>();
+    Stream.concat(Instructions.load().all().stream(), Stream.of(more))
+        .forEach(one -> all.put(one.info().name(), one));
+    return new LocalPrograms(
+        new Instructions(all.values()), sandbox, new ShippedFiles(Path.of("nowhere")));
+  }
+
+  @Override
+  public synchronized Registration watch(Workers.Listener listener) {
+    listeners.add(listener);
+    workers.values().forEach(listener::offered);
+    return () -> listeners.remove(listener);
+  }
+
+  @Override
+  public void close() {
+    balancers.getLast().close();
+    workers.values().forEach(LocalWorker::close);
+    plain.close();
+  }
+
+  /// Changes its worker's offer when it is tested. It can't limit processors.
+  private final class TestedSandbox implements Sandbox {
+    private final NodeId node;
+    private final boolean complete;
+    private volatile Map<String, Boolean> holds = Map.of();
+
+    TestedSandbox(NodeId node, boolean complete) {
+      this.node = node;
+      this.complete = complete;
+    }
+
+    @Override
+    public SandboxReport report() {
+      if (holds.isEmpty()) {
+        holds = Map.of(Equipment.COMPLETE, complete, Equipment.PROCESSOR_LIMIT, false);
+        offer(node);
+      }
+      return new SandboxReport(
+          List.of(
+              new SandboxReport.Property("network", complete, true, "it is open", "close it"),
+              new SandboxReport.Property(
+                  Equipment.PROCESSOR_LIMIT, false, false, "no controller", "")));
+    }
+
+    @Override
+    public Running start(SandboxOrder order) {
+      return plain.start(order);
+    }
+  }
+}
