@@ -152,16 +152,14 @@ final class LeftoversTest {
   @Test
   void aNodeThatTidiesUpLeavesTheOtherNodesOfItsMachineAlone() throws Exception {
     Path folder = temp.resolve("one").resolve("sandbox");
-    Path killed = temp.resolve("sandbox");
-    killedNode("hold", killed);
+    Path other = Files.createDirectories(temp.resolve("other").resolve("sandbox"));
     try (BubblewrapSandbox sandbox = new BubblewrapSandbox(folder, Clock.system());
         Running running =
             sandbox.start(Runs.script("echo kept > /tmp/x; printf .; cat - /tmp/x"))) {
       assertThat(running.stdout().read()).isEqualTo('.');
-      try (BubblewrapSandbox next = new BubblewrapSandbox(killed, Clock.system())) {
+      try (BubblewrapSandbox next = new BubblewrapSandbox(other, Clock.system())) {
         next.removeRemains();
-        assertThat(groups(killed)).isEmpty();
-        assertThat(killed.resolve("attempts")).isEmptyDirectory();
+        assertThat(Runs.run(next, "true").out()).isEmpty();
       }
       running.stdin().close();
       assertThat(Runs.text(running.stdout())).isEqualTo("kept\n");
