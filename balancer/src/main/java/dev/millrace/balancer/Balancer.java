@@ -87,14 +87,15 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       Clock clock) {
     this.catalog = catalog;
     this.content = content;
-    this.programs = new OfferedPrograms(programs, workers);
+    this.inCluster = epoch > 0;
+    this.programs = new OfferedPrograms(programs, workers, inCluster);
     this.ids = ids;
-    this.admission = new JobAdmission(catalog, this.programs);
+    this.admission = new JobAdmission(catalog, this.programs, inCluster);
     this.reuse = new Reuse(catalog, content);
     this.partial = new PartialReuse(catalog, content);
     this.origins = new Origins(catalog);
     this.pastCosts = new PastCosts(catalog);
-    this.inCluster = epoch > 0;
+
     this.live = new LiveJobs(catalog, workers, epoch, ids, clock);
     this.answers = new AnswerFinder(live, catalog);
   }

@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /// What was found when a request's inputs were fixed to their current versions: a job that is run
-/// needs the same of them. Keeps at most [InputContents#KEPT_BYTES]. Not thread-safe.
+/// needs the same of them. Keeps at most [InputContents#KEPT_BYTES]. Several threads may read it
+/// once nothing is added any more.
 final class FoundInputs {
   private final Map<ObjectRef, Stored> kept = new HashMap<>();
   private long keptBytes;

@@ -2,12 +2,11 @@ package dev.millrace.balancer;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.model.Content;
-import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// What is stored of the inputs of one job: the first, and as many of the next as fit into
 /// [#KEPT_BYTES] with it. A hundred thousand small files, which lie in the catalog with their
@@ -22,19 +21,20 @@ final class InputContents {
 
   private final List<Stored> first = new ArrayList<>();
   private final List<Long> sizes = new ArrayList<>();
+  private long keptBytes;
 
   /// Looks at every input once.
   ///
-  /// @param find what is stored under an exact version; its failures are those of this
-  InputContents(List<ObjectRef> inputs, Function<ObjectRef, Stored> find) {
-    long keptBytes = 0;
-    for (ObjectRef input : inputs) {
-      Stored found = find.apply(input);
-      sizes.add(found.sizeBytes());
-      keptBytes += weightBytes(found);
-      if (first.isEmpty() || keptBytes <= KEPT_BYTES) {
-        first.add(found);
-      }
+  /// @param inputs what is stored of each, in order; its failures are those of this
+  InputContents(Stream<Stored> inputs) {
+    inputs.forEachOrdered(this::add);
+  }
+
+  private void add(Stored found) {
+    sizes.add(found.sizeBytes());
+    keptBytes += weightBytes(found);
+    if (first.isEmpty() || keptBytes <= KEPT_BYTES) {
+      first.add(found);
     }
   }
 

@@ -27,8 +27,12 @@ import dev.millrace.program.Combine;
 import dev.millrace.program.InputLayout;
 import dev.millrace.wire.task.ResultKey;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /// Checks what is asked for and makes a job of it. Thread-safe.
 final class JobAdmission {
@@ -43,11 +47,17 @@ final class JobAdmission {
   /// UTF-8 bytes of all labels and keys of a job: it is one entry of the catalog's log.
   static final long TEXT_BYTES = 8 * ByteUnits.MIB;
 
+  /// Inputs that are looked up at the same time in a cluster, where each query waits for the
+  /// masters.
+  private static final int LOOKUPS = 32;
+
   private final Catalog catalog;
+  private final boolean inCluster;
   private final OfferedPrograms programs;
   private final Prefixes prefixes;
 
-  JobAdmission(Catalog catalog, OfferedPrograms programs) {
+  JobAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluster) {
+    this.inCluster = inCluster;
     this.catalog = catalog;
     this.programs = programs;
     this.prefixes = new Prefixes(catalog, INPUTS);
@@ -140,10 +150,11 @@ final class JobAdmission {
     if (from == to) {
       return List.of();
     }
+    List<ObjectRef> named = request.inputs().subList(from, to);
+    List<ObjectRef> open = named.stream().filter(input -> input.version().isEmpty()).toList();
+    Iterator<ObjectRef> fixed = lookUp(open, this::find).map(found::add).toList().iterator();
     List<ObjectRef> refs =
-        request.inputs().subList(from, to).stream()
-            .map(input -> input.version().isPresent() ? input : found.add(find(input)))
-            .toList();
+        named.stream().map(input -> input.version().isPresent() ? input : fixed.next()).toList();
     return List.of(new InputParts.Exact(refs, request.labels().subList(from, to)));
   }
 
@@ -204,9 +215,15 @@ final class JobAdmission {
   private Admitted admitted(JobSpec spec, Call call, Sha256 digest, FoundInputs found) {
     InputContents contents =
         new InputContents(
-            spec.inputs(), input -> found.of(input).orElseGet(() -> find(input).stored()));
+            lookUp(spec.inputs(), input -> found.of(input).orElseGet(() -> find(input).stored())));
     return new Admitted(
         spec, call, digest, new InputLayout(contents.sizes(), spec.labels()), contents);
+  }
+
+  private <T> Stream<T> lookUp(List<ObjectRef> inputs, Function<ObjectRef, T> query) {
+    return inCluster && inputs.size() > 1
+        ? inputs.stream().gather(Gatherers.mapConcurrent(LOOKUPS, query))
+        : inputs.stream().map(query);
   }
 
   private StoredVersion find(ObjectRef input) {

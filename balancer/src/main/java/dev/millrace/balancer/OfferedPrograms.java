@@ -39,6 +39,7 @@ final class OfferedPrograms implements AutoCloseable {
 
   private final Programs own;
   private final Workers workers;
+  private final boolean inCluster;
   private final KnownWorkers known = new KnownWorkers();
   private final Registration watch;
 
@@ -48,7 +49,8 @@ final class OfferedPrograms implements AutoCloseable {
   record Prepared(Call call, Sha256 digest, List<String> notLimited) {}
 
   /// @param own in a cluster without plug-ins; its sandbox is not used there
-  OfferedPrograms(Programs own, Workers workers) {
+  OfferedPrograms(Programs own, Workers workers, boolean inCluster) {
+    this.inCluster = inCluster;
     this.own = own;
     this.workers = workers;
     this.watch = workers.watch(known);
@@ -59,7 +61,7 @@ final class OfferedPrograms implements AutoCloseable {
   /// @throws MillraceException PRECONDITION_FAILED when versions differ, and what [Worker#describe]
   ///   throws
   Prepared prepare(Program program, JobOptions options) {
-    if (embedded()) {
+    if (!inCluster) {
       Call call = own.call(program, options);
       return new Prepared(call, own.digest(program), call.notLimited());
     }
@@ -81,7 +83,7 @@ final class OfferedPrograms implements AutoCloseable {
   /// @param digest with which the job began
   /// @throws MillraceException UNAVAILABLE while no worker can describe it, since one may return
   Prepared resume(Program program, JobOptions options, Sha256 digest) {
-    if (embedded()) {
+    if (!inCluster) {
       return prepare(program, options);
     }
     if (program instanceof Program.Instruction instruction && !isOwn(instruction.name())) {
@@ -173,7 +175,7 @@ final class OfferedPrograms implements AutoCloseable {
 
   /// @throws MillraceException NO_SUCH_PROGRAM, UNAVAILABLE
   InstructionInfo info(String name) {
-    return embedded() || isOwn(name)
+    return !inCluster || isOwn(name)
         ? own.instructions().find(name).info()
         : ask(name, offered(name).digests().getFirst(), worker -> worker.instruction(name));
   }
@@ -232,10 +234,6 @@ final class OfferedPrograms implements AutoCloseable {
 
   private boolean isOwn(String name) {
     return own.instructions().has(name);
-  }
-
-  private boolean embedded() {
-    return offers().stream().anyMatch(WorkerOffer::embedded);
   }
 
   private ProgramVersions versions(String name) {

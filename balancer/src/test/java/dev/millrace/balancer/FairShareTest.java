@@ -14,10 +14,8 @@ import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
-import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
-import dev.millrace.model.Stored;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.task.WorkerOffer;
@@ -32,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class FairShareTest {
@@ -80,17 +79,13 @@ final class FairShareTest {
                 call,
                 ResultKey.program(spec.program(), _ -> 1),
                 layout,
-                new InputContents(List.of(), FairShareTest::noContent)),
+                new InputContents(Stream.empty())),
             now,
             new ReentrantLock().newCondition(),
             PieceSizes.upTo(bytes),
             List.of());
     jobs.add(live);
     return live;
-  }
-
-  private static Stored noContent(ObjectRef input) {
-    throw new AssertionError("input " + input + " was asked for");
   }
 
   private LiveJob old(Priority priority, long bytes) {

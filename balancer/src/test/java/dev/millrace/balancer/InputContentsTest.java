@@ -48,7 +48,7 @@ final class InputContentsTest {
     for (int i = 0; i < inputs; i++) {
       refs.add(ref(i));
     }
-    return new InputContents(refs, this::find);
+    return new InputContents(refs.stream().map(this::find));
   }
 
   @Test

@@ -15,11 +15,13 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.NodeWork;
+import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.TaskLimits;
+import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.task.JobProgram;
 import dev.millrace.model.task.WorkerOffer;
@@ -32,6 +34,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -225,6 +228,35 @@ final class OfferedProgramsTest extends AbstractPluginTest {
     } else {
       assertThat(jobs.progress(id).job().failure().orElseThrow()).contains("another version");
     }
+  }
+
+  @Test
+  void inputsAreLookedUpAtTheSameTimeAndKeepTheirOrder() {
+    workers.join(1, true);
+    house.put("second", "b");
+    CountDownLatch both = new CountDownLatch(2);
+    house.catalog.beforeQuery(query -> {
+      if (query instanceof CatalogQuery.GetVersion) {
+        both.countDown();
+        FakePlugin.quietly(() -> {
+          both.await();
+          return true;
+        });
+      }
+    });
+    JobId id =
+        jobs.submit(JobHouse.request("count", current("second"), input, current("in"))).job().id();
+    assertThat(answer(id))
+        .containsSubsequence(" 1 second", TEXT.length() + " in", TEXT.length() + " in");
+    assertThat(
+            refused(
+                ErrorCode.NO_SUCH_KEY,
+                () -> jobs.submit(JobHouse.request("count", current("in"), current("gone")))))
+        .contains("gone");
+  }
+
+  private static ObjectRef current(String key) {
+    return ObjectRef.current(JobHouse.BUCKET, new ObjectKey(key));
   }
 
   @Test

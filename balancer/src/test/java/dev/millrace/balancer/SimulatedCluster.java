@@ -187,7 +187,7 @@ final class SimulatedCluster {
             call,
             DIGEST,
             new InputLayout(List.of(sizeBytes), spec.labels()),
-            new InputContents(inputs, _ -> stored));
+            new InputContents(inputs.stream().map(_ -> stored)));
     lastRead = sites();
     jobs.add(
         new SimulatedJob(

@@ -34,7 +34,7 @@ public record WorkerOffer(
 
   /// Whether it is the worker of a single machine. That one reports no equipment, because it has
   /// the same programs and the same sandbox as its balancer.
-  public boolean embedded() {
+  private boolean embedded() {
     return !foreign() && equipment.equals(Equipment.UNKNOWN);
   }
 
