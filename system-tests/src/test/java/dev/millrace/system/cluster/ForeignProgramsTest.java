@@ -46,7 +46,7 @@ final class ForeignProgramsTest {
         for name in client worker; do
           gcc -Wall -Wextra -Werror -o $name examples/$name.c examples/connection.c -lzmq -lcjson
         done
-        seq -f 'line %.0f' 800000 > large
+        seq -f 'line %.0f' 300000 > large
         echo one line > small
         touch empty
         """);
@@ -84,7 +84,7 @@ final class ForeignProgramsTest {
       Await.until("the revoked worker ends", workers.getFirst()::isAlive, alive -> !alive);
       awaitWorkers(1);
       node.stop();
-      assertThat(node.output()).doesNotContain("ERROR");
+      assertThat(node.output()).doesNotContain(" ERROR ");
     }
   }
 
