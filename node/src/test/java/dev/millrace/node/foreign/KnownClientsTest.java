@@ -1,6 +1,9 @@
 package dev.millrace.node.foreign;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.model.cluster.ClientKey;
@@ -11,8 +14,7 @@ import dev.millrace.testkit.MemoryCluster;
 import dev.millrace.wire.member.Registry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import dev.millrace.base.Clock;
+
 final class KnownClientsTest {
   private static final ClientKey KEY = ScriptedClient.key("camera", ClientRight.READ);
 
@@ -20,8 +22,11 @@ final class KnownClientsTest {
   private final MemoryCluster cluster = new MemoryCluster(Clock.system());
 
   private void register(long revision, ClientKey... keys) {
-    byte[] registry = Registry.CODEC.write(Registry.CODEC.read(new byte[0]).withClients(List.of(keys)));
-    catalog.execute(new CatalogCommand.SetRegistry(revision - 1, new StoredRegistry(revision, Bytes.copyOf(registry))));
+    byte[] registry =
+        Registry.CODEC.write(Registry.CODEC.read(new byte[0]).withClients(List.of(keys)));
+    catalog.execute(
+        new CatalogCommand.SetRegistry(
+            revision - 1, new StoredRegistry(revision, Bytes.copyOf(registry))));
   }
 
   @Test
