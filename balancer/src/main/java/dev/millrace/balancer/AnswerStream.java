@@ -3,11 +3,14 @@ package dev.millrace.balancer;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.content.ContentReader;
+import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
 import dev.millrace.model.JobId;
 import dev.millrace.model.Stored;
 import dev.millrace.model.task.AnswerNews;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
@@ -32,16 +35,19 @@ public final class AnswerStream {
   public void write(JobId job, OutputStream sink) {
     int task = 0;
     long offset = 0;
+    List<Extent> read = new ArrayList<>();
     while (true) {
       switch (source.answer(job, task)) {
         case AnswerNews.Pieces(List<Stored> pieces) -> {
           for (Stored piece : pieces) {
             writePiece(job, piece, sink);
             task++;
+            read.addAll(extents(piece));
             offset += piece.sizeBytes();
           }
         }
         case AnswerNews.Whole(Stored answer) -> {
+          requireBeginning(job, read, extents(answer));
           if (offset != answer.sizeBytes()) {
             content.apply(answer).transferTo(offset, answer.sizeBytes() - offset, sink);
           }
@@ -49,6 +55,21 @@ public final class AnswerStream {
         }
       }
     }
+  }
+
+  /// A piece that is lost before the job ends is computed again, and may have other bytes then.
+  private static void requireBeginning(JobId job, List<Extent> read, List<Extent> whole) {
+    if (read.size() > whole.size() || !whole.subList(0, read.size()).equals(read)) {
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE,
+          "answer of job " + job + ": a piece was computed again after it was read: read it again");
+    }
+  }
+
+  private static List<Extent> extents(Stored stored) {
+    return stored.content() instanceof Content.Chunked chunked
+        ? chunked.manifest().extents()
+        : List.of();
   }
 
   private void writePiece(JobId job, Stored piece, OutputStream sink) {

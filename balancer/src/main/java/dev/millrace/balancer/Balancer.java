@@ -144,15 +144,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private boolean resumeOrPostpone(JobId id) {
     boolean known = isPostponed(id);
     try {
-      return starts.attempt(
-          id,
-          () -> {
-            Optional<Job> job = live.find(id).isPresent() ? Optional.empty() : stored(id);
-            boolean resumed =
-                job.isPresent() && !job.get().state().ended() && resume(job.get(), rule);
-            starts.settled(id);
-            return resumed;
-          });
+      return starts.attempt(id, () -> resumeIfLeft(id));
     } catch (MillraceException e) {
       if (!inCluster) {
         throw e;
@@ -162,6 +154,20 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       }
       return false;
     }
+  }
+
+  /// Begins a job that the catalog has, unless it runs here or has ended.
+  private boolean resumeIfLeft(JobId id) {
+    Optional<Job> job = live.find(id).isPresent() ? Optional.empty() : stored(id);
+    boolean resumed = job.isPresent() && !job.get().state().ended() && resume(job.get(), rule);
+    starts.settled(id);
+    return resumed;
+  }
+
+  /// The answer to a request that was executed before.
+  private JobProgress acceptedBefore(JobId id) {
+    resumeIfLeft(id);
+    return progress(id);
   }
 
   private Optional<Job> stored(JobId id) {
@@ -259,7 +265,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   @Override
   public JobProgress submit(JobId id, JobRequest request) {
-    return starts.attempt(id, () -> stored(id).isPresent() ? progress(id) : accept(id, request));
+    return starts.attempt(
+        id, () -> stored(id).isPresent() ? acceptedBefore(id) : accept(id, request));
   }
 
   private JobProgress accept(JobId id, JobRequest request) {
@@ -295,10 +302,13 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     try {
       job = catalog.execute(accept);
     } catch (MillraceException e) {
-      if (e.code() == ErrorCode.TIMEOUT) {
+      if (e.code() == ErrorCode.TIMEOUT && !inCluster) {
         disown(id); // it may have been accepted, and no one knows its id
       }
       throw e;
+    }
+    if (inCluster && !job.spec().inputs().equals(admitted.spec().inputs())) {
+      return acceptedBefore(id); // by a request that was in doubt, before an input changed
     }
     boolean taken = job.provenance().flatMap(Provenance::tookFrom).isPresent();
     return taken && found.isPresent()

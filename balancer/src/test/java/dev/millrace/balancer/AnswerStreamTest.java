@@ -7,16 +7,25 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
+import dev.millrace.content.ContentWriter;
+import dev.millrace.model.Content;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.Manifest;
 import dev.millrace.model.Stored;
+import dev.millrace.model.WrappedKey;
+import dev.millrace.model.WriteOrder;
 import dev.millrace.model.task.AnswerNews;
 import dev.millrace.wire.peer.BalancerCalls;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.worker.MemoryContentStore;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -24,13 +33,14 @@ final class AnswerStreamTest {
   private static final JobId JOB = new JobId(new Id128(1, 2));
 
   private final MemoryContentStore store = new MemoryContentStore();
+  private final WrappedKey key = store.newDataKey();
+  private final Map<String, Stored> written = new HashMap<>();
   private final ByteArrayOutputStream sink = new ByteArrayOutputStream();
 
   @Test
   void theRestOfThePublishedAnswerFollowsThePieces() {
     Iterator<AnswerNews> news =
-        List.of(pieces("ab", ""), pieces(), pieces("c"), new AnswerNews.Whole(stored("abcde")))
-            .iterator();
+        List.of(pieces("ab", ""), pieces(), pieces("c"), whole("ab", "", "c", "de")).iterator();
     List<Integer> asked = new ArrayList<>();
     Codec<AnswerNews> codec = BalancerCalls.ANSWER.answer();
     new AnswerStream(
@@ -63,11 +73,39 @@ final class AnswerStreamTest {
     assertThat(sink.size()).isZero();
   }
 
+  @Test
+  void anAnswerWithAnotherBeginningIsNotJoinedToWhatWasRead() {
+    var stream =
+        new AnswerStream((_, task) -> task == 0 ? pieces("ab") : whole("xy", "c"), store::open);
+    assertThatThrownBy(() -> stream.write(JOB, sink)).hasMessageContaining("computed again");
+    assertThat(sink.toString(UTF_8)).isEqualTo("ab");
+  }
+
+  private AnswerNews whole(String... texts) {
+    Manifest all =
+        Manifest.concatenation(
+            Stream.of(texts)
+                .map(text -> ((Content.Chunked) stored(text).content()).manifest())
+                .toList());
+    return new AnswerNews.Whole(
+        new Stored(all.sizeBytes(), "", new Content.Chunked(all), key, Map.of(), Optional.empty()));
+  }
+
   private AnswerNews pieces(String... texts) {
     return new AnswerNews.Pieces(Stream.of(texts).map(this::stored).toList());
   }
 
   private Stored stored(String text) {
-    return store.store(text.getBytes(UTF_8));
+    return written.computeIfAbsent(text, this::write);
+  }
+
+  private Stored write(String text) {
+    ContentWriter writer =
+        store.write(
+            new WriteOrder(
+                JobHouse.BUCKET, JobHouse.OUT, JobVersions.answer(JOB), key, 0, false, false));
+    writer.write(text.getBytes(UTF_8), 0, text.length());
+    return new Stored(
+        text.length(), "", writer.finish(false).content(), key, Map.of(), Optional.empty());
   }
 }

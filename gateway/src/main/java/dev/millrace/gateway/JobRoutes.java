@@ -36,7 +36,7 @@ final class JobRoutes {
         Route.of("POST", ApiNames.ROOT + "/jobs", this::submit),
         Route.of("GET", ApiNames.ROOT + "/jobs", this::list),
         Route.of("GET", JOB, this::progress, "revision", "wait"),
-        Route.of("GET", JOB + "/output", this::output, "offset"),
+        Route.of("GET", JOB + "/output", this::output, "offset", "crc32c"),
         Route.of("POST", JOB + "/retry", this::retry),
         Route.of("GET", JOB + "/provenance", this::explain, "inputs"),
         Route.of("GET", JOB + "/pieces", this::pieces, "from"),
@@ -107,6 +107,7 @@ final class JobRoutes {
   private void output(Exchange exchange, Map<String, String> path) {
     JobId id = job(path);
     long offset = exchange.query().number("offset", 0, Long.MAX_VALUE).orElse(0L);
+    Optional<Long> crc = exchange.query().number("crc32c", 0, 0xffffffffL);
     exchange.respond(
         200,
         Map.of(
@@ -115,7 +116,11 @@ final class JobRoutes {
             "X-Content-Type-Options", "nosniff",
             "Content-Security-Policy", "sandbox"),
         OptionalLong.empty(),
-        body -> jobs.output(id, new SkippingOutput(body, offset)));
+        body -> {
+          SkippingOutput rest = new SkippingOutput(body, offset, crc);
+          jobs.output(id, rest);
+          rest.verify();
+        });
   }
 
   private void retry(Exchange exchange, Map<String, String> path) {

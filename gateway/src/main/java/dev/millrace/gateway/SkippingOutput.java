@@ -1,14 +1,22 @@
 package dev.millrace.gateway;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Optional;
+import java.util.zip.CRC32C;
 
 /// Passes on what is written after the first `skip` bytes.
 final class SkippingOutput extends OutputStream {
   private final OutputStream sink;
+  private final Optional<Long> expected;
+  private final CRC32C crc = new CRC32C();
   private long skip;
 
-  SkippingOutput(OutputStream sink, long skip) {
+  /// @param expected the CRC32C of the bytes that the reader has already
+  SkippingOutput(OutputStream sink, long skip, Optional<Long> expected) {
+    this.expected = expected;
     this.sink = sink;
     this.skip = skip;
   }
@@ -22,8 +30,21 @@ final class SkippingOutput extends OutputStream {
   public void write(byte[] source, int offset, int count) throws IOException {
     int skipped = (int) Math.min(skip, count);
     skip -= skipped;
+    crc.update(source, offset, skipped);
     if (count > skipped) {
+      verify();
       sink.write(source, offset + skipped, count - skipped);
+    }
+  }
+
+  /// Checks that the skipped bytes are those that the reader has.
+  ///
+  /// @throws MillraceException DIGEST_MISMATCH
+  void verify() {
+    if (expected.isPresent() && (skip > 0 || expected.get() != crc.getValue())) {
+      throw new MillraceException(
+          ErrorCode.DIGEST_MISMATCH,
+          "answer: a lost piece was computed again, with other bytes: read it from its beginning");
     }
   }
 

@@ -37,8 +37,9 @@ import org.slf4j.LoggerFactory;
 final class BalancerRole implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BalancerRole.class);
 
-  /// For the answer to a bid. A later answer could not renew the lease any more.
-  private static final Duration BID = Duration.ofSeconds(1);
+  /// For the answer to a bid. A late answer renews nothing, but giving up costs the connection, and
+  /// a busy machine needs more than a lease for the next handshake.
+  private static final Duration BID = Duration.ofSeconds(3);
 
   /// Before jobs that could not continue are tried again.
   private static final Duration RETRY = Duration.ofSeconds(1);

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.balancer.Balancer;
 import dev.millrace.balancer.JobContent;
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.Jobs;
 import dev.millrace.cluster.lease.BalancerDesk;
 import dev.millrace.cluster.lease.Tenure;
@@ -14,6 +16,7 @@ import dev.millrace.gateway.PeerApi;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
@@ -24,10 +27,12 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
+import dev.millrace.net.Catalog;
 import dev.millrace.net.Worker;
 import dev.millrace.net.Workers;
 import dev.millrace.net.peer.Peers;
@@ -155,6 +160,42 @@ final class TakeoverTest {
         .noneMatch(command -> ofFirstEpoch(command) instanceof CatalogCommand.PublishJob);
   }
 
+  @Test
+  void aJobWhoseAcceptanceIsInDoubtRunsOnce() {
+    catalog.beforeCommand(command -> {
+      if (ofFirstEpoch(command) instanceof CatalogCommand.AcceptJob) {
+        catalog.loseReplies(1);
+      }
+    });
+    balancer(2);
+    assertThat(output(jobs.submit(grep()).job().id())).isEqualTo("needle\n");
+    assertThat(jobs.list()).hasSize(1);
+  }
+
+  @Test
+  void aJobThatCannotContinueYetSaysWhyAndContinuesLater() {
+    Balancer balancer = startBalancer(catalog, 1, closing);
+    Jobs.JobRequest request = grep();
+    JobId id = new JobId(ids.timeOrdered());
+    var spec =
+        new JobSpec(
+            request.program(), request.inputs(), request.labels(), BUCKET, new ObjectKey("out"));
+    catalog.execute(new CatalogCommand.AcceptJob(id, spec, store.newDataKey()));
+    catalog.beforeQuery(query -> {
+      if (query instanceof CatalogQuery.GetTasks) {
+        throw new MillraceException(ErrorCode.UNAVAILABLE, "catalog: not now: this is a test");
+      }
+    });
+    assertThat(balancer.resumeAll()).isZero();
+    assertThat(balancer.progress(id)).asString().contains("not now");
+    assertThat(balancer.idle()).isFalse();
+
+    catalog.beforeQuery(_ -> {});
+    balancer.resumePostponed();
+    jobs = balancer;
+    assertThat(output(id)).isEqualTo("needle\n");
+  }
+
   private NodeId balancer(int number) {
     LoopbackCluster.Node node = cluster.start(number, Role.BALANCER);
     PeerApi api = new PeerApi(own.admin());
@@ -175,6 +216,10 @@ final class TakeoverTest {
 
   private Balancer startBalancer(Tenure tenure, Closing parts) {
     parts.add(() -> firstEnded.complete(Done.DONE));
+    return startBalancer(tenure.fence(catalog), tenure.epoch(), parts);
+  }
+
+  private Balancer startBalancer(Catalog fenced, long epoch, Closing parts) {
     var sandbox = parts.add(new BubblewrapSandbox(folder.resolve("sandbox"), Clock.system()));
     var programs = new LocalPrograms(Instructions.load(), sandbox, new ShippedFiles(folder));
     Worker worker =
@@ -187,11 +232,11 @@ final class TakeoverTest {
                 Clock.system()));
     return parts.add(
         new Balancer(
-            tenure.fence(catalog),
+            fenced,
             JobContent.of(store),
             Workers.of(worker),
             programs,
-            tenure.epoch(),
+            epoch,
             ids,
             Clock.system()));
   }

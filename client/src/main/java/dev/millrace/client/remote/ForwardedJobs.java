@@ -34,20 +34,11 @@ final class ForwardedJobs extends RemoteJobs {
   }
 
   @Override
-  public JobProgress cancel(JobId id) {
-    return idempotent(Call.of("DELETE", job(id)));
-  }
-
-  @Override
   public void output(JobId id, OutputStream sink) {
     answers.accept(id, sink);
   }
 
   private JobId newId() {
     return new JobId(ids.timeOrdered());
-  }
-
-  private JobProgress idempotent(Call call) {
-    return JobJson.progress(primary.attempt(() -> true, api -> api.json(call)));
   }
 }

@@ -19,6 +19,8 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 
 /// `Jobs` over the API.
 sealed class RemoteJobs implements Jobs permits ForwardedJobs {
@@ -63,9 +65,14 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
   /// After a break asks for the rest; when the job has failed, that answer is its failure.
   @Override
   public void output(JobId id, OutputStream sink) {
-    Download download = new Download(api, sink, (int) (256 * ByteUnits.KIB));
-    download.run(position ->
-        Call.of("GET", job(id).segment("output").with("offset", Long.toString(position))));
+    CRC32C received = new CRC32C();
+    Download download =
+        new Download(api, new CheckedOutputStream(sink, received), (int) (256 * ByteUnits.KIB));
+    download.run(position -> {
+      Target rest = job(id).segment("output").with("offset", Long.toString(position));
+      return Call.of(
+          "GET", position == 0 ? rest : rest.with("crc32c", Long.toString(received.getValue())));
+    });
   }
 
   @Override
@@ -97,7 +104,12 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
 
   @Override
   public JobProgress cancel(JobId id) {
-    return JobJson.progress(api.json(Call.of("DELETE", job(id))));
+    return idempotent(Call.of("DELETE", job(id)));
+  }
+
+  /// Makes a call that may go to another node when its answer is lost.
+  final JobProgress idempotent(Call call) {
+    return JobJson.progress(api.attempt(() -> true, node -> node.json(call)));
   }
 
   @Override

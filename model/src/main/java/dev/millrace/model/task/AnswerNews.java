@@ -12,6 +12,7 @@ public sealed interface AnswerNews {
     }
   }
 
-  /// The published answer. It begins with the pieces that were read before.
+  /// The published answer. It begins with the pieces that were read before, unless one was computed
+  /// again.
   record Whole(Stored answer) implements AnswerNews {}
 }
