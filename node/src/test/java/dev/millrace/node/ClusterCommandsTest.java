@@ -183,6 +183,7 @@ final class ClusterCommandsTest {
              "gateways": [{"address": "tcp://a:1", "publicKey": "gateway"}]}
             """);
     assertThat(run(1, "clients add camera --rights all")).contains("no such right");
+    assertThat(run(1, "clients add sort --rights work")).contains("has an instruction");
     assertThat(run(0, "clients")).containsPattern("000000c1 +camera +read,write");
     assertThat(run(0, "clients --json")).containsIgnoringWhitespaces("\"name\":\"camera\"");
     run(0, "clients revoke 000000c1");

@@ -125,6 +125,14 @@ public final class LeaderAdmin implements ClusterAdmin {
 
   @Override
   public IssuedKey issueClientKey(String name, Set<ClientRight> rights) {
+    for (NodeStatus node : roster.nodes()) {
+      if (rights.contains(ClientRight.WORK) && node.equipment().programs().containsKey(name)) {
+        throw refusal(
+            node.member().id(),
+            "it has an instruction '" + name + "'",
+            "give the worker's key another name");
+      }
+    }
     return tokens.issueClientKey(name, rights);
   }
 

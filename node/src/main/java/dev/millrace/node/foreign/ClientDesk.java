@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
@@ -38,6 +40,9 @@ public final class ClientDesk implements Clients, Registration {
   private final ClientVisit.Parts parts;
   private final Set<ClientVisit> visits = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
+
+  /// Stopping a worker waits for its tasks, which must not delay the next revocation.
+  private final ExecutorService stopping = Executors.newVirtualThreadPerTaskExecutor();
 
   /// @param keys as [#withKey]
   public ClientDesk(
@@ -79,7 +84,7 @@ public final class ClientDesk implements Clients, Registration {
             "it was silent for " + Connection.PATIENCE.toSeconds() + " s: connect again");
       }
       if (visit.hasEnded() && visits.remove(visit)) {
-        visit.stopWorker();
+        stopping.execute(visit::stopWorker);
       }
     }
   }
@@ -99,5 +104,6 @@ public final class ClientDesk implements Clients, Registration {
     closed = true;
     visits.forEach(ClientVisit::ended);
     step();
+    stopping.close();
   }
 }

@@ -122,7 +122,7 @@ final class ClientVisit implements Clients.Visit {
     ForeignWorker known = worker;
     if (known == null) {
       NodeId id = new NodeId(parts.ids().timeOrdered());
-      known = new ForeignWorker(id, key.name(), offer, connection);
+      known = new ForeignWorker(id, key, offer, connection);
       hosted = parts.host().host(id, known);
       worker = known;
       LOG.info("event=foreign-worker-joined worker={} key={} program={}", id, key.id(), key.name());

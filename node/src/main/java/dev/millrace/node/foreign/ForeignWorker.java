@@ -6,6 +6,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClientKey;
 import dev.millrace.model.cluster.ClientUsage;
 import dev.millrace.plugin.Options;
 import dev.millrace.plugin.Split;
@@ -42,6 +43,7 @@ final class ForeignWorker implements Instruction {
   private static final long IDLE_MILLIS = 1000;
 
   private final NodeId id;
+  private final NodeId key;
   private final InstructionInfo info;
   private final ClientRequest.Idle offer;
   private final Connection connection;
@@ -49,9 +51,10 @@ final class ForeignWorker implements Instruction {
   private final AtomicLong attempts = new AtomicLong();
   private volatile @Nullable ForeignTask last;
 
-  ForeignWorker(NodeId id, String program, ClientRequest.Idle offer, Connection connection) {
+  ForeignWorker(NodeId id, ClientKey key, ClientRequest.Idle offer, Connection connection) {
     this.id = id;
-    this.info = new InstructionInfo(program, offer.description(), "", false, offer.options());
+    this.key = key.id();
+    this.info = new InstructionInfo(key.name(), offer.description(), "", false, offer.options());
     this.offer = offer;
     this.connection = connection;
   }
@@ -88,9 +91,10 @@ final class ForeignWorker implements Instruction {
     return info;
   }
 
+  /// Depends on the key, so that the answers of a revoked one are not reused.
   @Override
   public long semantics() {
-    return offer.version();
+    return key.value().low() + offer.version();
   }
 
   @Override

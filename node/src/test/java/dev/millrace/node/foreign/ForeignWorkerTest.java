@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
@@ -20,6 +21,7 @@ import dev.millrace.model.Content;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.Manifest;
+import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
@@ -39,6 +41,7 @@ import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.net.Registration;
 import dev.millrace.net.Worker;
+import dev.millrace.plugin.Split;
 import dev.millrace.program.Instructions;
 import dev.millrace.sandbox.BubblewrapSandbox;
 import dev.millrace.testkit.MemoryCatalog;
@@ -46,9 +49,9 @@ import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestKeys;
 import dev.millrace.wire.foreign.ClientCodec;
+import dev.millrace.wire.foreign.ClientRequest;
 import dev.millrace.wire.message.Header;
 import dev.millrace.wire.message.Message;
-import dev.millrace.wire.task.ResultKey;
 import dev.millrace.worker.data.CatalogTaskData;
 import dev.millrace.worker.executable.LocalPrograms;
 import dev.millrace.worker.executable.ShippedFiles;
@@ -162,7 +165,7 @@ final class ForeignWorkerTest {
         new JobProgram(
             new JobId(ids.timeOrdered()),
             PROGRAM,
-            ResultKey.program(PROGRAM, _ -> 3),
+            offered.join().describe(PROGRAM, JobOptions.USUAL).digest(),
             JobOptions.USUAL,
             1);
     var order =
@@ -321,11 +324,27 @@ final class ForeignWorkerTest {
     }
     clock.advanceMillis(Connection.PATIENCE.toMillis() + 1);
     desk.step();
+    assertThat(desk.usage()).isEqualTo(new ClientUsage(List.of(), 1));
+    desk.close();
     assertThat(withdrawn).isTrue();
     assertThat(offered.join().status()).isEmpty();
     assertThat(ends).isEmpty();
-    assertThat(desk.usage()).isEqualTo(new ClientUsage(List.of(), 1));
     assertFails(ErrorCode.NO_SUCH_SESSION, report(task, FINISHED, 0));
+  }
+
+  @Test
+  void answersAreReusedOnlyForTheSameKeyAndVersion() {
+    var next =
+        new ClientKey(new NodeId(new Id128(0, 1L << 40)), KEY.name(), KEY.rights(), Bytes.EMPTY);
+    assertThat(semantics(KEY, 1))
+        .isEqualTo(semantics(KEY, 1))
+        .isNotIn(semantics(KEY, 2), semantics(next, 1));
+  }
+
+  private long semantics(ClientKey key, int version) {
+    var offer = new ClientRequest.Idle(version, new Split.Lines(), "", List.of());
+    var connection = new Connection((_, _) -> new CompletableFuture<>(), clock);
+    return new ForeignWorker(new NodeId(ids.timeOrdered()), key, offer, connection).semantics();
   }
 
   @Test
