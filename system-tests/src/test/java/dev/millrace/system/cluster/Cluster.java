@@ -3,6 +3,7 @@ package dev.millrace.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.Millrace;
+import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.remote.Gateway;
 import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.model.NodeId;
@@ -10,6 +11,8 @@ import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.MasterStatus;
 import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.node.home.GatewayList;
+import dev.millrace.node.home.RunningNode;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.Digests;
 import dev.millrace.system.process.LoopDisk;
@@ -18,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -34,6 +38,33 @@ final class Cluster implements AutoCloseable {
     this.cli = cli;
     this.gateways = gateways;
     this.client = client(0);
+  }
+
+  /// Waits until `millrace local` is ready and healthy.
+  static Cluster ofLocal(Server local, Cli cli) throws Exception {
+    local.awaitOutput("\nready");
+    Path first = cli.home().resolve("local/1");
+    BearerToken token = BearerToken.read(RunningNode.tokenFile(first));
+    Cluster cluster =
+        new Cluster(
+            cli,
+            () ->
+                GatewayList.read(first).stream()
+                    .map(address -> new Gateway(address, Optional.empty(), token, false))
+                    .toList());
+    cluster.awaitHealth();
+    return cluster;
+  }
+
+  /// Starts a further node on free ports, as a machine of its own. Does not wait.
+  Server join(String name, Path home) throws Exception {
+    List<String> words =
+        new ArrayList<>(List.of("up", "--port", "0", "--label", "machine=" + name));
+    words.addAll(List.of("--join", ok("token").strip()));
+    for (String port : List.of("control", "data", "raft")) {
+      words.addAll(List.of("--set", "cluster." + port + "-port=0"));
+    }
+    return new Server(name, Cli.of(home, cli.work()), words);
   }
 
   Cli cli() {

@@ -3,22 +3,16 @@ package dev.millrace.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Limits;
-import dev.millrace.client.api.BearerToken;
-import dev.millrace.client.remote.Gateway;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Liveness;
-import dev.millrace.node.home.GatewayList;
-import dev.millrace.node.home.RunningNode;
 import dev.millrace.system.demo.Corpus;
 import dev.millrace.system.process.Cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -52,15 +46,15 @@ final class FiveNodesTest {
   @Test
   void keepFilesThroughEverything() throws Exception {
     try (Server local = new Server("five", cli, LOCAL);
-        Cluster cluster = connect(local)) {
+        Cluster cluster = Cluster.ofLocal(local, cli)) {
       cluster.ok("mb", "lab");
       cluster.ok("put", files + "/", "lab/");
       threeNodesDieUnderLoad(local, cluster);
       local.stop();
     }
     try (Server local = new Server("five", cli, LOCAL);
-        Cluster cluster = connect(local);
-        Server sixth = join(cluster)) {
+        Cluster cluster = Cluster.ofLocal(local, cli);
+        Server sixth = cluster.join("sixth", home(6))) {
       sixth.awaitOutput("listens on");
       anOldNodeLeaves(cluster);
       flippedBitsAreRepaired(cluster);
@@ -71,20 +65,6 @@ final class FiveNodesTest {
 
   private Path home(int number) {
     return number == 6 ? work.resolve("sixth") : cli.home().resolve("local/" + number);
-  }
-
-  private Cluster connect(Server local) throws Exception {
-    local.awaitOutput("\nready");
-    BearerToken token = BearerToken.read(RunningNode.tokenFile(home(1)));
-    Cluster cluster =
-        new Cluster(
-            cli,
-            () ->
-                GatewayList.read(home(1)).stream()
-                    .map(address -> new Gateway(address, Optional.empty(), token, false))
-                    .toList());
-    cluster.awaitHealth();
-    return cluster;
   }
 
   private void threeNodesDieUnderLoad(Server local, Cluster cluster) throws Exception {
@@ -118,15 +98,6 @@ final class FiveNodesTest {
   private static void awaitSuspect(Cluster cluster, NodeId id) throws Exception {
     cluster.await(
         "suspect", status -> Cluster.node(status, id).member().liveness() != Liveness.OPEN);
-  }
-
-  private Server join(Cluster cluster) throws Exception {
-    List<String> words = new ArrayList<>(List.of("up", "--port", "0", "--label", "machine=sixth"));
-    words.addAll(List.of("--join", cluster.ok("token").strip()));
-    for (String port : List.of("control", "data", "raft")) {
-      words.addAll(List.of("--set", "cluster." + port + "-port=0"));
-    }
-    return new Server("sixth", Cli.of(home(6), work), words);
   }
 
   private void anOldNodeLeaves(Cluster cluster) throws Exception {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// A command that runs until it is ended: `millrace up` or `millrace local`. Its output stays in
 /// `target/cluster-logs`, for the person who reads a failure.
@@ -67,17 +68,20 @@ final class Server implements AutoCloseable {
   }
 
   void signal(String name) throws IOException {
-    LoopDisk.run("bash", "-c", "kill -" + name + " " + process.pid());
+    signal(process.pid(), name);
+  }
+
+  static void signal(long pid, String name) throws IOException {
+    LoopDisk.run("bash", "-c", "kill -" + name + " " + pid);
+  }
+
+  Stream<ProcessHandle> children() {
+    return process.descendants();
   }
 
   /// Ends one of the processes that it has started with `kill -9`.
   void killChild(long pid) {
-    process
-        .descendants()
-        .filter(child -> child.pid() == pid)
-        .findFirst()
-        .orElseThrow()
-        .destroyForcibly();
+    children().filter(child -> child.pid() == pid).findFirst().orElseThrow().destroyForcibly();
   }
 
   /// Asks it to end, and waits for that.

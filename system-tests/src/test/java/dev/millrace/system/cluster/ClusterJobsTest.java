@@ -1,0 +1,367 @@
+package dev.millrace.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.Waits;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSpread;
+import dev.millrace.model.JobState;
+import dev.millrace.model.TaskFailure;
+import dev.millrace.model.cluster.BalancerStatus.Post;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.model.task.TaskAttempt.Cause;
+import dev.millrace.model.task.TaskAttempt.Outcome;
+import dev.millrace.system.cluster.Probe.Phase;
+import dev.millrace.system.demo.Corpus;
+import dev.millrace.system.process.Cli;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Jobs run on `millrace local 5` while workers, balancers and masters fail. Monitors restart them.
+///
+/// These properties make a campaign of it: `millrace.cluster.primaries` (kills of the primary),
+/// `millrace.cluster.stopped` (seconds of SIGSTOP), and `millrace.cluster.texts` (how many times
+/// the long job reads its text). Times are printed, and not asserted.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Timeout(value = 1, unit = TimeUnit.HOURS)
+final class ClusterJobsTest {
+  private static final String INPUT = "mr://lab/silesia/nci";
+  private static final int NODES = 5;
+  private static final List<Phase> PHASES = List.of(Phase.WRITTEN, Phase.REDUCING, Phase.READING);
+  private static final Duration STOPPED =
+      Duration.ofSeconds(Long.getLong("millrace.cluster.stopped", 0));
+
+  /// A worker with two slots has at most this many attempts under way.
+  private static final int PLACES = 6;
+
+  private Cli cli;
+  private Path input;
+  private Server local;
+  private Cluster cluster;
+  private ClusterStatus before;
+  private long epochBefore;
+
+  @BeforeAll
+  void start(@TempDir Path work) throws Exception {
+    cli = Cli.of(work.resolve("home"), work);
+    Corpus.unpack(work.resolve("corpus"), "silesia");
+    input = work.resolve("corpus/silesia/nci");
+    Probe.install("probe", IntStream.rangeClosed(1, NODES).mapToObj(this::home).toList());
+    Probe.install("rare", List.of(home(2), home(4)));
+    local =
+        new Server(
+            "jobs",
+            cli,
+            List.of("local", "5", "--machines", "5", "--masters", "3", "--set", "compute.slots=2"));
+    cluster = Cluster.ofLocal(local, cli);
+    cluster.ok("mb", "lab");
+    cluster.ok("put", "corpus/", "lab/");
+  }
+
+  @BeforeEach
+  void recover() throws Exception {
+    cluster.await(
+        "all run",
+        status ->
+            status.nodes().stream().allMatch(node -> ProcessHandle.of(node.pid()).isPresent()));
+    before = cluster.awaitHealth();
+    epochBefore = primaryAfter(0).epoch();
+  }
+
+  @AfterAll
+  void stop() {
+    local.close();
+    cluster.close();
+  }
+
+  @Test
+  @Order(1)
+  void answersEqualThoseOfTheStandardTools() throws Exception {
+    shell(
+        """
+        set -e; export LC_ALL=C; file=corpus/silesia/dickens; stored=mr://lab/silesia/dickens
+        cmp <($MILLRACE run count -w $stored) <(echo "$(wc -w <$file) $stored")
+        cmp <($MILLRACE run sort $stored) <(sort $file)
+        cmp <($MILLRACE run --exec 'grep -c the' --reduce 'awk "{s += \\$1} END {print s}"' $stored) \\
+          <(grep -c the $file)
+        $MILLRACE run --exec 'split -l 50000' --split whole --files $stored -o mr://lab/parts/
+        $MILLRACE get lab/parts/ -o got/
+        mkdir wanted; split -l 50000 $file wanted/x; diff -r got wanted
+        """);
+  }
+
+  @Test
+  @Order(2)
+  void aPluginRunsOnTheNodesThatHaveIt() throws Exception {
+    try (Probe probe = new Probe(cli, "rare", Phase.READING, INPUT)) {
+      probe.awaitWaiting(2);
+      probe.finish(input);
+      assertThat(probe.reached(Phase.READING)).containsOnly(pid(2), pid(4));
+      assertThat(cluster.ok("job", lastJob().job().id().toString()))
+          .contains(Homes.id(home(2)).brief(), Homes.id(home(4)).brief());
+    }
+    assertThat(cluster.refused("run", "absent", INPUT))
+        .contains("absent", Homes.id(home(1)).brief());
+  }
+
+  @Test
+  @Order(3)
+  void aCancelledJobLeavesNoProcessOnAnyNode() throws Exception {
+    cluster.ok("run", "--detach", "--exec", "sleep 987", INPUT);
+    Callable<Long> sleeping =
+        () ->
+            local
+                .children()
+                .filter(child -> child.info().commandLine().orElse("").endsWith("/sleep 987"))
+                .count();
+    Await.until("commands on several nodes", sleeping, count -> count > PLACES);
+    cluster.client().jobs().cancel(lastJob().job().id());
+    Await.until("no command", sleeping, count -> count == 0);
+    assertThat(lastJob().job().state()).isEqualTo(JobState.CANCELLED);
+  }
+
+  @Test
+  @Order(4)
+  void aWorkerIsKilledInEachPhase() throws Exception {
+    for (Phase phase : PHASES) {
+      recover();
+      try (Probe probe = waitingIn(phase)) {
+        local.killChild(plainest(probe.reached(phase)));
+        finish(probe);
+      }
+    }
+  }
+
+  @Test
+  @Order(5)
+  void aSecondAttemptWinsAgainstAStoppedWorker() throws Exception {
+    try (Probe probe = waitingIn(Phase.WRITTEN)) {
+      whileStopped(plainest(probe.reached(Phase.WRITTEN)), probe);
+      assertThat(probe.reached(Phase.WRITTEN)).hasSizeGreaterThan(lastJob().piecesTotal());
+    }
+  }
+
+  @Test
+  @Order(6)
+  void aStoppedPrimaryIsReplaced() throws Exception {
+    try (Probe probe = waitingIn(Phase.READING)) {
+      Post stopped = primaryAfter(0);
+      whileStopped(stopped.pid(), probe);
+      assertThat(primaryAfter(0).epoch()).isGreaterThan(stopped.epoch());
+      System.out.println(cluster.ok("balancers"));
+    }
+  }
+
+  /// The job ends without the process, and does not change when that continues.
+  private void whileStopped(long pid, Probe probe) throws Exception {
+    JobInfo ended;
+    Server.signal(pid, "STOP");
+    try {
+      finish(probe);
+      ended = lastJob().job();
+      Waits.pause("stopped", STOPPED);
+    } finally {
+      Server.signal(pid, "CONT");
+    }
+    recover();
+    assertThat(lastJob().job()).isEqualTo(ended);
+    assertPublishedOnce(ended);
+  }
+
+  @Test
+  @Order(7)
+  void thePrimaryIsKilled() throws Exception {
+    for (int round = 0; round < Integer.getInteger("millrace.cluster.primaries", 1); round++) {
+      recover();
+      try (Probe probe = waitingIn(PHASES.get(round % PHASES.size()))) {
+        Post killed = primaryAfter(0);
+        local.killChild(killed.pid());
+        probe.release(); // The other workers finish while there is no primary.
+        primaryAfter(killed.epoch());
+        finish(probe);
+      }
+    }
+  }
+
+  @Test
+  @Order(8)
+  void aTaskThatEndsItsWorkerIsSetAsideAfterTwo() throws Exception {
+    try (Probe probe = new Probe(cli, "probe", Phase.DYING, INPUT)) {
+      probe.awaitStatus();
+      JobProgress failed =
+          Await.until("set aside", this::lastJob, job -> job.job().state().ended());
+      System.out.println(
+          probe.errors() + cluster.ok("job", failed.job().id().toString(), "--pieces"));
+      assertThat(failed.job().failures()).extracting(TaskFailure::inputOffset).containsExactly(0L);
+      assertThat(probe.reached(Phase.DYING)).hasSize(2);
+    }
+  }
+
+  @Test
+  @Order(9)
+  void aLongJobGoesThroughEverything() throws Exception {
+    shell(
+        "for _ in $(seq "
+            + Integer.getInteger("millrace.cluster.texts", 4)
+            + "); do cat corpus/silesia/dickens; done >text");
+    cluster.ok("put", "text", "lab/text");
+    cluster.ok(
+        "run", "--detach", "compress", "--level", "15", "mr://lab/text", "-o", "mr://lab/zst");
+    try (Server sixth = cluster.join("sixth-worker", cli.work().resolve("sixth"))) {
+      printEstimate();
+      sixth.awaitOutput("listens on");
+      printEstimate();
+      local.killChild(pid(4));
+      local.killChild(pid(5));
+      recover();
+      sixth.signal("STOP");
+      local.killChild(primaryOfLocal(sixth).pid());
+      cluster.await(
+          "all masters run",
+          status ->
+              status.nodes().stream().allMatch(node -> ProcessHandle.of(node.pid()).isPresent()));
+      printEstimate();
+      local.killChild(cluster.leader().pid());
+      JobProgress ended =
+          Await.until("the end of the job", this::lastJob, job -> job.job().state().ended());
+      sixth.signal("CONT");
+      assertThat(ended.job().failure()).isEmpty();
+      shell("$MILLRACE get lab/zst -o - | zstd -d | cmp - text");
+      assertPublishedOnce(ended.job());
+      explainedAttempts(ended.job().id());
+      System.out.println(cluster.ok("job", ended.job().id().toString(), "--pieces"));
+    }
+  }
+
+  private Post primaryOfLocal(Server other) throws Exception {
+    return Await.until(
+        "a primary of the five", () -> primaryAfter(0), post -> post.pid() != other.pid());
+  }
+
+  private void printEstimate() throws Exception {
+    JobProgress job =
+        Await.until(
+            "an estimate",
+            this::lastJob,
+            now -> now.remaining().isPresent() || now.job().state().ended());
+    System.out.println(
+        job.job().state()
+            + ", slots "
+            + job.spread().map(JobSpread::slots)
+            + ", "
+            + job.remaining());
+  }
+
+  private Probe waitingIn(Phase phase) throws Exception {
+    Probe probe = new Probe(cli, "probe", phase, INPUT);
+    try {
+      probe.awaitWaiting(phase == Phase.REDUCING ? 1 : 3);
+      return probe;
+    } catch (Exception | AssertionError e) {
+      probe.close();
+      throw e;
+    }
+  }
+
+  /// Compares the executions that the program has counted with the attempts that are listed.
+  private void finish(Probe probe) throws Exception {
+    probe.finish(input);
+    JobProgress job = lastJob();
+    assertPublishedOnce(job.job());
+    List<TaskAttempt> attempts = explainedAttempts(job.job().id());
+    int executions = probe.reached(Phase.READING).size() + probe.reached(Phase.REDUCING).size();
+    int takeovers = Math.toIntExact(primaryAfter(0).epoch() - epochBefore);
+    System.out.println(
+        attempts.stream().map(TaskAttempt::task).distinct().count()
+            + " tasks, "
+            + attempts.size()
+            + " attempts, "
+            + executions
+            + " executions, "
+            + takeovers
+            + " takeovers");
+    // A primary may end before it has recorded its last orders.
+    assertThat(executions).isLessThanOrEqualTo(attempts.size() + takeovers * NODES * PLACES);
+  }
+
+  private List<TaskAttempt> explainedAttempts(JobId job) {
+    List<TaskAttempt> attempts =
+        JobHistory.whole(from -> cluster.client().jobs().pieces(job, from)).attempts();
+    assertThat(attempts)
+        .extracting(TaskAttempt::outcome)
+        .contains(Outcome.FINISHED)
+        .doesNotContain(Outcome.RUNNING, Outcome.FAILED);
+    assertThat(attempts)
+        .filteredOn(attempt -> attempt.cause() == Cause.FIRST)
+        .extracting(attempt -> attempt.task() + " from " + attempt.inputOffset())
+        .doesNotHaveDuplicates();
+    return attempts;
+  }
+
+  private void assertPublishedOnce(JobInfo job) {
+    assertThat(cluster.client().files().versions(job.spec().outputBucket(), job.spec().outputKey()))
+        .hasSize(1);
+  }
+
+  /// One of these processes, if possible neither the primary nor the leader.
+  private long plainest(List<Long> pids) throws Exception {
+    List<Long> special = List.of(primaryAfter(0).pid(), cluster.leader().pid());
+    return Collections.min(pids, Comparator.comparing(special::contains));
+  }
+
+  private Post primaryAfter(long epoch) throws Exception {
+    return Await.until(
+            epoch == 0 ? "a primary" : "takeover",
+            () ->
+                cluster
+                    .client()
+                    .admin()
+                    .cluster()
+                    .balancers()
+                    .primary()
+                    .filter(
+                        post -> post.epoch() > epoch && ProcessHandle.of(post.pid()).isPresent()),
+            Optional::isPresent)
+        .orElseThrow();
+  }
+
+  private JobProgress lastJob() {
+    return cluster.client().jobs().list().getFirst();
+  }
+
+  private void shell(String script) throws Exception {
+    Cli.Result result = cli.shell(script);
+    assertThat(result.status()).as(result.out() + result.err()).isZero();
+  }
+
+  private long pid(int number) throws IOException {
+    return Cluster.node(before, Homes.id(home(number))).pid();
+  }
+
+  private Path home(int number) {
+    return cli.home().resolve("local/" + number);
+  }
+}
