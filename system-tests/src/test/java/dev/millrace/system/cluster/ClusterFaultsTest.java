@@ -1,6 +1,5 @@
 package dev.millrace.system.cluster;
 
-//imports
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

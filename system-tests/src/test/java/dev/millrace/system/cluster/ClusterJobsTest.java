@@ -1,5 +1,6 @@
 package dev.millrace.system.cluster;
 
+//imports
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Waits;
@@ -20,6 +21,7 @@ import dev.millrace.system.demo.Corpus;
 import dev.millrace.system.process.Cli;
 import java.io.IOException;
 import java.nio.file.Path;
+import dev.millrace.model.cluster.Role;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -140,7 +142,7 @@ final class ClusterJobsTest {
     Await.until("commands on several nodes", sleeping, count -> count > PLACES);
     cluster.client().jobs().cancel(lastJob().job().id());
     Await.until("no command", sleeping, count -> count == 0);
-    assertThat(lastJob().job().state()).isEqualTo(JobState.CANCELLED);
+    Await.until("cancelled", this::lastJob, job -> job.job().state() == JobState.CANCELLED);
   }
 
   @Test
@@ -149,7 +151,7 @@ final class ClusterJobsTest {
     for (Phase phase : PHASES) {
       recover();
       try (Probe probe = waitingIn(phase)) {
-        local.killChild(plainest(probe.reached(phase)));
+        kill(plainest(probe.reached(phase)));
         finish(probe);
       }
     }
@@ -198,7 +200,7 @@ final class ClusterJobsTest {
       recover();
       try (Probe probe = waitingIn(PHASES.get(round % PHASES.size()))) {
         Post killed = primaryAfter(0);
-        local.killChild(killed.pid());
+        kill(killed.pid());
         probe.release(); // The other workers finish while there is no primary.
         primaryAfter(killed.epoch());
         finish(probe);
@@ -216,7 +218,10 @@ final class ClusterJobsTest {
       System.out.println(
           probe.errors() + cluster.ok("job", failed.job().id().toString(), "--pieces"));
       assertThat(failed.job().failures()).extracting(TaskFailure::inputOffset).containsExactly(0L);
-      assertThat(probe.reached(Phase.DYING)).hasSize(2);
+      // A balancer that loses its lease between the two deaths may not have recorded the first.
+int takeovers = takeovers();
+System.out.println(probe.reached(Phase.DYING).size() + " deaths, " + takeovers + " takeovers");
+assertThat(probe.reached(Phase.DYING)).hasSizeBetween(2, 2 + takeovers);
     }
   }
 
@@ -234,17 +239,17 @@ final class ClusterJobsTest {
       printEstimate();
       sixth.awaitOutput("listens on");
       printEstimate();
-      local.killChild(pid(4));
-      local.killChild(pid(5));
+      kill(pid(4));
+      kill(pid(5));
       recover();
       sixth.signal("STOP");
-      local.killChild(primaryOfLocal(sixth).pid());
+      kill(primaryOfLocal(sixth).pid());
       cluster.await(
           "all masters run",
           status ->
-              status.nodes().stream().allMatch(node -> ProcessHandle.of(node.pid()).isPresent()));
+              status.nodes().stream().filter(node -> node.member().has(Role.MASTER)).allMatch(node -> ProcessHandle.of(node.pid()).isPresent()));
       printEstimate();
-      local.killChild(cluster.leader().pid());
+      kill(cluster.leader().pid());
       JobProgress ended =
           Await.until("the end of the job", this::lastJob, job -> job.job().state().ended());
       sixth.signal("CONT");
@@ -293,7 +298,7 @@ final class ClusterJobsTest {
     assertPublishedOnce(job.job());
     List<TaskAttempt> attempts = explainedAttempts(job.job().id());
     int executions = probe.reached(Phase.READING).size() + probe.reached(Phase.REDUCING).size();
-    int takeovers = Math.toIntExact(primaryAfter(0).epoch() - epochBefore);
+    int takeovers = takeovers();
     System.out.println(
         attempts.stream().map(TaskAttempt::task).distinct().count()
             + " tasks, "
@@ -321,7 +326,11 @@ final class ClusterJobsTest {
     return attempts;
   }
 
-  private void assertPublishedOnce(JobInfo job) {
+  private int takeovers() throws Exception {
+return Math.toIntExact(primaryAfter(0).epoch() - epochBefore);
+}
+
+private void assertPublishedOnce(JobInfo job) {
     assertThat(cluster.client().files().versions(job.spec().outputBucket(), job.spec().outputKey()))
         .hasSize(1);
   }
@@ -348,7 +357,12 @@ final class ClusterJobsTest {
         .orElseThrow();
   }
 
-  private JobProgress lastJob() {
+  private void kill(long pid) throws Exception {
+local.killChild(pid);
+Await.until("killed", () -> ProcessHandle.of(pid), Optional::isEmpty);
+}
+
+private JobProgress lastJob() {
     return cluster.client().jobs().list().getFirst();
   }
 

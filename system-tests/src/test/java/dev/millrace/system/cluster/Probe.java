@@ -1,5 +1,6 @@
 package dev.millrace.system.cluster;
 
+//imports
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.system.process.Cli;
@@ -93,7 +94,9 @@ final class Probe implements AutoCloseable {
     List<String> words = cli.words("run", name, "--folder", folder.toString(), input);
     if (phase == Phase.REDUCING) {
       words.add("--sum");
-    }
+    } else if (phase == Phase.DYING) {
+ words.add("--detach"); // Two of the three masters may die.
+}
     run =
         cli.builder(words)
             .redirectOutput(folder.resolve("out").toFile())

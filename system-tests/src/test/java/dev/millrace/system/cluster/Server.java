@@ -1,5 +1,6 @@
 package dev.millrace.system.cluster;
 
+//imports
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
