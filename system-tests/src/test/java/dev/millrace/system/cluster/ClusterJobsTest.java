@@ -1,6 +1,5 @@
 package dev.millrace.system.cluster;
 
-//imports
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Waits;
@@ -12,6 +11,7 @@ import dev.millrace.model.JobState;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.cluster.BalancerStatus.Post;
 import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Role;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.model.task.TaskAttempt.Cause;
@@ -21,7 +21,6 @@ import dev.millrace.system.demo.Corpus;
 import dev.millrace.system.process.Cli;
 import java.io.IOException;
 import java.nio.file.Path;
-import dev.millrace.model.cluster.Role;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -219,9 +218,10 @@ final class ClusterJobsTest {
           probe.errors() + cluster.ok("job", failed.job().id().toString(), "--pieces"));
       assertThat(failed.job().failures()).extracting(TaskFailure::inputOffset).containsExactly(0L);
       // A balancer that loses its lease between the two deaths may not have recorded the first.
-int takeovers = takeovers();
-System.out.println(probe.reached(Phase.DYING).size() + " deaths, " + takeovers + " takeovers");
-assertThat(probe.reached(Phase.DYING)).hasSizeBetween(2, 2 + takeovers);
+      int takeovers = takeovers();
+      System.out.println(
+          probe.reached(Phase.DYING).size() + " deaths, " + takeovers + " takeovers");
+      assertThat(probe.reached(Phase.DYING)).hasSizeBetween(2, 2 + takeovers);
     }
   }
 
@@ -247,7 +247,9 @@ assertThat(probe.reached(Phase.DYING)).hasSizeBetween(2, 2 + takeovers);
       cluster.await(
           "all masters run",
           status ->
-              status.nodes().stream().filter(node -> node.member().has(Role.MASTER)).allMatch(node -> ProcessHandle.of(node.pid()).isPresent()));
+              status.nodes().stream()
+                  .filter(node -> node.member().has(Role.MASTER))
+                  .allMatch(node -> ProcessHandle.of(node.pid()).isPresent()));
       printEstimate();
       kill(cluster.leader().pid());
       JobProgress ended =
@@ -327,10 +329,10 @@ assertThat(probe.reached(Phase.DYING)).hasSizeBetween(2, 2 + takeovers);
   }
 
   private int takeovers() throws Exception {
-return Math.toIntExact(primaryAfter(0).epoch() - epochBefore);
-}
+    return Math.toIntExact(primaryAfter(0).epoch() - epochBefore);
+  }
 
-private void assertPublishedOnce(JobInfo job) {
+  private void assertPublishedOnce(JobInfo job) {
     assertThat(cluster.client().files().versions(job.spec().outputBucket(), job.spec().outputKey()))
         .hasSize(1);
   }
@@ -358,11 +360,11 @@ private void assertPublishedOnce(JobInfo job) {
   }
 
   private void kill(long pid) throws Exception {
-local.killChild(pid);
-Await.until("killed", () -> ProcessHandle.of(pid), Optional::isEmpty);
-}
+    local.killChild(pid);
+    Await.until("killed", () -> ProcessHandle.of(pid), Optional::isEmpty);
+  }
 
-private JobProgress lastJob() {
+  private JobProgress lastJob() {
     return cluster.client().jobs().list().getFirst();
   }
 

@@ -1,6 +1,5 @@
 package dev.millrace.system.cluster;
 
-//imports
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.system.process.Cli;
@@ -95,8 +94,8 @@ final class Probe implements AutoCloseable {
     if (phase == Phase.REDUCING) {
       words.add("--sum");
     } else if (phase == Phase.DYING) {
- words.add("--detach"); // Two of the three masters may die.
-}
+      words.add("--detach"); // Two of the three masters may die.
+    }
     run =
         cli.builder(words)
             .redirectOutput(folder.resolve("out").toFile())

@@ -1,6 +1,5 @@
 package dev.millrace.system.cluster;
 
-//imports
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -100,7 +100,7 @@ final class InterruptTest {
         run = subprocess.Popen(sys.argv[1:], stderr=terminal)
         os.close(terminal)
         shown = b""
-        for awaited in (b"run   0%", b"Press Ctrl-C again"):
+        for awaited in (b"run ", b"Press Ctrl-C again"):
             while awaited not in shown:
                 shown += os.read(screen, 4096)
             run.send_signal(signal.SIGINT)
