@@ -28,6 +28,15 @@ final class JobWatch implements AutoCloseable {
     this.thread = Thread.ofPlatform().daemon().name("job-watch").start(this::watch);
   }
 
+  /// Cancels a job for which no one waits any more, or says that it may still run.
+  static void cancel(Jobs jobs, JobId id, Session session) {
+    try {
+      jobs.cancel(id);
+    } catch (MillraceException _) {
+      session.remark("job " + id + ": it may still run: end it with 'millrace cancel " + id + "'");
+    }
+  }
+
   private void watch() {
     try {
       JobProgress now = jobs.progress(id);

@@ -38,7 +38,8 @@ final class RetryCommand implements Command {
   }
 
   private static void await(Jobs jobs, JobId id, Session session) {
-    try (Terminal.Registration _ = session.terminal().interrupts().on(() -> jobs.cancel(id));
+    try (Terminal.Registration _ =
+            session.terminal().interrupts().on(() -> JobWatch.cancel(jobs, id, session));
         JobWatch _ = new JobWatch(jobs, id, session.progress("run", false))) {
       RunOutput.Published.await(jobs, id);
     }

@@ -325,7 +325,8 @@ final class RunCommand implements Command {
 
   private static void follow(
       Jobs jobs, JobId id, RunOutput sink, RunWords words, Session session, boolean json) {
-    try (Terminal.Registration _ = session.terminal().interrupts().on(() -> jobs.cancel(id));
+    try (Terminal.Registration _ =
+            session.terminal().interrupts().on(() -> JobWatch.cancel(jobs, id, session));
         Terminal.Registration _ = askBeforeCancelling(id, session)) {
       if (session.stop().requested()) {
         jobs.cancel(id);

@@ -142,7 +142,8 @@ final class VerifyCommand implements Command {
     }
     JobId id = started.job().id();
     JobProgress progress = started;
-    try (Terminal.Registration _ = session.terminal().interrupts().on(() -> jobs.cancel(id));
+    try (Terminal.Registration _ =
+            session.terminal().interrupts().on(() -> JobWatch.cancel(jobs, id, session));
         JobWatch _ = new JobWatch(jobs, id, session.progress("verify", false))) {
       while (!progress.job().state().ended()) {
         if (session.stop().requested()) {

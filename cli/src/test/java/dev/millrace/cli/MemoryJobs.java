@@ -10,6 +10,8 @@ import dev.millrace.base.Text;
 import dev.millrace.cli.local.FileDigest;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.client.Jobs.PrefixInput;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobFiles;
@@ -82,6 +84,8 @@ final class MemoryJobs implements Jobs {
 
   /// Called when someone waits for a running job.
   volatile Runnable whileWaiting = () -> {};
+
+  volatile boolean losesAnswerToCancel;
 
   MemoryJobs(MemoryMillrace millrace) {
     this.millrace = millrace;
@@ -419,6 +423,9 @@ final class MemoryJobs implements Jobs {
             Optional.of("job " + id + ": it was cancelled: run it again"),
             now.inputBytesTotal());
     jobs.replaceAll(job -> job.job().id().equals(id) ? cancelled : job);
+    if (losesAnswerToCancel) {
+      throw new MillraceException(ErrorCode.TIMEOUT, "node: no answer: try again");
+    }
     notifyAll();
     return cancelled;
   }

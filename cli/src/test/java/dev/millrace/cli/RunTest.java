@@ -238,6 +238,14 @@ final class RunTest {
   }
 
   @Test
+  void anInterruptWhoseCancelFailsSaysThatTheJobMayStillRun() {
+    shell.millrace.jobs.whileWaiting = shell::interrupt;
+    shell.millrace.jobs.losesAnswerToCancel = true;
+    assertThat(shell.run("run", "wait", "f", "-o", "out").err())
+        .contains("it may still run: end it with 'millrace cancel ");
+  }
+
+  @Test
   void anInterruptCancelsTheJobAndLeavesNothing() throws IOException {
     long before = files();
     shell.millrace.jobs.whileWaiting = shell::interrupt;
