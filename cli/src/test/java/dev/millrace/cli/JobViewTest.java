@@ -87,8 +87,7 @@ final class JobViewTest {
       line.at(45, 100, "");
     }
     assertThat(err.toString(UTF_8))
-        .contains("run  45%, 30.0 s (25.0 s to 41.0 s) left, 2 nodes, 4 slots, 75% local\n")
-        .contains("note      only 2 of 5\n");
+        .contains("run  45%, 30.0 s (25.0 s to 41.0 s) left, 2 nodes, 4 slots, 75% local\n");
     shell.millrace.jobs.remaining = Optional.empty();
     assertThat(shell.run("run", "count", "--progress", "f").err())
         .contains("run 100%, 2 nodes, 4 slots, 75% local, 1 of 1 piece");
@@ -102,7 +101,7 @@ final class JobViewTest {
     String id = detached();
 
     assertThat(shell.run("job", id).out())
-        .contains("waiting   all slots are busy\nworkers   2 nodes, 4 slots, 75% local\n")
+        .contains("waiting   all slots are busy\nworkers   2 nodes, 4 slots, 75% local\n").contains("note      only 2 of 5\n")
         .endsWith(
             """
             NODE      RUNNING  FINISHED  NO RESULT  INPUT  LOCAL   TIME

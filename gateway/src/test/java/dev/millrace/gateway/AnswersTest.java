@@ -176,7 +176,7 @@ class AnswersTest {
         "GET /api/v1/cluster/tokens",
         "POST /api/v1/cluster/tokens",
         "DELETE /api/v1/cluster/tokens?id=1",
-        "POST /api/v1/cluster/masters",
+        "GET /api/v1/cluster/clients","POST /api/v1/cluster/clients","DELETE /api/v1/cluster/clients?name=one","POST /api/v1/cluster/masters",
         "DELETE /api/v1/cluster/masters/1",
         "POST /api/v1/cluster/nodes/1/drain",
         "DELETE /api/v1/cluster/nodes/1",

@@ -1,5 +1,6 @@
 package dev.millrace.catalog.raft;
 
+import dev.millrace.wire.FeatureFormat;
 import static dev.millrace.catalog.raft.TestMasters.assertFails;
 import static dev.millrace.catalog.raft.TestMasters.await;
 import static dev.millrace.catalog.raft.TestMasters.bucket;
@@ -268,7 +269,7 @@ final class ReplicatedCatalogTest {
 
   @Test
   void aNewerVersionWritesTheOlderFormatUntilItIsRaised() {
-    int older = CatalogFolder.FORMAT - 1;
+    int older = FeatureFormat.CLUSTER - 1;
     Node first = masters.add();
     try (RaftCatalog embedded = RaftCatalog.open(first.config)) {
       embedded.writeIn(older);
@@ -281,7 +282,7 @@ final class ReplicatedCatalogTest {
     assertThat(voters.format()).isEqualTo(older);
     assertThat(lastEntry(first).format()).isEqualTo(older);
 
-    assertFails(ErrorCode.PRECONDITION_FAILED, "upgrade it", () -> voters.raiseFormat(older + 2));
+    assertFails(ErrorCode.PRECONDITION_FAILED, "upgrade it", () -> voters.raiseFormat(FeatureFormat.newest() + 1));
     var newer = new CatalogCommand.SetBucketPolicy(TestMasters.BUCKET, StoragePolicy.AUTO, true);
     assertFails(
         ErrorCode.PRECONDITION_FAILED, "upgrade finish", () -> masters.client.execute(newer));
