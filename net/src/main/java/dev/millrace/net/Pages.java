@@ -18,16 +18,11 @@ public final class Pages {
   /// @param place what of an entry the next query names
   public static <E, P> List<E> all(
       Catalog catalog, Function<Optional<P>, CatalogQuery<Page<E>>> query, Function<E, P> place) {
-    return all((Optional<P> after) -> catalog.query(query.apply(after)), place);
-  }
-
-  /// The same for pages that `pages` gets.
-  public static <E, P> List<E> all(Function<Optional<P>, Page<E>> pages, Function<E, P> place) {
     List<E> all = new ArrayList<>();
-    Page<E> page = pages.apply(Optional.empty());
+    Page<E> page = catalog.query(query.apply(Optional.empty()));
     while (!page.last()) {
       all.addAll(page.entries());
-      page = pages.apply(Optional.of(place.apply(page.entries().getLast())));
+      page = catalog.query(query.apply(Optional.of(place.apply(page.entries().getLast()))));
     }
     all.addAll(page.entries());
     return all;

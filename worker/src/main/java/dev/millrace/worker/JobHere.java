@@ -42,6 +42,10 @@ final class JobHere {
     }
   }
 
+  boolean runs(JobProgram other) {
+    return job.equals(other);
+  }
+
   /// @throws MillraceException UNAVAILABLE when this worker has another version of the program, and
   ///   what [LocalPrograms#call] throws
   synchronized Call call(TaskData data) {
@@ -62,11 +66,12 @@ final class JobHere {
     return made;
   }
 
-  /// The stage of a task that is not of the first one.
+  /// The stage of a task that is not of the first one. A repeated task reads the results of the
+  /// stage before again, because a lost one may have been replaced.
   synchronized Later later(TaskOrder order, TaskData data) {
     int number = order.task().stage();
     Later made = later;
-    if (made == null || made.number() != number) {
+    if (made == null || made.number() != number || order.tried().number() > 1) {
       List<TaskResult> parts =
           order
               .reduction()

@@ -1,6 +1,7 @@
 package dev.millrace.worker;
 
 import dev.millrace.base.Clock;
+import dev.millrace.base.Recent;
 import dev.millrace.base.Waits;
 import dev.millrace.model.Content;
 import dev.millrace.model.InstructionInfo;
@@ -50,7 +51,10 @@ public final class LocalWorker implements Worker {
   private final int slots;
   private final LocalPrograms programs;
   private final ToolShed tools;
-  private final JobsHere jobs;
+
+  /// Kept between their tasks. The bound is for jobs whose end a failed balancer never told.
+  private final Recent<JobId, JobHere> jobs;
+
   private final LocalAttempt.Parts parts;
   private final ThreadPoolExecutor threads;
   private final Attempts attempts = new Attempts();
@@ -65,7 +69,7 @@ public final class LocalWorker implements Worker {
     this.slots = slots;
     this.programs = programs;
     this.tools = new ToolShed(slots);
-    this.jobs = new JobsHere(programs);
+
     this.parts =
         new LocalAttempt.Parts(
             data,
@@ -75,14 +79,14 @@ public final class LocalWorker implements Worker {
             tools,
             new Semaphore(slots * ENDING_PER_SLOT));
     int most = slots * (PLACES_PER_SLOT + ENDING_PER_SLOT);
+    this.jobs = new Recent<>(most);
     this.threads =
         new ThreadPoolExecutor(
             most,
             most,
             IDLE_THREAD_SECONDS,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(), // bounded by the balancer, which starts no more than
-            // places
+            new LinkedBlockingQueue<>(), // bounded by the places
             Thread.ofPlatform().daemon().name("worker-", 0).factory());
     threads.allowCoreThreadTimeOut(true);
   }
@@ -123,16 +127,22 @@ public final class LocalWorker implements Worker {
 
   @Override
   public Acknowledgement start(TaskOrder order) {
-    LocalAttempt attempt = new LocalAttempt(order, jobs.enter(order.job()), this::report, parts);
+    JobId id = order.job().job();
+    JobHere job =
+        jobs.get(id)
+            .filter(known -> known.runs(order.job()))
+            .orElseGet(() -> new JobHere(order.job(), programs));
+    jobs.put(id, job);
+    LocalAttempt attempt = new LocalAttempt(order, job, this::report, parts);
     if (!attempts.begin(attempt)) {
-      jobs.leave(order.job().job());
+
       return Acknowledgement.TAKEN;
     }
     try {
       threads.execute(attempt);
     } catch (RejectedExecutionException _) {
       attempts.fail(order.attempt());
-      jobs.leave(order.job().job());
+
       return Acknowledgement.CLOSED;
     }
     return Acknowledgement.TAKEN;
@@ -141,10 +151,10 @@ public final class LocalWorker implements Worker {
   private void report(TaskOrder order, TaskReport report) {
     switch (report) {
       case TaskReport.LeftSlot _ -> balancer.accept(report);
-      case TaskReport.Finished finished -> end(order, keep(order, finished));
+      case TaskReport.Finished finished -> balancer.accept(keep(order, finished));
       case TaskReport.Failed _ -> {
         attempts.fail(order.attempt());
-        end(order, report);
+        balancer.accept(report);
       }
     }
   }
@@ -155,12 +165,6 @@ public final class LocalWorker implements Worker {
     }
     free(HeldAttempt.of(order, Optional.of(finished.result())));
     return TaskReport.Failed.cancelled(order.attempt(), order.task());
-  }
-
-  private void end(TaskOrder order, TaskReport report) {
-    // The job stays while the balancer may send its next task.
-    balancer.accept(report);
-    jobs.leave(order.job().job());
   }
 
   /// Freeing waits for disks or for the network, so the caller doesn't wait for it.
@@ -196,6 +200,7 @@ public final class LocalWorker implements Worker {
   @Override
   public void endJob(JobId job) {
     attempts.abandon(job);
+    jobs.remove(job);
   }
 
   @Override

@@ -4,25 +4,43 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Stored;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.HeldAttempt;
+import dev.millrace.model.task.JobProgram;
+import dev.millrace.model.task.TaskOrder;
+import dev.millrace.plugin.Split;
+import dev.millrace.program.Call;
+import dev.millrace.program.Combine;
 import dev.millrace.program.Companion;
+import dev.millrace.program.Piece;
+import dev.millrace.program.PieceInput;
+import dev.millrace.program.Stage;
+import dev.millrace.program.StageInput;
 import dev.millrace.program.TaskContext;
 import dev.millrace.testkit.SettableClock;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -87,6 +105,71 @@ final class LocalWorkerTest {
     assertThat(large.end).isNotDone();
     stop.set(true);
     assertThat(large.end.join().task()).isZero();
+  }
+
+  @Test
+  void aJobIsKeptBetweenItsTasksUntilItEnds() {
+    JobProgram job = TaskProbe.order(worker, 1, input, new Planned()).job();
+    JobSpec spec =
+        new JobSpec(
+            job.program(),
+            List.of(),
+            List.of(),
+            BucketName.RESULTS,
+            new ObjectKey("answer"),
+            job.options());
+    worker.catalog.execute(
+        new CatalogCommand.AcceptJob(
+            job.job(), spec, TestWorker.KEY, Optional.empty(), Optional.empty()));
+    IntUnaryOperator readsAfter =
+        tried -> {
+          TaskOrder order =
+              worker.order(
+                  job,
+                  new TaskId(1, 0),
+                  new TaskOrder.Try(tried, 1),
+                  new Piece(0, 0, 0),
+                  List.of(),
+                  true);
+          worker.start(order).join();
+          return worker.catalog.asked().size();
+        };
+    assertThat(IntStream.of(1, 1, 1, 2).map(readsAfter)).containsExactly(1, 1, 1, 2);
+    worker.worker.endJob(job.job());
+    assertThat(readsAfter.applyAsInt(1)).isEqualTo(3);
+  }
+
+  /// A call whose second stage has one task. Neither stage does anything.
+  private static final class Planned implements Call, Stage {
+    @Override
+    public Split split() {
+      return new Split.WholeFile();
+    }
+
+    @Override
+    public Combine combine() {
+      return new Combine.Stages((_, _) -> this);
+    }
+
+    @Override
+    public int tasks() {
+      return 1;
+    }
+
+    @Override
+    public boolean last() {
+      return true;
+    }
+
+    @Override
+    public Bytes run(PieceInput input, OutputStream output, TaskContext context) {
+      return Bytes.EMPTY;
+    }
+
+    @Override
+    public Bytes run(int task, StageInput input, OutputStream output, TaskContext context) {
+      return Bytes.EMPTY;
+    }
   }
 
   private List<AttemptId> held() {

@@ -13,7 +13,7 @@ import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.TaskOrder;
-import dev.millrace.net.Pages;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -50,13 +50,17 @@ public interface TaskData {
 
   /// The recorded results of one stage, in order.
   default List<TaskResult> results(int stage) {
-    Optional<TaskId> before =
+    Optional<TaskId> after =
         stage == 0 ? Optional.empty() : Optional.of(new TaskId(stage - 1, TaskId.TASKS - 1));
-    return Pages.all(
-            (Optional<TaskId> after) -> resultsAfter(after.or(() -> before)), TaskResult::id)
-        .stream()
-        .filter(result -> result.stage() == stage)
-        .toList();
+    List<TaskResult> found = new ArrayList<>();
+    while (true) {
+      Page<TaskResult> page = resultsAfter(after);
+      page.entries().stream().filter(result -> result.stage() == stage).forEach(found::add);
+      if (page.last() || page.entries().getLast().stage() > stage) {
+        return found;
+      }
+      after = Optional.of(page.entries().getLast().id());
+    }
   }
 
   /// Stores what the attempt wrote to standard error.
