@@ -120,6 +120,12 @@ final class AttemptLog {
     return known.isPresent();
   }
 
+  /// Changes how an attempt of an earlier balancer has ended.
+  void amend(TaskAttempt earlier, Outcome outcome) {
+    TaskAttempt attempt = Objects.requireNonNull(kept.get(earlier.index()));
+    replace(attempt, attempt.with(outcome, attempt.detail()));
+  }
+
   /// Compares bytes, because the rest of a job is cut again when it goes on.
   private boolean triedBefore(TaskId task, Piece piece) {
     for (TaskAttempt earlier : unfinished) {

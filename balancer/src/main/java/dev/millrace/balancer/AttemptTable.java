@@ -233,7 +233,8 @@ final class AttemptTable {
         if (blamed) {
           attempt.live.run.stage().note(attempt.piece.task(), past -> past.plusDeaths(1));
         }
-        fail(attempt, loss(attempt), Outcome.LOST, now);
+        boolean noted = blamed && attempt.live.run.rule().unconfined();
+        fail(attempt, loss(attempt), noted ? Outcome.BLAMED : Outcome.LOST, now);
       }
     }
   }

@@ -145,7 +145,7 @@ final class JobTable {
       if (inheriting && attempt.attempt().epoch() < epoch && !jobs.containsKey(attempt.job())) {
         inheritance.add(item);
       } else {
-        find(attempt.job()).ifPresent(live -> live.missing.pardon(attempt.attempt()));
+        find(attempt.job()).ifPresent(live -> live.missing.pardon(live.run, attempt.attempt()));
         find(attempt.job()).ifPresent(live -> live.run.attempts().passedOver(item, now));
         directives.accept(item.refusal());
       }
@@ -220,7 +220,7 @@ final class JobTable {
         inheritance.take(one ->
             one.held().job().equals(live.job.id())
                 && (one.held().task().stage() <= stage.stage() || live.run.ended()));
-    live.missing.blame(stage, held, now);
+    live.missing.blame(live.run, held, now);
     for (Inheritance.Item item : held) {
       if (item.held().task().stage() == stage.stage() && stage.waits(item.piece())) {
         WorkerLoad worker = pool.find(item.worker()).orElseThrow();

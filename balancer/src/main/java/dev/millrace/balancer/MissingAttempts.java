@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// Carries the blame for dead workers across a takeover, for one job. An attempt that runs
-/// according to the job's history, and that no worker holds, counts as having ended its worker. Not
-/// thread-safe.
+/// Carries the blame for dead workers across a takeover, for one job. An attempt that runs or is
+/// blamed according to the job's history, and that no worker holds, counts as having ended its
+/// worker. Not thread-safe.
 final class MissingAttempts {
   /// How long a slow worker has to show that it still holds an attempt.
   static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -30,7 +30,9 @@ final class MissingAttempts {
   /// @param earlier as the catalog has it
   MissingAttempts(JobHistory earlier) {
     earlier.attempts().stream()
-        .filter(one -> one.outcome() == TaskAttempt.Outcome.RUNNING)
+        .filter(one ->
+            one.outcome() == TaskAttempt.Outcome.RUNNING
+                || one.outcome() == TaskAttempt.Outcome.BLAMED)
         .forEach(running::add);
   }
 
@@ -51,7 +53,8 @@ final class MissingAttempts {
   }
 
   /// Blames the tasks of a stage, before any is adopted or begun.
-  void blame(StageRun stage, List<Inheritance.Item> held, long now) {
+  void blame(JobRun run, List<Inheritance.Item> held, long now) {
+    StageRun stage = run.stage();
     for (TaskAttempt attempt : running) {
       if (waits(attempt, stage)) {
         int task = attempt.task().task();
@@ -61,6 +64,7 @@ final class MissingAttempts {
         if (held.stream().noneMatch(item -> item.held().attempt().equals(attempt.id()))) {
           stage.note(task, past -> past.plusDeaths(1).next(TaskAttempt.Cause.RESUMED));
           missing.put(attempt.id(), new Blamed(attempt, stage));
+          run.attempts().amend(attempt, TaskAttempt.Outcome.BLAMED);
           blamedNanos = now;
         }
       }
@@ -69,10 +73,11 @@ final class MissingAttempts {
   }
 
   /// A worker that has answered late holds this attempt, so it has not ended.
-  void pardon(AttemptId id) {
+  void pardon(JobRun run, AttemptId id) {
     Blamed blamed = missing.remove(id);
     if (blamed != null) {
       blamed.stage().note(blamed.attempt().task().task(), past -> past.plusDeaths(-1));
+      run.attempts().amend(blamed.attempt(), TaskAttempt.Outcome.ABANDONED);
     }
   }
 

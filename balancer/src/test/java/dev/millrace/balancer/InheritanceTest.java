@@ -98,6 +98,25 @@ final class InheritanceTest {
         .containsExactly(0L);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {2, 15})
+  void noThirdWorkerEndsThroughManyTakeovers(int secondsBetween) {
+    SimulatedJob job = cluster.submit(PLUG_IN, 32_768);
+    cluster.workers.forEach(worker -> worker.deadly = order -> order.inputOffset() == 0);
+    cluster.runUntil(() -> dead() == 2);
+    for (int takeover = 0; takeover < 3; takeover++) {
+      cluster.run(secondsBetween * SECOND);
+      assertThat(job.ended()).isFalse();
+      cluster.takeOver(0);
+    }
+    cluster.runUntil(job::ended);
+
+    assertThat(dead()).isEqualTo(2);
+    assertThat(job.end.orElseThrow().failures())
+        .extracting(TaskFailure::inputOffset)
+        .containsExactly(0L);
+  }
+
   private long dead() {
     return cluster.workers.stream().filter(worker -> worker.silent).count();
   }

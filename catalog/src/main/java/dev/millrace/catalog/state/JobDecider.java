@@ -22,6 +22,7 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
@@ -355,6 +356,11 @@ final class JobDecider {
     }
     Job running = job.running();
     records.add(new CatalogRecord.JobSet(running));
+    keep(
+        running,
+        JobHistory.whole(
+                from -> HistoryRows.page(rows.view(), new CatalogQuery.GetHistory(job.id(), from)))
+            .forgiven());
     return running;
   }
 

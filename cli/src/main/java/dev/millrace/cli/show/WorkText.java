@@ -73,6 +73,7 @@ public final class WorkText {
     }
     return switch (attempt.outcome()) {
       case RUNNING, FINISHED, LOST, FAILED, LIMIT, REFUSED -> word;
+      case BLAMED -> word + ": its worker ended while it ran";
       case SUPERSEDED -> word + ": another attempt finished first";
       case CANCELLED -> word + ": the job ended first";
       case ABANDONED -> word + ": its balancer stopped before a result was recorded";

@@ -57,6 +57,18 @@ public record JobHistory(List<TaskAttempt> attempts, List<NodeWork> nodes) {
     return nodes.stream().mapToInt(NodeWork::attempts).sum();
   }
 
+  /// The history of a job that is tried again: its tasks begin without blame.
+  public JobHistory forgiven() {
+    return new JobHistory(
+        attempts.stream()
+            .map(one ->
+                one.outcome() == TaskAttempt.Outcome.BLAMED
+                    ? one.with(TaskAttempt.Outcome.LOST, one.detail())
+                    : one)
+            .toList(),
+        nodes);
+  }
+
   /// The history after all running attempts have ended in this way.
   public JobHistory stopped(TaskAttempt.Outcome how) {
     return new JobHistory(

@@ -66,6 +66,8 @@ public record TaskAttempt(
     SUPERSEDED,
     /// Its result was not valid.
     REFUSED,
+    /// Its worker ended, and its program may be the reason. The next balancer counts it, too.
+    BLAMED,
     /// The job ended first.
     CANCELLED,
     /// Its balancer stopped before it had recorded a result, and the next one got none.
