@@ -43,6 +43,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -261,8 +262,8 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
   }
 
   @Override
-  public CatalogView.RowCursor rows(Table table) {
-    return new Cursor(db.newIterator(family(table), latest), folder);
+  public CatalogView.RowCursor rowsBefore(Table table, byte @Nullable [] end) {
+    return new Cursor(table, latest, end);
   }
 
   /// Reads from one state, while writing goes on.
@@ -304,8 +305,8 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     }
 
     @Override
-    public RowCursor rows(Table table) {
-      return new Cursor(db.newIterator(family(table), options), folder);
+    public RowCursor rowsBefore(Table table, byte @Nullable [] end) {
+      return new Cursor(table, options, end);
     }
   }
 
@@ -423,13 +424,15 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     }
   }
 
-  private static final class Cursor implements CatalogView.RowCursor {
+  private final class Cursor implements CatalogView.RowCursor {
+    private final @Nullable Slice bound;
+    private final ReadOptions options;
     private final RocksIterator iterator;
-    private final Path folder;
 
-    Cursor(RocksIterator iterator, Path folder) {
-      this.iterator = iterator;
-      this.folder = folder;
+    Cursor(Table table, ReadOptions shared, byte @Nullable [] end) {
+      bound = end == null ? null : new Slice(end);
+      options = bound == null ? shared : new ReadOptions(shared).setIterateUpperBound(bound);
+      iterator = db.newIterator(family(table), options);
     }
 
     @Override
@@ -468,6 +471,10 @@ public final class RocksTables implements CatalogTables, AutoCloseable {
     @Override
     public void close() {
       iterator.close();
+      if (bound != null) {
+        options.close();
+        bound.close();
+      }
     }
   }
 }

@@ -9,7 +9,27 @@ public interface CatalogView {
   byte @Nullable [] get(Table table, byte[] key);
 
   /// A cursor over a table, at no row until it is told to seek. Good until the next write.
-  RowCursor rows(Table table);
+  default RowCursor rows(Table table) {
+    return rowsBefore(table, null);
+  }
+
+  /// As [#rows], for the rows before a key. A search in RocksDB otherwise passes over all deleted
+  /// rows up to the next live one.
+  ///
+  /// @param end null for all rows
+  RowCursor rowsBefore(Table table, byte @Nullable [] end);
+
+  /// A cursor at the first row whose key begins with `prefix`. It ends after the last such row.
+  default RowCursor range(Table table, byte[] prefix) {
+    RowCursor cursor = rowsBefore(table, Keys.afterPrefix(prefix));
+    try {
+      cursor.seek(prefix);
+    } catch (RuntimeException e) {
+      cursor.close();
+      throw e;
+    }
+    return cursor;
+  }
 
   /// A place in a table.
   interface RowCursor extends AutoCloseable {

@@ -34,11 +34,9 @@ final class HistoryRows {
       return JobHistory.NONE;
     }
     List<TaskAttempt> attempts = new ArrayList<>();
-    try (CatalogView.RowCursor rows = view.rows(Table.META)) {
+    try (CatalogView.RowCursor rows = view.range(Table.META, prefix)) {
       for (rows.seek(key(query.id(), query.from()));
-          attempts.size() < JobHistory.PAGE_ATTEMPTS
-              && rows.valid()
-              && Keys.startsWith(rows.key(), prefix);
+          attempts.size() < JobHistory.PAGE_ATTEMPTS && rows.valid();
           rows.next()) {
         attempts.addAll(HistoryCodec.read(rows.value()).attempts());
       }
@@ -49,8 +47,8 @@ final class HistoryRows {
   static void remove(Overlay tables, JobId job) {
     byte[] prefix = key(job);
     List<byte[]> keys = new ArrayList<>();
-    try (CatalogView.RowCursor rows = tables.rows(Table.META)) {
-      for (rows.seek(prefix); rows.valid() && Keys.startsWith(rows.key(), prefix); rows.next()) {
+    try (CatalogView.RowCursor rows = tables.range(Table.META, prefix)) {
+      for (; rows.valid(); rows.next()) {
         keys.add(rows.key());
       }
     }

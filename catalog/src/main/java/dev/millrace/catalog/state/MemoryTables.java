@@ -1,5 +1,6 @@
 package dev.millrace.catalog.state;
 
+import dev.millrace.catalog.state.CatalogTables.Applied;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
@@ -30,8 +31,8 @@ public final class MemoryTables implements CatalogTables {
   }
 
   @Override
-  public RowCursor rows(Table table) {
-    return new MapCursor(table(table));
+  public RowCursor rowsBefore(Table table, byte @Nullable [] end) {
+    return new MapCursor(end == null ? table(table) : table(table).headMap(end, false));
   }
 
   @Override

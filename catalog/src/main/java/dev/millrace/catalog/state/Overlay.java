@@ -44,8 +44,9 @@ public final class Overlay implements CatalogView {
   }
 
   @Override
-  public RowCursor rows(Table table) {
-    return new MergedCursor(base.rows(table), new TreeMap<>(changes(table)));
+  public RowCursor rowsBefore(Table table, byte @Nullable [] end) {
+    var changed = end == null ? changes(table) : changes(table).headMap(end, false);
+    return new MergedCursor(base.rowsBefore(table, end), new TreeMap<>(changed));
   }
 
   /// The base's rows and the changed ones, merged: a change hides the base's row of the same key.

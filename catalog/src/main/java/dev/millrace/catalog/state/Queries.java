@@ -138,10 +138,8 @@ public final class Queries {
     byte[] range = Keys.job(get.id());
     byte[] first = get.after().map(task -> Keys.after(Keys.task(get.id(), task))).orElse(range);
     Page.Filler<TaskResult> page = new Page.Filler<>();
-    try (CatalogView.RowCursor cursor = rows.view().rows(Table.TASKS)) {
-      for (cursor.seek(first);
-          cursor.valid() && Keys.startsWith(cursor.key(), range);
-          cursor.next()) {
+    try (CatalogView.RowCursor cursor = rows.view().range(Table.TASKS, range)) {
+      for (cursor.seek(first); cursor.valid(); cursor.next()) {
         byte[] row = cursor.value();
         if (!page.add(RowCodec.task(row), row.length)) {
           return page.full();

@@ -221,16 +221,14 @@ final class Replay {
     List<byte[]> taskKeys = new ArrayList<>();
     List<byte[]> heldKeys = new ArrayList<>();
     List<ChunkId> chunks = new ArrayList<>();
-    try (CatalogView.RowCursor tasks = tables.rows(Table.TASKS)) {
-      for (tasks.seek(prefix);
-          tasks.valid() && Keys.startsWith(tasks.key(), prefix);
-          tasks.next()) {
+    try (CatalogView.RowCursor tasks = tables.range(Table.TASKS, prefix)) {
+      for (; tasks.valid(); tasks.next()) {
         taskKeys.add(tasks.key());
         chunks.addAll(chunks(RowCodec.task(tasks.value()).output()));
       }
     }
-    try (CatalogView.RowCursor held = tables.rows(Table.HELD)) {
-      for (held.seek(prefix); held.valid() && Keys.startsWith(held.key(), prefix); held.next()) {
+    try (CatalogView.RowCursor held = tables.range(Table.HELD, prefix)) {
+      for (; held.valid(); held.next()) {
         heldKeys.add(held.key());
         chunks.addAll(RowCodec.held(held.value()));
       }

@@ -296,8 +296,8 @@ final class Rows {
   List<JobId> kin(Sha256 kin) {
     List<JobId> jobs = new ArrayList<>();
     byte[] prefix = kin.value().toArray();
-    try (CatalogView.RowCursor rows = view.rows(Table.KIN)) {
-      for (rows.seek(prefix); rows.valid() && Keys.startsWith(rows.key(), prefix); rows.next()) {
+    try (CatalogView.RowCursor rows = view.range(Table.KIN, prefix)) {
+      for (; rows.valid(); rows.next()) {
         jobs.add(Keys.jobOfKin(rows.key()));
       }
     }
@@ -306,10 +306,8 @@ final class Rows {
 
   /// Whether a version that the job made, or a job that was given its answer, is there.
   boolean inUse(JobId id) {
-    byte[] prefix = Keys.job(id);
-    try (CatalogView.RowCursor rows = view.rows(Table.DESCENDANTS)) {
-      rows.seek(prefix);
-      return rows.valid() && Keys.startsWith(rows.key(), prefix);
+    try (CatalogView.RowCursor rows = view.range(Table.DESCENDANTS, Keys.job(id))) {
+      return rows.valid();
     }
   }
 
@@ -318,10 +316,8 @@ final class Rows {
   }
 
   boolean hasTasks(JobId id) {
-    byte[] prefix = Keys.job(id);
-    try (CatalogView.RowCursor rows = view.rows(Table.TASKS)) {
-      rows.seek(prefix);
-      return rows.valid() && Keys.startsWith(rows.key(), prefix);
+    try (CatalogView.RowCursor rows = view.range(Table.TASKS, Keys.job(id))) {
+      return rows.valid();
     }
   }
 }

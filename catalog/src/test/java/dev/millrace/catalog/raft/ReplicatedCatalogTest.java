@@ -1,6 +1,5 @@
 package dev.millrace.catalog.raft;
 
-import dev.millrace.wire.FeatureFormat;
 import static dev.millrace.catalog.raft.TestMasters.assertFails;
 import static dev.millrace.catalog.raft.TestMasters.await;
 import static dev.millrace.catalog.raft.TestMasters.bucket;
@@ -23,6 +22,7 @@ import dev.millrace.model.catalog.CommandId;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Term;
 import dev.millrace.net.Voters;
+import dev.millrace.wire.FeatureFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -282,7 +282,10 @@ final class ReplicatedCatalogTest {
     assertThat(voters.format()).isEqualTo(older);
     assertThat(lastEntry(first).format()).isEqualTo(older);
 
-    assertFails(ErrorCode.PRECONDITION_FAILED, "upgrade it", () -> voters.raiseFormat(FeatureFormat.newest() + 1));
+    assertFails(
+        ErrorCode.PRECONDITION_FAILED,
+        "upgrade it",
+        () -> voters.raiseFormat(FeatureFormat.newest() + 1));
     var newer = new CatalogCommand.SetBucketPolicy(TestMasters.BUCKET, StoragePolicy.AUTO, true);
     assertFails(
         ErrorCode.PRECONDITION_FAILED, "upgrade finish", () -> masters.client.execute(newer));

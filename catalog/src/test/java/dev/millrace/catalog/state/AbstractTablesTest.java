@@ -116,6 +116,29 @@ public abstract class AbstractTablesTest {
   }
 
   @Test
+  void aRangeHasOnlyTheRowsOfItsPrefix() {
+    write(0, Table.TASKS, "a", "", "b", "", "b1", "", "c", "", "\u00ff1", "");
+    Overlay changes = new Overlay(tables);
+    changes.remove(Table.TASKS, bytes("b1"));
+    changes.put(Table.TASKS, bytes("b2"), bytes(""));
+    changes.put(Table.TASKS, bytes("c"), bytes(""));
+    assertThat(keysOfRange(tables, "b")).containsExactly("b", "b1");
+    assertThat(keysOfRange(changes, "b")).containsExactly("b", "b2");
+    assertThat(keysOfRange(changes, "b1")).isEmpty();
+    assertThat(keysOfRange(changes, "\u00ff")).containsExactly("\u00ff1");
+  }
+
+  private static List<String> keysOfRange(CatalogView view, String prefix) {
+    List<String> keys = new ArrayList<>();
+    try (CatalogView.RowCursor rows = view.range(Table.TASKS, bytes(prefix))) {
+      for (; rows.valid(); rows.next()) {
+        keys.add(new String(rows.key(), ISO_8859_1));
+      }
+    }
+    return keys;
+  }
+
+  @Test
   void aCursorSeeksForwardsAndBackwards() {
     write(0, Table.KIN, "a", "1", "b", "2", "c", "3");
     try (CatalogView.RowCursor rows = tables.rows(Table.KIN)) {
