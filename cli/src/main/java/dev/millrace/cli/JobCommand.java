@@ -92,14 +92,16 @@ final class JobCommand implements Command {
               + ", after "
               + Printable.duration(job.endedMillis() - job.createdMillis()));
     }
-    line(
-        session,
-        "done",
-        ByteUnits.format(progress.inputBytesDone())
-            + " of "
-            + ByteUnits.format(progress.inputBytesTotal())
-            + ", "
-            + JobText.pieces(progress));
+    if (progress.piecesTotal() > 0) { // Only the balancer that ran a job knows its pieces.
+      line(
+          session,
+          "done",
+          ByteUnits.format(progress.inputBytesDone())
+              + " of "
+              + ByteUnits.format(progress.inputBytesTotal())
+              + ", "
+              + JobText.pieces(progress));
+    }
     if (!job.state().ended()) {
       line(
           session, "speed", JobText.speed(progress) + ", left " + JobText.remainingRange(progress));

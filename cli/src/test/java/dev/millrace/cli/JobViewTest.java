@@ -101,7 +101,8 @@ final class JobViewTest {
     String id = detached();
 
     assertThat(shell.run("job", id).out())
-        .contains("waiting   all slots are busy\nworkers   2 nodes, 4 slots, 75% local\n").contains("note      only 2 of 5\n")
+        .contains("waiting   all slots are busy\nworkers   2 nodes, 4 slots, 75% local\n")
+        .contains("note      only 2 of 5\n")
         .endsWith(
             """
             NODE      RUNNING  FINISHED  NO RESULT  INPUT  LOCAL   TIME
