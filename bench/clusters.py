@@ -59,9 +59,14 @@ class Cluster(contextlib.ExitStack):
         return process, log
 
     def up(self, number, *options, launcher=(LAUNCHER,)):
+        """Starts a node. Without options, it is not part of a cluster."""
         place = ["--listen", f"127.0.1.{number}", "--label", f"machine=m{number}"]
-        self.nodes[number], log = self.spawn(number, [*launcher, "up", *place, *options])
-        until(f"node {number}", lambda: "Millrace runs" in log.read_text())
+        words = [*place, *options] if options else ["--port", "0"]
+        node, log = self.spawn(number, [*launcher, "up", *words])
+        self.nodes[number] = node
+        until(f"node {number}", lambda: "Millrace runs" in log.read_text() or node.poll() is not None)
+        if node.poll() is not None:
+            raise Failed(f"node {number}: {log.read_text()}")
 
     def ask(self, *words):
         return subprocess.run([LAUNCHER, *words], env=self.env(1), capture_output=True, text=True).stdout
