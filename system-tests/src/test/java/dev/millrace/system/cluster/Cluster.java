@@ -58,13 +58,17 @@ final class Cluster implements AutoCloseable {
 
   /// Starts a further node on free ports, as a machine of its own. Does not wait.
   Server join(String name, Path home) throws Exception {
+    return join(name, Cli.of(home, cli.work()));
+  }
+
+  Server join(String name, Cli machine) throws Exception {
     List<String> words =
         new ArrayList<>(List.of("up", "--port", "0", "--label", "machine=" + name));
     words.addAll(List.of("--join", ok("token").strip()));
     for (String port : List.of("control", "data", "raft")) {
       words.addAll(List.of("--set", "cluster." + port + "-port=0"));
     }
-    return new Server(name, Cli.of(home, cli.work()), words);
+    return new Server(name, machine, words);
   }
 
   Cli cli() {

@@ -2,12 +2,14 @@ package dev.millrace.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.Waits;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
 import dev.millrace.model.JobState;
+import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.cluster.BalancerStatus.Post;
 import dev.millrace.model.cluster.ClusterStatus;
@@ -19,16 +21,21 @@ import dev.millrace.model.task.TaskAttempt.Outcome;
 import dev.millrace.system.cluster.Probe.Phase;
 import dev.millrace.system.demo.Corpus;
 import dev.millrace.system.process.Cli;
+import dev.millrace.system.process.LoopDisk;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -139,9 +146,20 @@ final class ClusterJobsTest {
                 .filter(child -> child.info().commandLine().orElse("").endsWith("/sleep 987"))
                 .count();
     Await.until("commands on several nodes", sleeping, count -> count > PLACES);
+    assertThat(scratch()).isNotEmpty();
     cluster.client().jobs().cancel(lastJob().job().id());
     Await.until("no command", sleeping, count -> count == 0);
     Await.until("cancelled", this::lastJob, job -> job.job().state() == JobState.CANCELLED);
+    Await.until("empty scratch", this::scratch, List::isEmpty);
+  }
+
+  private List<String> scratch() {
+    return IntStream.rangeClosed(1, NODES)
+        .boxed()
+        .flatMap(
+            number -> Stream.ofNullable(home(number).resolve("sandbox/attempts").toFile().list()))
+        .flatMap(Stream::of)
+        .toList();
   }
 
   @Test
@@ -150,8 +168,12 @@ final class ClusterJobsTest {
     for (Phase phase : PHASES) {
       recover();
       try (Probe probe = waitingIn(phase)) {
-        kill(plainest(probe.reached(phase)));
+        long victim = plainest(probe.reached(phase));
+        long killedMillis = Clock.system().currentMillis();
+        kill(victim);
         finish(probe);
+        printStarts(
+            "repeats after the kill", attempt -> attempt.cause() != Cause.FIRST, killedMillis);
       }
     }
   }
@@ -217,16 +239,77 @@ final class ClusterJobsTest {
       System.out.println(
           probe.errors() + cluster.ok("job", failed.job().id().toString(), "--pieces"));
       assertThat(failed.job().failures()).extracting(TaskFailure::inputOffset).containsExactly(0L);
-      // A balancer that loses its lease between the two deaths may not have recorded the first.
-      int takeovers = takeovers();
-      System.out.println(
-          probe.reached(Phase.DYING).size() + " deaths, " + takeovers + " takeovers");
-      assertThat(probe.reached(Phase.DYING)).hasSizeBetween(2, 2 + takeovers);
+      recover();
+      assertThat(probe.reached(Phase.DYING)).hasSize(2);
+
+      probe.release();
+      cluster.ok("retry", failed.job().id().toString(), "--failed");
+      Await.until("retried", this::lastJob, job -> job.job().state().ended());
+      cluster.ok("get", ".results/" + failed.job().id(), "-o", "retried");
+      assertThat(Files.mismatch(cli.work().resolve("retried"), input)).isEqualTo(-1);
     }
   }
 
   @Test
   @Order(9)
+  void aNodeHelpsAtOnceAndItsFullDiskAndMissingSandboxFailNoJob() throws Exception {
+    try (LoopDisk disk = LoopDisk.make(cli.work(), LoopDisk.Kind.EXT4, "2G");
+        Probe probe = waitingIn(Phase.READING)) {
+      Path home = disk.folder().resolve("home");
+      Files.copy(
+          home(1).resolve("plugins/probe.jar"),
+          Files.createDirectories(home.resolve("plugins")).resolve("probe.jar"));
+      String noSandbox = "mount --bind /dev/null /usr/bin/bwrap && exec \"$@\"";
+      Cli machine =
+          Cli.of(home, cli.work()).wrappedBy("unshare", "--mount", "sh", "-c", noSandbox, "sh");
+      try (Server joined = cluster.join("poor-worker", machine)) {
+        Await.until(
+            "a piece", () -> probe.reached(Phase.READING), pids -> pids.contains(joined.pid()));
+        NodeId id = Homes.id(home);
+        String opened =
+            joined
+                .output()
+                .lines()
+                .filter(line -> line.contains("event=session-opened"))
+                .findFirst()
+                .orElseThrow();
+        printStarts(
+            "pieces after OPEN",
+            attempt -> attempt.node().equals(id),
+            Instant.parse(opened.substring(0, opened.indexOf(' '))).toEpochMilli());
+        finish(probe);
+
+        shell("$MILLRACE run --exec cat " + INPUT + " | cmp - " + input);
+        assertThat(attempts(lastJob().job().id()))
+            .noneMatch(
+                attempt -> attempt.node().equals(id) && attempt.outcome() == Outcome.FINISHED);
+
+        disk.fill(0);
+        try (Probe full = waitingIn(Phase.WRITTEN)) {
+          finish(full);
+        }
+        disk.free();
+        cluster.ok("drain", id.brief());
+        cluster.ok("remove", id.brief());
+      }
+    }
+  }
+
+  private void printStarts(String what, Predicate<TaskAttempt> which, long sinceMillis) {
+    List<Long> millis =
+        attempts(lastJob().job().id()).stream()
+            .filter(which)
+            .map(attempt -> attempt.startedMillis() - sinceMillis)
+            .toList();
+    System.out.println(what + ": " + millis + " ms");
+  }
+
+  private List<TaskAttempt> attempts(JobId job) {
+    return JobHistory.whole(from -> cluster.client().jobs().pieces(job, from)).attempts();
+  }
+
+  @Test
+  @Order(10)
   void aLongJobGoesThroughEverything() throws Exception {
     shell(
         "for _ in $(seq "
@@ -236,9 +319,11 @@ final class ClusterJobsTest {
     cluster.ok(
         "run", "--detach", "compress", "--level", "15", "mr://lab/text", "-o", "mr://lab/zst");
     try (Server sixth = cluster.join("sixth-worker", cli.work().resolve("sixth"))) {
-      printEstimate();
+      Await.until(
+          "the slots of the sixth",
+          () -> print(lastJob()),
+          job -> job.job().state().ended() || job.spread().orElseThrow().slots() > 2 * NODES);
       sixth.awaitOutput("listens on");
-      printEstimate();
       kill(pid(4));
       kill(pid(5));
       recover();
@@ -250,7 +335,6 @@ final class ClusterJobsTest {
               status.nodes().stream()
                   .filter(node -> node.member().has(Role.MASTER))
                   .allMatch(node -> ProcessHandle.of(node.pid()).isPresent()));
-      printEstimate();
       kill(cluster.leader().pid());
       JobProgress ended =
           Await.until("the end of the job", this::lastJob, job -> job.job().state().ended());
@@ -268,18 +352,9 @@ final class ClusterJobsTest {
         "a primary of the five", () -> primaryAfter(0), post -> post.pid() != other.pid());
   }
 
-  private void printEstimate() throws Exception {
-    JobProgress job =
-        Await.until(
-            "an estimate",
-            this::lastJob,
-            now -> now.remaining().isPresent() || now.job().state().ended());
-    System.out.println(
-        job.job().state()
-            + ", slots "
-            + job.spread().map(JobSpread::slots)
-            + ", "
-            + job.remaining());
+  private static JobProgress print(JobProgress job) {
+    System.out.println(job.spread().map(JobSpread::slots) + " slots: " + job.remaining());
+    return job;
   }
 
   private Probe waitingIn(Phase phase) throws Exception {
@@ -315,8 +390,7 @@ final class ClusterJobsTest {
   }
 
   private List<TaskAttempt> explainedAttempts(JobId job) {
-    List<TaskAttempt> attempts =
-        JobHistory.whole(from -> cluster.client().jobs().pieces(job, from)).attempts();
+    List<TaskAttempt> attempts = attempts(job);
     assertThat(attempts)
         .extracting(TaskAttempt::outcome)
         .contains(Outcome.FINISHED)
