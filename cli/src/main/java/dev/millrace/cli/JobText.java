@@ -58,7 +58,11 @@ final class JobText {
     List<String> facts = new ArrayList<>();
     spread.waiting().ifPresent(why -> facts.add("waiting: " + why));
     progress.stall().ifPresent(facts::add);
-    if (progress.remaining().isPresent()) {
+    if (progress.stage() > 0) {
+      facts.add("stage " + progress.stage());
+    }
+    // When all is read, nothing says how long the programs go on.
+    if (progress.remaining().filter(left -> left.millis() > 0).isPresent()) {
       facts.add(remainingRange(progress) + " left");
     }
     facts.add(WorkText.summary(spread));

@@ -28,7 +28,7 @@ final class KeyCommand implements Command {
             + Printable.count(rotation.rewrapped(), "data key"));
     if (inCluster) {
       session.remark(
-          "the API has a new token, and all join tokens are revoked: copy the file 'token' from a gateway's home to the machines that only run commands");
+          "the API has a new token, and all join tokens and client keys are revoked: copy the file 'token' from a gateway's home to the machines that only run commands");
     }
   }
 }

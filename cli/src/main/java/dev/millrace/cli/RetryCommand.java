@@ -34,6 +34,15 @@ final class RetryCommand implements Command {
       JsonOut.object(session.out(), Shapes.job(ended));
     } else {
       session.out().line("job " + ended.job().id() + " " + JobText.state(ended));
+      JobSpec spec = ended.job().spec();
+      if (spec.outputBucket().equals(BucketName.RESULTS)) {
+        session.remark(
+            "get the answer with 'millrace get "
+                + BucketName.RESULTS
+                + "/"
+                + spec.outputKey()
+                + " -o FILE'");
+      }
     }
   }
 

@@ -7,6 +7,7 @@ import dev.millrace.base.Text;
 import dev.millrace.cli.help.PageText;
 import dev.millrace.cli.help.ProgramPage;
 import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Progress;
 import dev.millrace.cli.show.Shapes;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
@@ -21,6 +22,7 @@ import dev.millrace.model.KeySelection.Reach;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -331,9 +333,15 @@ final class RunCommand implements Command {
       if (session.stop().requested()) {
         jobs.cancel(id);
       }
-      try (JobWatch _ =
-          new JobWatch(jobs, id, session.progress("run", words.flags().contains("--progress")))) {
-        sink.receive(jobs, id, session);
+      Progress progress = session.progress("run", words.flags().contains("--progress"));
+      RunOutput target =
+          sink instanceof RunOutput.Standard(OutputStream out)
+                  && session.terminal().surroundings().errIsTerminal()
+                  && session.terminal().surroundings().outIsTerminal().getAsBoolean()
+              ? new RunOutput.Standard(progress.endingBefore(out))
+              : sink;
+      try (JobWatch _ = new JobWatch(jobs, id, progress)) {
+        target.receive(jobs, id, session);
       } catch (RuntimeException e) {
         // No one waits for the answer any more. This has no effect on a job that has ended.
         jobs.cancel(id);

@@ -94,6 +94,20 @@ final class JobViewTest {
   }
 
   @Test
+  void onATerminalTheLineIsPaddedAndEndsBeforeTheAnswer() throws IOException {
+    ByteArrayOutputStream screen = new ByteArrayOutputStream();
+    try (Progress line = new Progress("run", screen, new Progress.Style(true, true, 20))) {
+      line.facts(List.of("1 node"));
+      line.at(45, 100, "");
+      line.endingBefore(screen).write("answer\n".getBytes(UTF_8));
+      line.at(90, 100, "");
+    }
+    assertThat(screen.toString(UTF_8))
+        .contains("run  45%, 1 node    ", "\nanswer\n")
+        .doesNotContain("90%");
+  }
+
+  @Test
   void aJobIsShownByNodeAndSaysWhyItWaits() {
     shell.millrace.jobs.spread =
         Optional.of(

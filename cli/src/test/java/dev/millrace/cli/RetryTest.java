@@ -81,6 +81,7 @@ final class RetryTest {
         .isEqualTo("millrace: job " + id + ": nothing of it was kept: run it again\n");
     shell.millrace.jobs.mended = true;
     assertThat(shell.run("retry", "--failed", id).out()).isEqualTo("job " + id + " succeeded\n");
+    assertThat(shell.run("retry", "--failed", id).err()).contains("millrace get .results/");
     JsonNode json = shell.run("retry", id, "--failed", "--json").json();
     assertThat(json.get("id").asText()).isEqualTo(id);
     assertThat(json.get("state").asText()).isEqualTo("succeeded");

@@ -4,12 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ByteUnits;
+import java.io.FilterOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import me.tongfei.progressbar.ConsoleProgressBarConsumer;
 import me.tongfei.progressbar.DelegatingProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
@@ -39,6 +40,9 @@ public final class Progress implements AutoCloseable {
   @GuardedBy("this")
   private @Nullable ProgressBar bar;
 
+  @GuardedBy("this")
+  private boolean displaced;
+
   public Progress(String task, OutputStream err, Style style) {
     this.task = task;
     this.err = new PrintStream(err, true, UTF_8);
@@ -51,6 +55,9 @@ public final class Progress implements AutoCloseable {
       return;
     }
     synchronized (this) {
+      if (displaced) {
+        return;
+      }
       ProgressBar shown = bar(totalBytes);
       if (totalBytes >= 0) {
         shown.maxHint(totalBytes);
@@ -81,7 +88,7 @@ public final class Progress implements AutoCloseable {
               .setUpdateIntervalMillis(style.redrawn() ? REDRAW_MILLIS : LINE_MILLIS)
               .setConsumer(consumer())
               .setRenderer((state, columns) ->
-                  cut(facts.isEmpty() ? render(state) : renderFacts(state, columns), columns));
+                  fit(facts.isEmpty() ? render(state) : renderFacts(state, columns), columns));
       // Facts also change while no byte is processed.
       bar = (facts.isEmpty() ? builder : builder.continuousUpdate()).build();
     }
@@ -128,14 +135,39 @@ public final class Progress implements AutoCloseable {
     return line.toString();
   }
 
-  private static String cut(String line, int columns) {
-    return line.length() <= columns ? line : line.substring(0, Math.max(0, columns));
+  /// Spaces erase the end of a longer line that was there before.
+  private static String fit(String line, int columns) {
+    int width = Math.max(0, columns);
+    return (line + " ".repeat(width)).substring(0, width);
+  }
+
+  /// Wraps an output that goes to the same terminal. The bar ends before its first byte.
+  public OutputStream endingBefore(OutputStream out) {
+    return new FilterOutputStream(out) {
+      @Override
+      public void write(int b) throws IOException {
+        displace();
+        out.write(b);
+      }
+
+      @Override
+      public void write(byte[] bytes, int offset, int length) throws IOException {
+        displace();
+        out.write(bytes, offset, length);
+      }
+    };
+  }
+
+  private synchronized void displace() {
+    if (style.redrawn()) {
+      displaced = true;
+      close();
+    }
   }
 
   private ProgressBarConsumer consumer() {
-    return style.redrawn()
-        ? new ConsoleProgressBarConsumer(err, style.columns())
-        : new DelegatingProgressBarConsumer(line -> err.println(line.strip()), style.columns());
+    return new DelegatingProgressBarConsumer(
+        line -> err.print(style.redrawn() ? "\r" + line : line.strip() + "\n"), style.columns());
   }
 
   @Override
@@ -143,6 +175,9 @@ public final class Progress implements AutoCloseable {
     if (bar != null) {
       bar.close();
       bar = null;
+      if (style.redrawn()) {
+        err.println();
+      }
     }
   }
 }

@@ -244,7 +244,7 @@ final class ClusterJobsTest {
 
       probe.release();
       cluster.ok("retry", failed.job().id().toString(), "--failed");
-      Await.until("retried", this::lastJob, job -> job.job().state().ended());
+
       cluster.ok("get", ".results/" + failed.job().id(), "-o", "retried");
       assertThat(Files.mismatch(cli.work().resolve("retried"), input)).isEqualTo(-1);
     }
