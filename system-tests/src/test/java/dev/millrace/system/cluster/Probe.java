@@ -17,10 +17,19 @@ final class Probe implements AutoCloseable {
       """
       package org.example;
 
-      import dev.millrace.plugin.*;
-      import java.io.*;
+      import dev.millrace.plugin.Call;
+      import dev.millrace.plugin.Instruction;
+      import dev.millrace.plugin.Option;
+      import dev.millrace.plugin.Options;
+      import dev.millrace.plugin.Piece;
+      import dev.millrace.plugin.Segment;
+      import dev.millrace.plugin.Split;
+      import java.io.IOException;
+      import java.io.OutputStream;
       import java.nio.ByteBuffer;
-      import java.nio.file.*;
+      import java.nio.file.Files;
+      import java.nio.file.Path;
+      import java.nio.file.StandardOpenOption;
       import java.util.List;
 
       public final class Probe implements Instruction {
