@@ -5,49 +5,57 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.base.Limits;
 import dev.millrace.model.Stored;
 import dev.millrace.model.WriteOrder;
-import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+import java.util.zip.Checksum;
 import org.junit.jupiter.api.Test;
 
 final class BoundedMemoryTest {
 
+  /// Each stream is another slice of one array, and is compared by its checksum. The nodes keep all
+  /// chunks in memory, so a copy for each writer and reader as well would fill the heap.
   @Test
   void manyStreamsAtOnceStayWithinTheBudget() throws InterruptedException, ExecutionException {
+    int streams = 20;
     int size = 2 * Limits.CHUNK_BYTES + 4321;
+    byte[] source = Site.bytes(1, size + streams);
     try (Site site = Site.single();
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       List<Future<Stored>> puts = new ArrayList<>();
-      for (int i = 0; i < 20; i++) {
-        int seed = i;
+      for (int i = 0; i < streams; i++) {
+        int offset = i;
         puts.add(
             threads.submit(() -> {
               WriteOrder order = site.order(true);
-              return Site.stored(
-                  site.write(order, Site.bytes(seed, size), new SplittableRandom(seed)),
-                  order.dataKey());
+              ContentWriter writer = site.store.write(order);
+              writer.write(source, offset, size);
+              return Site.stored(writer.finish(true), order.dataKey());
             }));
       }
-      List<Future<Boolean>> gets = new ArrayList<>();
-      for (int i = 0; i < puts.size(); i++) {
-        Stored stored = puts.get(i).get();
-        byte[] expected = Site.bytes(i, size);
+      List<Future<Long>> gets = new ArrayList<>();
+      for (Future<Stored> put : puts) {
+        Stored stored = put.get();
         gets.add(
             threads.submit(() -> {
-              ByteArrayOutputStream out = new ByteArrayOutputStream(size);
+              Checksum read = new CRC32C();
+              OutputStream out = new CheckedOutputStream(OutputStream.nullOutputStream(), read);
               site.open(stored).transferTo(0, size, out);
-              return Arrays.equals(out.toByteArray(), expected);
+              return read.getValue();
             }));
       }
-      for (Future<Boolean> get : gets) {
-        assertThat(get.get()).isTrue();
+      for (int i = 0; i < streams; i++) {
+        Checksum written = new CRC32C();
+        written.update(source, i, size);
+        assertThat(gets.get(i).get()).isEqualTo(written.getValue());
       }
       assertThat(site.store.buffersMostLentBytes()).isLessThanOrEqualTo(Site.BUDGET_BYTES);
       assertThat(site.store.buffersLentBytes()).isZero();
