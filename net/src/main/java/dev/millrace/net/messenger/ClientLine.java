@@ -8,6 +8,7 @@ import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.message.Envelope;
 import dev.millrace.wire.message.Message;
 import dev.millrace.wire.message.MessageType;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -19,10 +20,18 @@ final class ClientLine {
   private final Clients.Visit visit;
   private final Desk.Sender sender;
 
-  ClientLine(ClusterId cluster, ClientKey key, Line line, Desk desk, Clients clients) {
+  ClientLine(
+      ClusterId cluster,
+      ClientKey key,
+      Line line,
+      Desk desk,
+      Clients clients,
+      SecureRandom random) {
     this.key = key;
     this.line = line;
     this.desk = desk;
+    // An answer then proves that the client has read all that was sent before its request.
+    line.numberRequests(() -> random.nextLong(1, Long.MAX_VALUE));
     this.visit = clients.begin(key, this::ask);
     this.sender = new Desk.Sender(new Identity(cluster, key.id(), key.publicKey()), false, visit);
   }

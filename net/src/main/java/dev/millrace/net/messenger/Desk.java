@@ -78,7 +78,10 @@ final class Desk {
   }
 
   void drop(Dropped reason) {
-    dropped.merge(reason, 1L, Long::sum);
+    long count = dropped.merge(reason, 1L, Long::sum);
+    if (Long.bitCount(count) == 1) { // Ever more rarely, so that a sender can't fill the log.
+      LOG.info("event=message-dropped reason={} count={}", reason, count);
+    }
   }
 
   long dropped(Dropped reason) {

@@ -38,10 +38,12 @@ final class Door {
 
   private final Socket socket;
   private final Gate gate;
+  private final Meters meters;
   private final Publisher publisher;
   private final Desk desk;
   private final Members members;
   private final ClusterId cluster;
+  private final SecureRandom random;
   private final byte[] farewell = new byte[FAREWELL_BYTES];
   private final Map<Bytes, Guest> guests = new HashMap<>();
 
@@ -73,10 +75,12 @@ final class Door {
     this.cluster = cluster;
     this.members = members;
     this.desk = desk;
+    this.random = random;
     publisher = new Publisher(address.getAddress(), members, sockets);
     gate = new Gate(sockets, random, this::admits);
     random.nextBytes(farewell);
     socket = sockets.router(UNREAD);
+    meters = new Meters(socket, () -> desk.drop(Dropped.TOO_MUCH));
     // ZeroMQ puts this message where a connection has ended.
     socket.base().setSocketOpt(zmq.ZMQ.ZMQ_DISCONNECT_MSG, farewell);
     try {
@@ -105,6 +109,10 @@ final class Door {
   private boolean admits(String domain, Bytes key) {
     KeyKind kind = kind(key);
     if (!domain.equals(Publisher.DOMAIN)) {
+      Meter meter = meters.named(domain);
+      if (meter != null && kind == KeyKind.MEMBER) {
+        meter.allow(Long.MAX_VALUE);
+      }
       return kind.mayConnect(
           guests.values().stream().filter(guest -> kind(guest.key) == kind).count());
     }
@@ -165,11 +173,23 @@ final class Door {
       } else {
         desk.drop(Dropped.UNPROVEN);
       }
-    } else if (MessageCodec.read(frames.stream().map(Msg::data).toList())
+      return;
+    }
+    Meter meter = meters.named(gate.domain(frames.getFirst()));
+    if (meter != null) {
+      meter.taken(frames);
+    }
+    if (MessageCodec.read(frames.stream().map(Msg::data).toList())
         instanceof Envelope.Addressed envelope) {
       receive(route, key, envelope);
     } else {
       desk.drop(Dropped.UNREADABLE);
+    }
+    Guest guest = guests.get(route);
+    if (meter != null && members.withKey(key).isPresent()) {
+      meter.allow(Long.MAX_VALUE); // It may have joined by this connection.
+    } else if (meter != null && guest != null && guest.client != null) {
+      meter.allow(Meter.CLIENT_BYTES);
     }
   }
 
@@ -213,7 +233,7 @@ final class Door {
                 ErrorCode.BUSY, "gateway: it has too many clients: use another one"));
         return true;
       }
-      guest.client = new ClientLine(cluster, key, guest.line, desk, clients);
+      guest.client = new ClientLine(cluster, key, guest.line, desk, clients, random);
     }
     if (guest.client != null) {
       guest.client.receive(envelope);

@@ -17,5 +17,7 @@ public enum Dropped {
   /// From a client, and answers no request, or one that was answered before.
   UNASKED,
   /// Past the credit of its sender, which loses the connection.
-  PAST_CREDIT
+  PAST_CREDIT,
+  /// More bytes than its connection may have waiting. The connection is closed.
+  TOO_MUCH
 }

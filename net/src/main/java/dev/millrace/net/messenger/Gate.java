@@ -26,6 +26,7 @@ final class Gate {
 
   private static final int DOMAIN = 2;
   private static final int NAME_BYTES = 16;
+  private static final String DOMAIN_SUFFIX = "-domain";
 
   private final Socket socket;
   private final String secretName;
@@ -58,12 +59,18 @@ final class Gate {
     return key == null ? null : Bytes.copyOf(HexFormat.of().parseHex(key));
   }
 
+  /// The ZAP domain of the connection by which a frame with a proven key came.
+  String domain(Msg frame) {
+    return frame.getMetadata().get(secretName + DOMAIN_SUFFIX);
+  }
+
   void answerAll() {
     for (List<Msg> request = Sockets.receive(socket);
         request != null;
         request = Sockets.receive(socket)) {
       Bytes key = Bytes.copyOf(request.getLast().data());
-      boolean admitted = admits.test(new String(request.get(DOMAIN).data(), US_ASCII), key);
+      String domain = new String(request.get(DOMAIN).data(), US_ASCII);
+      boolean admitted = admits.test(domain, key);
       Sockets.send(
           socket,
           List.of(
@@ -72,14 +79,20 @@ final class Gate {
               ascii(admitted ? "200" : "400"),
               new byte[0],
               new byte[0],
-              admitted ? property(Text.hex(key.toArray())) : new byte[0]));
+              admitted ? properties(key, domain) : new byte[0]));
     }
   }
 
-  private byte[] property(String value) {
-    return ByteBuffer.allocate(1 + secretName.length() + Integer.BYTES + value.length())
-        .put((byte) secretName.length())
-        .put(ascii(secretName))
+  private byte[] properties(Bytes key, String domain) {
+    byte[] first = property(secretName, Text.hex(key.toArray()));
+    byte[] second = property(secretName + DOMAIN_SUFFIX, domain);
+    return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
+  }
+
+  private static byte[] property(String name, String value) {
+    return ByteBuffer.allocate(1 + name.length() + Integer.BYTES + value.length())
+        .put((byte) name.length())
+        .put(ascii(name))
         .putInt(value.length())
         .put(ascii(value))
         .array();

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.LongSupplier;
 
 /// One end of a connection, whatever carries it: numbers what goes out, judges what comes in, and
 /// keeps both ends to their credit. For the loop's thread alone.
@@ -39,6 +40,7 @@ final class Line {
   private boolean heard;
   private long sentCount;
   private long lastRequest;
+  private LongSupplier requestIds = () -> ++lastRequest;
   private long lastReceived;
   private int inWork;
 
@@ -54,6 +56,11 @@ final class Line {
 
   boolean hasEnded() {
     return ended;
+  }
+
+  /// Replaces the consecutive ids of further requests.
+  void numberRequests(LongSupplier ids) {
+    requestIds = ids;
   }
 
   boolean awaits(long requestId) {
@@ -78,8 +85,9 @@ final class Line {
       long remaining = question.remainingMillis(desk.now());
       if (remaining > 0) {
         question.markSent();
-        unanswered.put(++lastRequest, question);
-        send(lastRequest, 0, (int) Math.min(remaining, Integer.MAX_VALUE), question.message());
+        long id = requestIds.getAsLong();
+        unanswered.put(id, question);
+        send(id, 0, (int) Math.min(remaining, Integer.MAX_VALUE), question.message());
       }
     }
   }

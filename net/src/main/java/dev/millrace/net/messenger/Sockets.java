@@ -16,6 +16,7 @@ import org.zeromq.ZContext;
 import org.zeromq.ZMQ;
 import org.zeromq.ZMQ.Socket;
 import zmq.Msg;
+import zmq.msg.MsgAllocator;
 
 /// The ZeroMQ sockets of a process, set up as they must be, and the one place where their thread
 /// sleeps.
@@ -116,6 +117,9 @@ final class Sockets {
     socket.setRcvHWM(0);
     socket.setHandshakeIvl(HANDSHAKE_MILLIS);
     socket.setMaxMsgSize(Message.PIECE_BYTES + CURVE_BYTES);
+    // The limit above lets some lengths pass: see Meter.isFrame.
+    MsgAllocator bounded = bytes -> new Msg(Meter.isFrame(bytes) ? bytes : 0);
+    socket.base().setSocketOpt(zmq.ZMQ.ZMQ_MSG_ALLOCATOR, bounded);
     socket.setCurveSecretKey(self.secretKey().toArray());
     poller.register(socket, ZMQ.Poller.POLLIN);
     return socket;

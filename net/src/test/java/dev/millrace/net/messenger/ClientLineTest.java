@@ -18,6 +18,7 @@ import dev.millrace.wire.message.Message;
 import dev.millrace.wire.message.MessageCodec;
 import dev.millrace.wire.message.MessageType;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -159,6 +160,70 @@ final class ClientLineTest {
     ended.await();
     assertThatThrownBy(second::get).hasMessageContaining("has ended");
     assertThatThrownBy(client.ask(REQUEST, Cluster.LONG)::get).hasMessageContaining("has ended");
+  }
+
+  /// Fails when the gateway takes 16 MiB, which is more than the buffers of TCP hold.
+  private static void assertCutOff(PatchedPeer peer, boolean ends) {
+    assertThatThrownBy(
+            () -> {
+              for (int i = 0; i < 2048; i++) {
+                peer.send(List.of(new byte[8192]), ends);
+              }
+            })
+        .isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void aMessageWithoutAnEndClosesOnlyItsConnection() throws Exception {
+    PatchedPeer good = connect(program);
+    PatchedPeer bad = connect(program);
+    ask(good, REQUEST);
+    ask(bad, REQUEST);
+    assertCutOff(bad, false);
+    ended.await();
+    assertCutOff(connect(program), false);
+    var piece =
+        new Message(new Header.FileResponse(FILE, 1), Bytes.copyOf(new byte[Message.PIECE_BYTES]));
+    for (int i = 0; i < 12; i++) {
+      assertThat(Failure.read(ask(good, piece)).code()).isEqualTo(ErrorCode.ACCESS_DENIED);
+    }
+  }
+
+  @Test
+  void aConnectionThatZeroMqIgnoresForItsRoutingIdIsClosed() throws Exception {
+    for (int i = 0; i < 2; i++) {
+      peers.add(new PatchedPeer(Cluster.loopback(listening.port().orElseThrow())));
+      peers.getLast().shakeHands(program, gateway.keys().publicKey(), Map.of("Identity", "same"));
+      ask(peers.getFirst(), REQUEST);
+    }
+    assertCutOff(peers.getLast(), true);
+  }
+
+  @Test
+  void aPieceCannotBeAnsweredUnread() throws Exception {
+    PatchedPeer peer = connect(program);
+    ask(peer, REQUEST);
+    Clients.Client client = begun.take();
+    Future<Message> unread = client.ask(REQUEST, Cluster.LONG);
+    long first = receive(peer).call().requestId();
+    Future<Message> next = client.ask(REQUEST, Cluster.LONG);
+    receive(peer);
+    send(peer, key.id(), first, Message.DONE);
+    send(peer, key.id(), first + 1, Message.DONE);
+    ask(peer, REQUEST);
+    assertThat(unread).isDone();
+    assertThat(next).isNotDone();
+    assertThat(refusals).containsExactly(Dropped.UNASKED);
+  }
+
+  @Test
+  void aLengthFromTwoToTheSixtyThirdOnClosesItsConnection() throws Exception {
+    for (long length : List.of(0x8000_0000_7fff_fff0L, -1L)) {
+      try (var bad = new PatchedPeer(Cluster.loopback(listening.port().orElseThrow()))) {
+        bad.replay(ByteBuffer.allocate(9).put((byte) 2).putLong(length).array());
+      }
+    }
+    assertThat(ask(connect(program), REQUEST)).isEqualTo(Message.DONE);
   }
 
   @Test

@@ -126,8 +126,13 @@ final class PatchedPeer implements AutoCloseable {
   }
 
   void send(List<byte[]> frames) throws IOException {
+    send(frames, true);
+  }
+
+  /// @param ends otherwise the last frame says that more follow
+  void send(List<byte[]> frames, boolean ends) throws IOException {
     for (int i = 0; i < frames.size(); i++) {
-      byte more = (byte) (i < frames.size() - 1 ? 1 : 0);
+      byte more = (byte) (i < frames.size() - 1 || !ends ? 1 : 0);
       write(
           0,
           join(

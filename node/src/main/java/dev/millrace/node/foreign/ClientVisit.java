@@ -174,7 +174,7 @@ final class ClientVisit implements Clients.Visit {
     connection.end(failure(ErrorCode.NO_SUCH_SESSION, "its connection has ended: connect again"));
   }
 
-  /// Ends the visit. ZeroMQ can't close one connection, so all further requests get this failure.
+  /// Ends the visit. The connection stays, and all its further requests get this failure.
   void giveUp(ErrorCode code, String why) {
     if (connection.end(failure(code, why))) {
       count(why);

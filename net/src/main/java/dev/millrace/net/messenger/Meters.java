@@ -1,0 +1,48 @@
+package dev.millrace.net.messenger;
+
+import java.lang.ref.WeakReference;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.zeromq.ZMQ.Socket;
+import zmq.SocketBase;
+import zmq.ZMQ;
+
+/// Gives each connection of a socket a [Meter] of its own. JeroMQ 0.6.0 reads the socket's options
+/// again for each connection, in its one thread: the allocator just before it reports the greeting,
+/// and the ZAP domain when it has opened INITIATE. So the domain can name the meter.
+final class Meters {
+  private final SocketBase socket;
+  private final Runnable cutOff;
+
+  /// A meter lives as long as its connection holds it.
+  private final Map<String, WeakReference<Meter>> named = new ConcurrentHashMap<>();
+
+  private long count;
+
+  /// To be made before the socket is bound.
+  Meters(Socket socket, Runnable cutOff) {
+    this.socket = socket.base();
+    this.cutOff = cutOff;
+    prepareNext();
+    this.socket.setEventHook(_ -> prepareNext(), ZMQ.ZMQ_EVENT_HANDSHAKE_PROTOCOL);
+  }
+
+  private void prepareNext() {
+    String name = String.valueOf(++count);
+    socket.setSocketOpt(ZMQ.ZMQ_MSG_ALLOCATOR, new Meter(meter -> announce(name, meter), cutOff));
+  }
+
+  private void announce(String name, Meter meter) {
+    if (named.put(name, new WeakReference<>(meter)) == null) {
+      named.values().removeIf(other -> other.refersTo(null));
+    }
+    socket.setSocketOpt(ZMQ.ZMQ_ZAP_DOMAIN, name);
+  }
+
+  /// Null when the connection has gone.
+  @Nullable Meter named(String domain) {
+    WeakReference<Meter> meter = named.get(domain);
+    return meter == null ? null : meter.get();
+  }
+}
