@@ -17,7 +17,7 @@ public record Volume(
     CLOSED,
     /// It is full.
     SEALED,
-    /// No member is left. A commit that names one of its chunks is refused.
+    /// No member is left that has its chunks. A commit that names one of its chunks is refused.
     LOST
   }
 

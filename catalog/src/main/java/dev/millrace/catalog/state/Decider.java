@@ -261,7 +261,7 @@ final class Decider {
     if (volume.isPresent() && volume.get().state() == Volume.State.LOST) {
       throw new MillraceException(
           ErrorCode.CHUNK_GONE,
-          "stored bytes: all nodes of volume " + id + " are lost: write them again");
+          "stored bytes: all copies of volume " + id + " are lost: write them again");
     }
   }
 

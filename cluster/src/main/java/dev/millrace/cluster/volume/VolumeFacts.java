@@ -48,6 +48,11 @@ record VolumeFacts(Volume row, Optional<Count> count, Demand demand) {
     return copy(site).map(Count.Copy::lacking).orElse(0);
   }
 
+  /// Whether a node is known to lack all named chunks, for example because it has a new disk.
+  boolean emptyAt(Site site) {
+    return count.filter(known -> known.named() > 0 && lacking(site) == known.named()).isPresent();
+  }
+
   int nowhere() {
     return count.map(Count::nowhere).orElse(0);
   }

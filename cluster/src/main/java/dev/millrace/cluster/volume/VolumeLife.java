@@ -10,8 +10,8 @@ import java.util.List;
 /// OPEN   → CLOSED  a member is away, full, failing, draining or lacks chunks, or the policy changes
 /// OPEN   → SEALED  a writer found it full
 /// CLOSED → OPEN    a writer needs it, and its members are in order
-/// any    → LOST    all members are lost
-/// LOST   → CLOSED  a member is back
+/// any    → LOST    each member is lost, or has none of the chunks that the catalog names
+/// LOST   → CLOSED  a member is back, or nothing names the missing chunks any more
 /// ```
 final class VolumeLife {
   /// A smaller volume is opened again without a member that is away. Otherwise each absence would
@@ -23,7 +23,7 @@ final class VolumeLife {
   /// The state that the facts call for. Only a writer opens or seals a volume.
   static Volume.State state(VolumeFacts facts, Sites sites) {
     List<Site> members = sites.members(facts.row());
-    if (members.stream().allMatch(Site::lost)) {
+    if (members.stream().allMatch(site -> site.lost() || facts.emptyAt(site))) {
       return Volume.State.LOST;
     }
     return switch (facts.row().state()) {

@@ -18,6 +18,7 @@ import dev.millrace.model.cluster.Standing;
 import dev.millrace.net.VolumeLease;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.Inventory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -290,5 +291,26 @@ final class RepairTest {
         });
     world.run(5);
     assertThat(world.holders(chunk)).hasSize(3);
+  }
+
+  /// The balancer repeats the tasks whose outputs lie in a lost volume.
+  @Test
+  void aVolumeWhoseOnlyNodeHasAnEmptyDiskIsLostWhileItsChunksAreNamed() {
+    world.policy(World.BUCKET, "replicated(1)");
+    VolumeLease lease = world.lease();
+    ChunkId pending = world.write(lease);
+    StoredVersion version = world.commit(world.write(lease));
+    world.run(3);
+    world.nodes.node(World.number(lease.volume().members().getFirst())).wipe();
+    world.run(3);
+    Volume lost = world.row(pending);
+    assertThat(lost.state()).isEqualTo(Volume.State.LOST);
+    assertRefused(ErrorCode.CHUNK_GONE, "", () -> world.commit(pending));
+    world.run(30);
+    assertThat(world.row(pending)).as("it rests").isEqualTo(lost);
+
+    world.destroy(version);
+    world.skip(Duration.ofMinutes(2));
+    assertThat(world.rows()).extracting(Volume::state).doesNotContain(Volume.State.LOST);
   }
 }
