@@ -252,7 +252,7 @@ final class LiveJobs implements AutoCloseable {
       Job job, Admitted admitted, List<TaskResult> done, List<Piece> rest, JobHistory earlier) {
     List<TaskResult> pieces = done.stream().filter(task -> task.stage() == 0).toList();
     List<TaskResult> later = done.stream().filter(task -> task.stage() > 0).toList();
-    // Above any revision of an earlier run of the same job, also when the clock was set back.
+    // Above any revision that an earlier balancer gave the job, also when the clock was set back.
     long revision =
         epoch > 0
             ? epoch << REVISION_COUNTER_BITS

@@ -37,6 +37,10 @@ public final class PieceCutter {
   /// Inputs that are packed into one piece, empty ones not counted. Bounds a piece's state.
   static final int PACKED_INPUTS = 1000;
 
+  /// How far beyond the last finished task a begun piece is believed. Workers report such pieces,
+  /// and each task number before one costs memory.
+  static final int MOST_TASKS_AHEAD = 1 << 16;
+
   private static final int SHARE = 4;
 
   /// How much larger the second and further pieces of a probe are than the first: pieces of one
@@ -129,8 +133,9 @@ public final class PieceCutter {
     NavigableMap<Integer, Piece> fixed = new TreeMap<>();
     done.forEach(piece -> fixed.put(piece.task(), piece));
     List<Piece> pieces = new ArrayList<>();
+    int lastDone = fixed.isEmpty() ? 0 : fixed.lastKey();
     for (Piece piece : begun) {
-      if (fits(piece, fixed)) {
+      if (piece.task() - lastDone <= MOST_TASKS_AHEAD && fits(piece, fixed)) {
         fixed.put(piece.task(), piece);
         pieces.add(piece);
       }

@@ -285,6 +285,15 @@ final class PieceCutterTest {
   }
 
   @Test
+  void aBegunPieceFarBeyondAllFinishedOnesIsNotBelieved() {
+    PieceCutter cutter =
+        new PieceCutter(layout(ByteUnits.GIB), BYTES, 2, PieceSizes.upTo(ByteUnits.GIB));
+    int task = PieceCutter.MOST_TASKS_AHEAD + 1;
+
+    assertThat(cutter.rest(List.of(), List.of(new Piece(task, task, 1)))).isEqualTo(cutter.cut());
+  }
+
+  @Test
   void aBegunPieceOfWholeInputsNeedsEnoughInputsBeforeIt() {
     PieceCutter cutter =
         new PieceCutter(layout(10L, 0L, 10L, 10L), new Split.WholeFile(), 2, PieceSizes.upTo(100));
