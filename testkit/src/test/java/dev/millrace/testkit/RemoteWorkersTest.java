@@ -284,6 +284,15 @@ final class RemoteWorkersTest {
   }
 
   @Test
+  void theAttemptsOfAWorkerThatIsStoppedInOrderFailBeforeItIsLost() throws InterruptedException {
+    start(FIRST);
+    offered.close();
+    assertThat(news.next(Worker.class).offer().places()).isZero();
+    assertThat(news.next(TaskReport.Failed.class).code()).isEqualTo(ErrorCode.UNAVAILABLE);
+    assertThat(news.next(Lost.class).node()).isEqualTo(NODE);
+  }
+
+  @Test
   void aGatewayThatJoinsOffersItsForeignWorkersUntilTheyLeave() {
     Member gateway = MemoryCluster.member(2, Role.GATEWAY);
     Registration connected = network.host(gateway).add(new ScriptedWorker(FOREIGN));
@@ -389,6 +398,7 @@ final class RemoteWorkersTest {
     network.use((request, to) -> to.apply(request));
     news.next(Worker.class);
     offered.close();
+    assertThat(news.next(Worker.class).offer().places()).isZero();
     news.next(Lost.class);
   }
 }

@@ -124,7 +124,7 @@ final class RemoteHost {
             unverified(reported)
                 .ifPresentOrElse(
                     unverified::add, () -> report(reported.worker(), reported.report()));
-        case WorkerEvent.Gone(NodeId worker) -> lose(worker, "it has left");
+        case WorkerEvent.Gone(NodeId worker) -> leave(worker);
       }
     }
     if (mailbox.isLatest(status)) {
@@ -239,6 +239,23 @@ final class RemoteHost {
     }
     inventory.clear();
     mailbox.restart(shared.sessions().incrementAndGet());
+  }
+
+  /// A member's own worker leaves only when its node is stopped in order. Its attempts fail before
+  /// it is lost, so that the balancer does not blame their programs.
+  @GuardedBy("this")
+  private void leave(NodeId node) {
+    RemoteWorker worker = workers.get(node);
+    if (worker != null && !worker.offer().foreign()) {
+      worker.drain(true);
+      audience.offer(worker);
+      String message = "node " + node.brief() + ": it was stopped: use another one";
+      for (TaskStatus underWay : worker.status()) {
+        worker.report(
+            new TaskReport.Failed(underWay.attempt(), ErrorCode.UNAVAILABLE, message, ""));
+      }
+    }
+    lose(node, "it has left");
   }
 
   @GuardedBy("this")
