@@ -16,6 +16,9 @@ final class KeyCommand implements Command {
   public void run(Arguments arguments, Session session) {
     SubWords.oneOf(arguments.word(0), "rotate");
     boolean inCluster = session.cluster().status().isPresent();
+    if (inCluster) {
+      session.remark("waiting until each master and gateway has the new key, or counts as lost");
+    }
     KeyRotation rotation = session.millrace().admin().rotateKey();
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("masterKeyNumber", rotation.masterKeyNumber());
