@@ -248,6 +248,24 @@ final class ReplicatedCatalogTest {
   }
 
   @Test
+  void aDeadMasterIsReplacedByAnotherNodeWhoseVoteCounts() {
+    masters.found(3);
+    Node dead = masters.followers().getFirst();
+    dead.kill();
+    dead.enter(Role.STORAGE);
+    await(() -> assertThat(masters.leader().catalog().voters().list()).hasSize(2));
+    masters.assertWorking("by-two");
+
+    Node other = masters.add();
+    other.start();
+    masters.awaitAgreement();
+    masters.running().stream().filter(node -> !node.equals(other)).findFirst().orElseThrow().kill();
+    masters.leader();
+    masters.assertWorking("with-the-other");
+    assertThat(TestMasters.eventually(other::buckets)).contains("by-two", "with-the-other");
+  }
+
+  @Test
   void aLeaderWithAFullDiskHandsOverAndWhenAllAreFullOnlyDeletesAndReadsGoOn() {
     Node full = masters.found(1);
     fill(full);

@@ -89,6 +89,25 @@ final class AdmissionTest {
   }
 
   @Test
+  void aFullMapTakesNoFurtherNode() {
+    registry =
+        TokenRules.add(
+            registry, new TokenInfo("many", Set.of(Role.STORAGE), 1000, HOUR), SECRET, 0);
+    Hello.Join join = new Hello.Join("many", SECRET, Set.of());
+    int valueBytes = SignedMap.ENTRY_BYTES / 2;
+    labels = Map.of("note", "x".repeat(valueBytes));
+    assertThatThrownBy(
+            () -> {
+              for (int node = 1; node <= SignedMap.MAP_BYTES / valueBytes; node++) {
+                from = identity(node);
+                host = "2001:db8::" + node;
+                admit(join);
+              }
+            })
+        .hasMessageContaining("the cluster map is full");
+  }
+
+  @Test
   void onlyTheHolderOfATokenLearnsItsFate() {
     now = HOUR;
     assertRefused(JOIN, "expired at 1970-01-01T01:00:00Z");

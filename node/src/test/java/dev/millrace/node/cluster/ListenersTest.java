@@ -79,4 +79,15 @@ final class ListenersTest {
     assertThatThrownBy(() -> choose(Optional.empty(), OptionalInt.empty()))
         .hasMessageContaining("listen: it is damaged");
   }
+
+  @Test
+  void onlyAnAddressOfTheInternetIsPublic() {
+    assertThat(List.of("127.0.0.1", "10.0.0.1", "192.168.1.9", "169.254.0.1", "::1", "fd00::1"))
+        .noneMatch(ListenersTest::isPublic);
+    assertThat(List.of("203.0.113.9", "2001:db8::1")).allMatch(ListenersTest::isPublic);
+  }
+
+  private static boolean isPublic(String host) {
+    return new Listeners(host, host, new Addresses(host, 7300, 7301, 7302, 9001)).isPublic();
+  }
 }

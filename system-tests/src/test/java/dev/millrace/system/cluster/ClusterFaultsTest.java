@@ -9,6 +9,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.Millrace;
+import dev.millrace.content.DirectFiles;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectInfo;
@@ -85,6 +86,20 @@ final class ClusterFaultsTest {
     machines.network().heal();
     machines.startAll();
     cluster.awaitHealth();
+  }
+
+  /// Only a read by a plan can name the storage nodes.
+  @Test
+  void aCommandOnAnotherMachineReadsFromTheStorageNodesItself() throws Exception {
+    byte[] bytes = new byte[Math.toIntExact(DirectFiles.WORTHWHILE_BYTES) + 1];
+    new SplittableRandom(1).nextBytes(bytes);
+    Path file = Files.write(files.resolveSibling("planned"), bytes);
+    Path copy = files.resolveSibling("planned-copy");
+    cluster.ok("put", file.toString(), "lab/planned");
+
+    assertThat(cluster.ok("get", "lab/planned", "-o", copy.toString(), "--stats"))
+        .contains(" from node ", "hedges: ");
+    assertThat(Files.mismatch(copy, file)).isEqualTo(-1);
   }
 
   @Test
@@ -200,13 +215,16 @@ final class ClusterFaultsTest {
     cluster.awaitState(gone.id(), Liveness.LOST);
 
     assertThat(cluster.ok("put", small, "lab/two")).contains("2 of 3 copies", gone.id().brief());
+    List<Machine> others = machines.others(gone);
+    assertThat(others.getFirst().node().output() + others.getLast().node().output())
+        .contains("event=write-degraded");
     assertThat(cluster.refused("put", "--require-full", small, "lab/none"))
         .contains(gone.id().brief());
     assertThat(cluster.ok("ls", "lab/")).contains("two").doesNotContain("none");
     Cluster.assertStored(cluster.cli(), "lab/files/", files);
     cluster.await("counted", status -> status.redundancy().belowTarget() > 0);
     assertThat(cluster.refused("health")).contains(" 0 lost", gone.id().brief());
-    assertThat(cluster.refused("masters", "remove", machines.others(gone).getFirst().id().brief()))
+    assertThat(cluster.refused("masters", "remove", others.getFirst().id().brief()))
         .contains("majority");
 
     recover();
@@ -225,7 +243,12 @@ final class ClusterFaultsTest {
     assertThat(follower.node().output()).contains("incarnation");
 
     machines.leader().kill();
+    Await.until("a write after the leader's kill", () -> putAt(survivor(), "voted"), _ -> true);
     Cluster.assertStored(cluster.cli(), "lab/files/", files);
+  }
+
+  private Machine survivor() {
+    return machines.all().stream().filter(machine -> machine.node().runs()).findAny().orElseThrow();
   }
 
   @Test

@@ -65,6 +65,9 @@ final class ClusterJobsTest {
   /// A worker with two slots has at most this many attempts under way.
   private static final int PLACES = 6;
 
+  /// The finished tasks that a takeover may repeat.
+  private static final int UNRECORDED = 64;
+
   private Cli cli;
   private Path input;
   private Server local;
@@ -376,8 +379,9 @@ final class ClusterJobsTest {
     List<TaskAttempt> attempts = explainedAttempts(job.job().id());
     int executions = probe.reached(Phase.READING).size() + probe.reached(Phase.REDUCING).size();
     int takeovers = takeovers();
+    int tasks = (int) attempts.stream().map(TaskAttempt::task).distinct().count();
     System.out.println(
-        attempts.stream().map(TaskAttempt::task).distinct().count()
+        tasks
             + " tasks, "
             + attempts.size()
             + " attempts, "
@@ -385,6 +389,7 @@ final class ClusterJobsTest {
             + " executions, "
             + takeovers
             + " takeovers");
+    assertThat(executions).isLessThanOrEqualTo(tasks + UNRECORDED + NODES * PLACES);
     // A primary may end before it has recorded its last orders.
     assertThat(executions).isLessThanOrEqualTo(attempts.size() + takeovers * NODES * PLACES);
   }

@@ -6,6 +6,7 @@ import dev.millrace.base.Limits;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.system.demo.Corpus;
 import dev.millrace.system.process.Cli;
 import java.io.IOException;
@@ -47,6 +48,11 @@ final class FiveNodesTest {
   void keepFilesThroughEverything() throws Exception {
     try (Server local = new Server("five", cli, LOCAL);
         Cluster cluster = Cluster.ofLocal(local, cli)) {
+      for (NodeStatus node : cluster.awaitHealth().nodes()) {
+        assertThat(local.output())
+            .containsPattern(
+                node.member().id().brief() + " +" + node.pid() + " .*storage.* http://.*/local/");
+      }
       cluster.ok("mb", "lab");
       cluster.ok("put", files + "/", "lab/");
       threeNodesDieUnderLoad(local, cluster);

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,6 +41,7 @@ final class GrowingHomeTest {
       Path files = Homes.sampleFiles(work);
       Cluster.ends(first.cli(), 0, "mb", "lab");
       Cluster.ends(first.cli(), 0, "put", files + "/", "lab/");
+      oneMachineLoadsNoClassOfTheNetwork(first.cli());
 
       Cluster cluster = machines.found("storage,gateway,worker");
       assertThat(first.node().output()).contains("lab", "auto");
@@ -57,12 +59,26 @@ final class GrowingHomeTest {
       cluster.awaitState(first.id(), Liveness.LOST);
       assertThat(cluster.ok("remove", id, "--lost")).contains("key rotate");
       Cli second = machines.all().get(1).cli();
-      assertThat(Cluster.ends(second, 0, "key", "rotate")).contains("the API has a new token");
+      assertThat(Cluster.ends(second, 0, "key", "rotate"))
+          .contains("waiting until", "the API has a new token");
       Cluster.assertStored(second, "lab/", files);
       assertThat(cluster.refused("ls")).contains("token");
 
       theLastMachineGoesOnAlone(machines.all().get(1), machines.all().get(2));
     }
+  }
+
+  /// The start-up cache is off, because it would load its classes whether they are used or not.
+  private void oneMachineLoadsNoClassOfTheNetwork(Cli cli) throws Exception {
+    Path loaded = work.resolve("classes.log");
+    String options = "-XX:AOTMode=off -Xlog:class+load:file=" + loaded;
+    assertThat(
+            cli.run(Map.of("MILLRACE_JAVA_OPTS", options), "run", "count", "mr://lab/small")
+                .status())
+        .isZero();
+    assertThat(Files.readAllLines(loaded))
+        .anyMatch(line -> line.contains(" org.apache.ratis.server."))
+        .noneMatch(line -> line.contains(".io.grpc.") || line.contains(" zmq."));
   }
 
   private static void copiesFollowAndHealthAsksForMasters(ThreeMachines machines, Cluster cluster)
@@ -74,7 +90,8 @@ final class GrowingHomeTest {
                 && status.redundancy().repairing().volumes() == 0
                 && !status.redundancy().counting()
                 && status.redundancy().atRisk() > 0);
-    assertThat(cluster.refused("health")).contains("millrace masters add");
+    assertThat(cluster.refused("health"))
+        .contains("millrace masters add", "keep a copy of the folders 'keys' and 'cluster'");
     List<Machine> all = machines.all();
     assertThat(cluster.refused("masters", "remove", all.getFirst().id().brief()))
         .containsAnyOf("last", "only");
