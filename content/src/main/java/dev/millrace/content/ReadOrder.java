@@ -38,6 +38,7 @@ final class ReadOrder {
   private static final int SAMPLES = 64;
   private static final double PERCENTILE = 0.95;
 
+  /// What is known of one node. Guarded by the [ReadOrder].
   private static final class Seen {
     private final long[] timesNanos = new long[SAMPLES];
     private long answers;

@@ -1,5 +1,6 @@
 package dev.millrace.volumes;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
@@ -25,10 +26,19 @@ final class ChannelFile implements SegmentFile {
   private final Object lock = new Object();
   private final ReentrantLock writing = new ReentrantLock();
   private final DirectWrites direct;
+
+  @GuardedBy("lock")
   private FileChannel channel;
+
+  @GuardedBy("lock")
   private @Nullable FileChannel syncChannel;
+
+  @GuardedBy("lock")
   private boolean writable;
+
+  @GuardedBy("lock")
   private boolean closed;
+
   private volatile boolean punchable = true;
 
   @FunctionalInterface

@@ -1,5 +1,6 @@
 package dev.millrace.instructions.sort;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -27,7 +28,7 @@ final class SortMemory {
   /// task.
   private static final long CHECK_MILLIS = 10;
 
-  /// The request of a waiting task. Compared by identity.
+  /// The request of a waiting task. Compared by identity. The memory's lock guards it.
   private static final class Request {
     private final int sizeBytes;
     private boolean granted;
@@ -48,10 +49,16 @@ final class SortMemory {
   private final Condition granted = lock.newCondition();
 
   /// The requests of waiting tasks, in the order in which they came.
+  @GuardedBy("lock")
   private final Deque<Request> requests = new ArrayDeque<>();
 
+  @GuardedBy("lock")
   private final Deque<SoftReference<byte[]>> idle = new ArrayDeque<>();
+
+  @GuardedBy("lock")
   private long takenBytes;
+
+  @GuardedBy("lock")
   private long mostTakenBytes;
 
   /// @param totalBytes the memory of all tasks together
@@ -132,6 +139,7 @@ final class SortMemory {
   }
 
   /// Grants requests in their order, as long as there is enough memory.
+  @GuardedBy("lock")
   private void grant() {
     boolean changed = false;
     while (!requests.isEmpty() && takenBytes + requests.getFirst().sizeBytes <= totalBytes) {

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
 /// A worker of another process, from its first offer until it is lost. It turns calls into
 /// directives, and knows from the host's events which attempts the worker has. Thread-safe.
 final class RemoteWorker implements Worker {
+  /// An attempt that the worker has. Guarded by the [RemoteWorker].
   private static final class UnderWay {
     private final HeldAttempt held;
     private TaskStatus status;
