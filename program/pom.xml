@@ -15,10 +15,5 @@
       <groupId>dev.millrace</groupId>
       <artifactId>millrace-model</artifactId>
     </dependency>
-    <dependency>
-      <groupId>dev.millrace</groupId>
-      <artifactId>millrace-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 </project>
