@@ -5,7 +5,8 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import java.util.concurrent.TimeUnit;
 
-/// What every call to a [ChunkService] carries: by when, and for which epoch.
+/// What every call to a [ChunkService] carries: by when, and for which epoch. A call to another
+/// node also carries a token. The remote service adds it, so callers never hold one.
 ///
 /// @param deadlineNanos when the caller gives up, by [Clock#nanoTime] of this machine
 /// @param epoch of the chunk's volume, as the caller knows it
