@@ -209,8 +209,8 @@ record TakenOver(List<TaskResult> results, List<Piece> rest, long inputBytes) {
   private static boolean alone(InputLayout layout, int from, int to) {
     boolean afterEmpty = from > 0 && layout.sizeBytes(from - 1) == 0;
     boolean endsEmpty = layout.sizeBytes(to - 1) == 0;
-    boolean onlyEmptyBehind = to < layout.inputs() && layout.start(to) == layout.totalBytes();
-    return !afterEmpty && !(endsEmpty && to < layout.inputs()) && !onlyEmptyBehind;
+    boolean onlyEmptyAfter = to < layout.inputs() && layout.start(to) == layout.totalBytes();
+    return !afterEmpty && !(endsEmpty && to < layout.inputs()) && !onlyEmptyAfter;
   }
 
   private static InputLayout part(InputLayout layout, int from, int to) {

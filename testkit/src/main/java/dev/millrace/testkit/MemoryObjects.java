@@ -220,7 +220,7 @@ final class MemoryObjects {
       String rolled = commonPrefix(key.value(), request);
       if (!rolled.isEmpty()) {
         boolean shown = request.allVersions() || versions.getFirst() instanceof StoredVersion;
-        if (!shown || prefixes.contains(rolled) || !behind(request, rolled)) {
+        if (!shown || prefixes.contains(rolled) || !isAfterStart(request, rolled)) {
           continue;
         }
         if (entries.size() + prefixes.size() == request.limit()) {
@@ -271,7 +271,7 @@ final class MemoryObjects {
     return shown;
   }
 
-  private static boolean behind(ListRequest request, String commonPrefix) {
+  private static boolean isAfterStart(ListRequest request, String commonPrefix) {
     return request.after().isEmpty()
         || new ObjectKey(commonPrefix).compareTo(new ObjectKey(request.after().get().key())) > 0;
   }

@@ -4,7 +4,7 @@ package dev.millrace.cli.local;
 /// points.
 public final class KeyOrder {
   private static final int SURROGATE_SHIFT = 0x2000;
-  private static final int BEHIND_SURROGATES_SHIFT = 0x800;
+  private static final int AFTER_SURROGATES_SHIFT = 0x800;
 
   private KeyOrder() {}
 
@@ -27,6 +27,6 @@ public final class KeyOrder {
     if (c < Character.MIN_SURROGATE) {
       return c;
     }
-    return c <= Character.MAX_SURROGATE ? c + SURROGATE_SHIFT : c - BEHIND_SURROGATES_SHIFT;
+    return c <= Character.MAX_SURROGATE ? c + SURROGATE_SHIFT : c - AFTER_SURROGATES_SHIFT;
   }
 }

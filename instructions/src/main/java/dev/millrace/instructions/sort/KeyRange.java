@@ -40,7 +40,7 @@ record KeyRange(
       }
     }
     if (skipFirstBlanks) {
-      at = behindBlanks(bytes, at, end);
+      at = afterBlanks(bytes, at, end);
     }
     return at + Math.min(firstByte, end - at);
   }
@@ -61,7 +61,7 @@ record KeyRange(
       return fieldEnd(bytes, at, end);
     }
     if (skipLastBlanks) {
-      at = behindBlanks(bytes, at, end);
+      at = afterBlanks(bytes, at, end);
     }
     return at + Math.min(lastBytes, end - at);
   }
@@ -74,14 +74,14 @@ record KeyRange(
       }
       return at;
     }
-    at = behindBlanks(bytes, from, end);
+    at = afterBlanks(bytes, from, end);
     while (at < end && !isBlank(bytes[at])) {
       at++;
     }
     return at;
   }
 
-  private static int behindBlanks(byte[] bytes, int from, int end) {
+  private static int afterBlanks(byte[] bytes, int from, int end) {
     int at = from;
     while (at < end && isBlank(bytes[at])) {
       at++;

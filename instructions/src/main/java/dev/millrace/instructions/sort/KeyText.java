@@ -89,11 +89,11 @@ final class KeyText {
     return (int) number;
   }
 
-  private void letters(boolean behindComma) {
+  private void letters(boolean afterComma) {
     for (; at < text.length(); at++) {
       char letter = text.charAt(at);
       if (letter == 'b') {
-        options = behindComma ? options.withLastBlanks() : options.withFirstBlanks();
+        options = afterComma ? options.withLastBlanks() : options.withFirstBlanks();
       } else if (KeyOptions.LETTERS.indexOf(letter) >= 0) {
         options = options.with(letter);
       } else {

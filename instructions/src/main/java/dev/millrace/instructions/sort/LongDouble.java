@@ -158,7 +158,7 @@ final class LongDouble {
       return any;
     }
 
-    private void digits(boolean behindPoint) {
+    private void digits(boolean afterPoint) {
       for (; at < to && Character.digit(bytes[at], base) >= 0; at++) {
         any = true;
         boolean kept = digits.length() < MOST_DIGITS;
@@ -166,8 +166,8 @@ final class LongDouble {
           digits.append((char) bytes[at]);
         }
         rest |= !kept && bytes[at] != '0';
-        scale += behindPoint && kept ? 1 : 0;
-        scale -= !behindPoint && !kept ? 1 : 0;
+        scale += afterPoint && kept ? 1 : 0;
+        scale -= !afterPoint && !kept ? 1 : 0;
       }
     }
 

@@ -86,11 +86,11 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
       at++;
     }
     int first = at;
-    at = behindDigits(bytes, at, to);
+    at = afterDigits(bytes, at, to);
     int whole = at - first;
     int last = at;
     if (at < to && bytes[at] == '.') {
-      last = behindDigits(bytes, at + 1, to);
+      last = afterDigits(bytes, at + 1, to);
       while (last > at + 1 && bytes[last - 1] == '0') {
         last--;
       }
@@ -105,7 +105,7 @@ record NumberKey(LineEnds ends, KeyRange range) implements SortKey {
     return new Digits(minus && last > first, first, whole, last - first);
   }
 
-  private static int behindDigits(byte[] bytes, int from, int to) {
+  private static int afterDigits(byte[] bytes, int from, int to) {
     int at = from;
     while (at < to && bytes[at] >= '0' && bytes[at] <= '9') {
       at++;

@@ -21,7 +21,7 @@ final class TextWords {
 
   private static final long LOWS = ~LineEnds.TOPS;
   private static final long FROM_A = LineEnds.ONES * (128 - 'a');
-  private static final long BEHIND_Z = LineEnds.ONES * (128 - 'z' - 1);
+  private static final long AFTER_Z = LineEnds.ONES * (128 - 'z' - 1);
   private static final int TOP_TO_CASE =
       2; // the shift from the top bit of a byte to the bit that differs between upper and lower
 
@@ -62,7 +62,7 @@ final class TextWords {
   /// Converts eight bytes at once. For b < 128, the top bit of `b + (128 - n)` is set when b >= n.
   private static long upperCase(long eight) {
     long low = eight & LOWS;
-    long letters = (low + FROM_A) & ~(low + BEHIND_Z) & ~eight & LineEnds.TOPS;
+    long letters = (low + FROM_A) & ~(low + AFTER_Z) & ~eight & LineEnds.TOPS;
     return eight - (letters >>> TOP_TO_CASE);
   }
 }

@@ -55,7 +55,7 @@ record Header(byte[] bytes, boolean isAll) {
   }
 
   /// The position in the segment after the header.
-  long behind(Segment segment) {
+  long endIn(Segment segment) {
     return Math.max(0, bytes.length - segment.offset());
   }
 
@@ -67,6 +67,6 @@ record Header(byte[] bytes, boolean isAll) {
   /// Whether the piece has to be run: it holds more than a part of the header, or the header is all
   /// that there is.
   boolean leaves(Segment segment) {
-    return behind(segment) < segment.lengthBytes() || (isAll && segment.offset() == 0);
+    return endIn(segment) < segment.lengthBytes() || (isAll && segment.offset() == 0);
   }
 }

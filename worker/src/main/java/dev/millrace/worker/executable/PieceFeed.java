@@ -36,7 +36,7 @@ final class PieceFeed implements ProgramRun.Feed {
       }
       stdin.write(header.bytes());
       // An input may be its header alone, whose last line has no line feed.
-      last = copy(segment, header.behind(segment), header.lastByte(), stdin);
+      last = copy(segment, header.endIn(segment), header.lastByte(), stdin);
       if (segment.input() < closedInputs && last != '\n') {
         stdin.write('\n');
       }
