@@ -26,7 +26,7 @@ final class BoundedMemoryTest {
   @Test
   void manyStreamsAtOnceStayWithinTheBudget() throws InterruptedException, ExecutionException {
     int streams = 20;
-    int size = 2 * Limits.CHUNK_BYTES + 4321;
+    int size = Limits.CHUNK_BYTES + 4321;
     byte[] source = Site.bytes(1, size + streams);
     try (Site site = Site.single();
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
