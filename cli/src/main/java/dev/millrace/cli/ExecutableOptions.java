@@ -98,7 +98,7 @@ final class ExecutableOptions {
             + " everything under it. The command reads a piece from standard input. Its"
             + " standard output, in the order of the pieces, is the answer");
     syntax
-        .example("millrace run --exec 'grep -c error' mr://lab/logs/ -o counts.txt")
+        .example("millrace run --exec 'sed -n /error/p' mr://lab/logs/ -o errors.txt")
         .example("millrace run --exec 'sort | uniq -c' --split whole table.txt");
     return PageText.of(syntax.page(), Syntax.common());
   }
