@@ -87,6 +87,11 @@ public enum ErrorCode {
     return kind;
   }
 
+  /// Whether other processes could not serve a call for now, as opposed to its caller giving up.
+  public boolean isOutage() {
+    return kind == Kind.RETRYABLE && this != INTERRUPTED;
+  }
+
   /// The code with this number, or [#BUG] for a number of a newer version.
   public static ErrorCode ofNumber(int number) {
     for (ErrorCode code : values()) {

@@ -57,7 +57,7 @@ final class RunCommand implements Command {
                 + " 'millrace run PROGRAM --help' explains one")
         .example("millrace run compress big.log -o big.log.zst")
         .example("millrace run count mr://lab/logs/")
-        .example("millrace run --exec 'grep -c error' mr://lab/logs/ -o counts.txt")
+        .example("millrace run --exec 'sed -n /error/p' mr://lab/logs/ -o errors.txt")
         .verbatimAfterFirstWordUnless(ExecutableOptions.EXEC);
   }
 
@@ -343,8 +343,15 @@ final class RunCommand implements Command {
       try (JobWatch _ = new JobWatch(jobs, id, progress)) {
         target.receive(jobs, id, session);
       } catch (RuntimeException e) {
-        // No one waits for the answer any more. This has no effect on a job that has ended.
-        jobs.cancel(id);
+        if (session.millrace().remote()
+            && e instanceof MillraceException failure
+            && failure.code().isOutage()) {
+          // The job outlasts what has stopped this command.
+          session.remark("job " + id + ": it was not cancelled: see 'millrace job " + id + "'");
+        } else {
+          // No one waits for the answer any more. This has no effect on a job that has ended.
+          JobWatch.cancel(jobs, id, session);
+        }
         throw e;
       }
     }

@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
 import dev.millrace.cli.show.Progress;
 import dev.millrace.cli.show.WorkShapes;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
 import dev.millrace.model.JobState;
@@ -214,5 +217,19 @@ final class JobViewTest {
 
     assertThat(states).containsExactly(afterFirst, JobState.CANCELLED);
     assertThat(err.contains("Press Ctrl-C again")).isEqualTo(afterFirst == JobState.RUNNING);
+  }
+
+  @Test
+  void aCommandThatLosesItsClusterLeavesTheJobRunningAndNamesIt() {
+    shell.millrace.jobs.whileWaiting =
+        () -> {
+          throw new MillraceException(ErrorCode.UNAVAILABLE, "cluster: no leader: try again");
+        };
+
+    String err = shell.run("run", "wait", "f").err();
+
+    JobInfo job = shell.millrace.jobs.list().getFirst().job();
+    assertThat(job.state()).isEqualTo(JobState.RUNNING);
+    assertThat(err).contains("no leader", "not cancelled: see 'millrace job " + job.id());
   }
 }

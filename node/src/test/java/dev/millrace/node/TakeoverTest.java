@@ -2,6 +2,7 @@ package dev.millrace.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.balancer.Balancer;
 import dev.millrace.balancer.JobContent;
@@ -45,6 +46,7 @@ import dev.millrace.testkit.MemoryTerm;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.peer.BalancerCalls;
+import dev.millrace.wire.peer.Procedure;
 import dev.millrace.worker.LocalWorker;
 import dev.millrace.worker.MemoryContentStore;
 import dev.millrace.worker.data.CatalogTaskData;
@@ -60,6 +62,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -158,6 +161,41 @@ final class TakeoverTest {
     assertThat(desk.status().refusedCommands()).isPositive();
     assertThat(catalog.executed())
         .noneMatch(command -> ofFirstEpoch(command) instanceof CatalogCommand.PublishJob);
+  }
+
+  @Test
+  void onlyThoseWhoWaitForAJobGoOnWhileNoMasterLeads() {
+    balancer(2);
+    JobProgress submitted = jobs.submit(grep());
+    JobId id = submitted.job().id();
+
+    assertThatThrownBy(() -> duringElections().progress(id)).hasMessageContaining("no leader");
+    assertThat(duringElections().await(id, 0, Duration.ZERO).job().id()).isEqualTo(id);
+    jobs = duringElections();
+    assertThat(output(id)).isEqualTo("needle\n");
+  }
+
+  /// The jobs at a new gateway whose first searches for the leading master fail.
+  private Jobs duringElections() {
+    AtomicInteger searches = new AtomicInteger();
+    Peers peers =
+        new Peers() {
+          @Override
+          public <Q, A> A call(NodeId node, Procedure<Q, A> procedure, Q request, Duration within) {
+            return leader.peers().call(node, procedure, request, within);
+          }
+
+          @Override
+          public <Q, A> A callLeader(Procedure<Q, A> procedure, Q request, Duration within) {
+            if (searches.incrementAndGet() <= 3) {
+              throw new MillraceException(ErrorCode.UNAVAILABLE, "cluster: no leader: try again");
+            }
+            return leader.peers().callLeader(procedure, request, within);
+          }
+        };
+    return closing
+        .add(new PrimaryLink(leader.view(), peers, leader.links()::context, clock))
+        .jobs(store, ids);
   }
 
   @Test

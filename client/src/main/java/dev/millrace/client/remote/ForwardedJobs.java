@@ -7,18 +7,23 @@ import dev.millrace.http.client.Call;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.function.BiConsumer;
 
 /// `Jobs` as a gateway passes them on to the primary balancer. Only `retryFailed` is not repeated
 /// when its answer is lost.
 final class ForwardedJobs extends RemoteJobs {
   private final Dispatch primary;
+  private final RemoteJobs waiting;
   private final IdSource ids;
   private final BiConsumer<JobId, OutputStream> answers;
 
-  ForwardedJobs(Dispatch primary, IdSource ids, BiConsumer<JobId, OutputStream> answers) {
+  /// @param patiently the same primary, for callers who wait for a job
+  ForwardedJobs(
+      Dispatch primary, Dispatch patiently, IdSource ids, BiConsumer<JobId, OutputStream> answers) {
     super(primary);
     this.primary = primary;
+    this.waiting = new RemoteJobs(patiently);
     this.ids = ids;
     this.answers = answers;
   }
@@ -31,6 +36,11 @@ final class ForwardedJobs extends RemoteJobs {
   @Override
   public JobProgress again(JobId id) {
     return idempotent(Call.of("PUT", job(id).segment("again").with("as", newId().toString())));
+  }
+
+  @Override
+  public JobProgress await(JobId id, long revision, Duration atMost) {
+    return waiting.await(id, revision, atMost);
   }
 
   @Override

@@ -46,9 +46,11 @@ public final class MemberApis implements AutoCloseable {
 
   /// The jobs at the balancer that is the primary at the time of each call.
   ///
+  /// @param patiently the search for [Jobs#await]
   /// @param answers does [Jobs#output], which the primary can't
-  public Jobs primary(Search search, IdSource ids, BiConsumer<JobId, OutputStream> answers) {
-    return new ForwardedJobs(new AtLeader(search), ids, answers);
+  public Jobs primary(
+      Search search, Search patiently, IdSource ids, BiConsumer<JobId, OutputStream> answers) {
+    return new ForwardedJobs(new AtLeader(search), new AtLeader(patiently), ids, answers);
   }
 
   /// Lets the calls to a member fail now, so that they can go to another one.

@@ -34,6 +34,10 @@ public final class PrimaryLink implements AutoCloseable {
   /// How long a call is repeated after its first failure, while the masters answer.
   private static final Duration TAKEOVER = Duration.ofSeconds(30);
 
+  /// How long a caller who waits for a job goes on asking, also while no master leads. Other calls
+  /// fail after one [#LOOK_UP] then.
+  private static final Duration OUTAGE = Duration.ofSeconds(60);
+
   /// For one question about an answer, which waits at the primary for a second at most.
   private static final Duration ANSWER = Duration.ofSeconds(5);
 
@@ -58,12 +62,15 @@ public final class PrimaryLink implements AutoCloseable {
 
   public Jobs jobs(ContentStore content, IdSource ids) {
     return members.primary(
-        this::atPrimary, ids, new AnswerStream(this::answer, content::open)::write);
+        this::atPrimary,
+        this::patiently,
+        ids,
+        new AnswerStream(this::answer, content::open)::write);
   }
 
   private AnswerNews answer(JobId job, int task) {
     var position = new BalancerCalls.AnswerPosition(job, task);
-    return atPrimary(primary -> peers.call(primary.id(), BalancerCalls.ANSWER, position, ANSWER));
+    return patiently(primary -> peers.call(primary.id(), BalancerCalls.ANSWER, position, ANSWER));
   }
 
   /// The connections to a stopped process stay open, so its callers would go on waiting.
@@ -75,6 +82,20 @@ public final class PrimaryLink implements AutoCloseable {
     return member.liveness() == Liveness.SUSPECT || member.liveness() == Liveness.LOST;
   }
 
+  private <T> T patiently(Function<Member, T> call) {
+    long endNanos = clock.nanoTime() + OUTAGE.toNanos();
+    while (true) {
+      try {
+        return atPrimary(call);
+      } catch (MillraceException e) {
+        if (!e.code().isOutage() || clock.nanoTime() - endNanos >= 0) {
+          throw e;
+        }
+        Waits.pause("job", PAUSE);
+      }
+    }
+  }
+
   private <T> T atPrimary(Function<Member, T> call) {
     long endNanos = 0;
     for (boolean first = true; ; first = false) {
@@ -82,7 +103,7 @@ public final class PrimaryLink implements AutoCloseable {
       try {
         return call.apply(primary.orElseThrow(PrimaryLink::none));
       } catch (MillraceException e) {
-        if (e.code().kind() != ErrorCode.Kind.RETRYABLE || e.code() == ErrorCode.INTERRUPTED) {
+        if (!e.code().isOutage()) {
           throw e;
         }
         known = Optional.empty();
