@@ -23,12 +23,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -188,13 +191,25 @@ final class DataPortTest {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port().port()),
                 20_000);
       }
+      // Jetty opens connections in any order, so those that still wait could displace the call's.
+      awaitClosedExcept(1024, silent);
       assertThat(storage.peers().call(server.id(), ECHO, WORD, LONG)).isEqualTo(WORD);
-      assertThat(silent.getFirst().getInputStream().read())
-          .as("the oldest is closed")
-          .isEqualTo(-1);
     } finally {
       for (Socket socket : silent) {
         socket.close();
+      }
+    }
+  }
+
+  private static void awaitClosedExcept(int most, List<Socket> sockets) throws IOException {
+    Queue<Socket> open = new ArrayDeque<>(sockets);
+    while (open.size() > most) {
+      Socket next = open.remove();
+      next.setSoTimeout(1);
+      try {
+        assertThat(next.getInputStream().read()).isEqualTo(-1);
+      } catch (SocketTimeoutException _) {
+        open.add(next);
       }
     }
   }
