@@ -54,6 +54,22 @@ final class PluginEndsTest extends AbstractPluginTest {
   }
 
   @Test
+  void aTaskThatNeverEndsAfterAFailedReadFailsForThatReason() {
+    plugin.split = Split.WholeFile::new;
+    plugin.run =
+        (piece, _) -> {
+          try {
+            piece.segments().getFirst().open().read();
+          } catch (MillraceException _) {
+            waitForever();
+          }
+          return FakePlugin.NOTHING;
+        };
+    house.store.failNextRead(ErrorCode.CORRUPT_DATA);
+    assertThat(failure()).startsWith("content: told to fail");
+  }
+
+  @Test
   void whatATaskThatWasLeftBehindMayStillUseIsNotGivenToTheNext() throws Exception {
     Queue<Object> kept = new ConcurrentLinkedQueue<>();
     CountDownLatch begun = new CountDownLatch(JobHouse.SLOTS);

@@ -2,51 +2,21 @@ package dev.millrace.balancer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.program.Companion;
 import dev.millrace.program.PieceInput;
 import dev.millrace.program.Segment;
 import dev.millrace.worker.FakeContext;
-import dev.millrace.worker.slice.ThreadCpu;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// A plug-in's task takes turns with others: its time is counted, and it stands still.
+/// A plug-in's piece runs on the thread of its task, and so takes turns with other tasks.
 @Timeout(60)
 final class PluginTurnsTest {
-  private static final long SOME_NANOS = 20_000_000L;
-
-  /// One tick of a slow kernel: by so much its account of a thread may lag.
-  private static final long TICK_NANOS = 10_000_000L;
-
   private final FakePlugin plugin = new FakePlugin();
-
-  /// Plays the worker: hands what works for the task to `onLook` whenever the task is looked at.
-  private static final class Slot extends FakeContext {
-    private final Consumer<Companion> onLook;
-    private final AtomicReference<Companion> companion = new AtomicReference<>();
-
-    Slot(Consumer<Companion> onLook) {
-      this.onLook = onLook;
-    }
-
-    @Override
-    public void check() {
-      onLook.accept(companion.get());
-    }
-
-    @Override
-    public void accompanied(Companion other, Work work) throws IOException {
-      companion.set(other);
-      work.run();
-    }
-  }
 
   private static final class Nothing implements PieceInput {
     @Override
@@ -70,69 +40,59 @@ final class PluginTurnsTest {
     }
   }
 
-  private void runIn(Slot slot) throws IOException {
-    plugin.guarded().parse(List.of()).run(new Nothing(), OutputStream.nullOutputStream(), slot);
-  }
-
-  private static void use(long nanos) {
-    ThreadCpu own = ThreadCpu.ofThisThread();
-    long until = own.nanos().orElseThrow() + nanos;
-    while (own.nanos().orElseThrow() < until) {
-      Thread.onSpinWait();
-    }
-  }
-
-  @Test
-  void itsTimeIsItsTasksWhileItRunsAndAfterItsEnd() throws IOException {
-    AtomicBoolean seen = new AtomicBoolean();
-    Slot slot =
-        new Slot(companion -> {
-          if (companion.cpuNanos() >= SOME_NANOS) {
-            seen.set(true);
+  /// Runs a piece on this thread, in a task that calls `onCheck` when it could give way.
+  private void run(Runnable onCheck) throws IOException {
+    FakeContext task =
+        new FakeContext() {
+          @Override
+          public void check() {
+            onCheck.run();
           }
-        });
-    plugin.run =
-        (piece, _) -> {
-          use(SOME_NANOS);
-          while (!seen.get()) {
-            piece.check();
-          }
-          use(SOME_NANOS);
-          return FakePlugin.NOTHING;
         };
-    runIn(slot);
-    assertThat(slot.companion.get().cpuNanos()).isGreaterThanOrEqualTo(2 * SOME_NANOS - TICK_NANOS);
+    plugin.guarded().parse(List.of()).run(new Nothing(), OutputStream.nullOutputStream(), task);
   }
 
   @Test
-  void itStandsWhereItChecksUntilItsTaskHasASlotAgain() throws IOException {
+  void itsChecksLetTheTaskGiveWayAgainAndAgain() throws IOException {
+    List<Thread> checked = new ArrayList<>();
     AtomicReference<Thread> code = new AtomicReference<>();
-    AtomicLong steps = new AtomicLong();
-    AtomicLong stood = new AtomicLong(-1);
-    AtomicBoolean wentOn = new AtomicBoolean();
-    Slot slot =
-        new Slot(companion -> {
-          if (stood.get() < 0) {
-            companion.suspend();
-            while (code.get() == null || code.get().getState() != Thread.State.WAITING) {
-              Thread.onSpinWait();
-            }
-            stood.set(steps.get());
-            companion.resume();
-          } else if (steps.get() > stood.get()) {
-            wentOn.set(true);
-          }
-        });
     plugin.run =
         (piece, _) -> {
           code.set(Thread.currentThread());
-          while (!wentOn.get()) {
+          while (checked.size() < 3) {
             piece.check();
-            steps.incrementAndGet();
           }
           return FakePlugin.NOTHING;
         };
-    runIn(slot);
-    assertThat(steps.get()).isGreaterThan(stood.get());
+    run(() -> checked.add(Thread.currentThread()));
+    assertThat(code).hasValue(Thread.currentThread());
+    assertThat(checked).containsOnly(Thread.currentThread());
+  }
+
+  @Test
+  void millraceSeesNeitherItsInterruptNorItsClassLoader() throws IOException {
+    Thread own = Thread.currentThread();
+    ClassLoader before = own.getContextClassLoader();
+    ClassLoader foreign = ClassLoader.getPlatformClassLoader();
+    List<Boolean> seen = new ArrayList<>();
+    Runnable look =
+        () -> {
+          seen.add(own.isInterrupted());
+          seen.add(foreign.equals(own.getContextClassLoader()));
+        };
+    plugin.run =
+        (piece, _) -> {
+          own.setContextClassLoader(foreign);
+          own.interrupt();
+          piece.check();
+          look.run();
+          return FakePlugin.NOTHING;
+        };
+    run(look);
+    assertThat(seen)
+        .as("in Millrace, then in the plug-in")
+        .containsExactly(false, false, true, true);
+    assertThat(own.isInterrupted()).isFalse();
+    assertThat(own.getContextClassLoader()).isSameAs(before);
   }
 }

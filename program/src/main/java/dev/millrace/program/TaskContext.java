@@ -1,7 +1,9 @@
 package dev.millrace.program;
 
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.JobId;
 import java.io.IOException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// The services that a worker offers to a running task. Only the task's thread may use them, unless
@@ -9,8 +11,8 @@ import java.util.function.Supplier;
 public interface TaskContext {
   /// Throws when the task was cancelled, and waits while other tasks use its slot. Reading input
   /// and writing output call this method. Work that does neither for longer than 100 ms must call
-  /// it itself. In threads other than the task's, it only throws and never waits. (Threads are not
-  /// interrupted, because an interrupt during file I/O would close the file for all threads.)
+  /// it itself. In threads other than the task's, it only throws and never waits. (Tasks are not
+  /// interrupted.)
   ///
   /// @throws dev.millrace.base.MillraceException CANCELLED
   void check();
@@ -67,6 +69,16 @@ public interface TaskContext {
   default void accompanied(Companion companion, Work work) throws IOException {
     work.run();
   }
+
+  /// Tells `listener` the reason when the task is cancelled, or at once when it already is. The
+  /// listener runs on any thread, perhaps twice, and must not wait. It replaces an earlier one.
+  default void whenCancelled(Consumer<MillraceException> listener) {}
+
+  /// Fails the task without its thread, which runs code that does not return. Another thread calls
+  /// this, at most once. The caller guarantees that the task's thread stays in that code until this
+  /// method has returned, and then ends the task with an exception. It must not use the input or
+  /// the output again.
+  default void giveUp(MillraceException why) {}
 
   /// A part of a task's work.
   interface Work {

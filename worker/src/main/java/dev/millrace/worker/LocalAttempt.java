@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,8 +31,7 @@ import org.slf4j.LoggerFactory;
 /// it is the turn of another attempt. After computing, it waits for disks without a slot.
 ///
 /// It is cancelled by a flag that reading, writing and [TaskContext#check] look at. The thread is
-/// not interrupted: an interrupt in the middle of file I/O closes the channel for all its users
-/// (`ClosedByInterruptException`), and volumes are shared.
+/// not interrupted. When it does not return from a plug-in, the attempt ends without it.
 final class LocalAttempt implements Runnable {
   /// The largest state of a result. It is stored in a row of the catalog.
   static final long STATE_BYTES = TaskResult.STATE_BYTES;
@@ -48,6 +48,7 @@ final class LocalAttempt implements Runnable {
       Clock clock,
       SliceGate gate,
       ToolShed tools,
+      TaskThreads threads,
       Semaphore ending) {}
 
   private final TaskOrder order;
@@ -58,6 +59,8 @@ final class LocalAttempt implements Runnable {
   private final Parts parts;
   private final Pipeline pipeline;
   private volatile boolean cancelled;
+  private volatile Consumer<MillraceException> cancelListener = _ -> {};
+  private volatile boolean givenUp;
   private volatile long bytesRead;
 
   /// @param reports hears of the attempt, with its order
@@ -75,6 +78,7 @@ final class LocalAttempt implements Runnable {
   void cancel() {
     cancelled = true;
     pipeline.abandon();
+    cancelListener.accept(cancellation());
   }
 
   boolean cancelled() {
@@ -105,9 +109,13 @@ final class LocalAttempt implements Runnable {
   void check() {
     pipeline.yieldIfDue();
     if (cancelled) {
-      throw new MillraceException(
-          ErrorCode.CANCELLED, "task " + order.task() + ": it was cancelled: submit the job again");
+      throw cancellation();
     }
+  }
+
+  private MillraceException cancellation() {
+    return new MillraceException(
+        ErrorCode.CANCELLED, "task " + order.task() + ": it was cancelled: submit the job again");
   }
 
   /// What a task has computed. Its output may still be on its way to the disks.
@@ -163,11 +171,19 @@ final class LocalAttempt implements Runnable {
       // A plug-in's failure must not end the worker.
       why = failure(ErrorCode.BUG, e);
     }
+    if (givenUp) {
+      parts.threads().regain();
+    } else {
+      fail(why);
+    }
+    return Optional.empty();
+  }
+
+  private void fail(MillraceException why) {
     job.forgetStage();
     keepLog();
     String message = String.valueOf(why.getMessage());
     report(new TaskReport.Failed(order.attempt(), why.code(), message, log.text()));
-    return Optional.empty();
   }
 
   /// A log that can't be stored is lost, and the job goes on.
@@ -222,7 +238,7 @@ final class LocalAttempt implements Runnable {
       long elapsed = nanoTime() - pipeline.waitedNanos() - begin;
       return new Computed(output, context.counters, state, elapsed / 1_000_000);
     } finally {
-      if (!computed) {
+      if (!computed && !givenUp) {
         output.close();
       }
     }
@@ -327,6 +343,27 @@ final class LocalAttempt implements Runnable {
     @Override
     public byte[] buffer() {
       return tools.buffer();
+    }
+
+    @Override
+    public void whenCancelled(Consumer<MillraceException> listener) {
+      cancelListener = listener;
+      if (cancelled) {
+        listener.accept(cancellation());
+      }
+    }
+
+    /// The tools stay with the thread, because the plug-in may still use what it keeps there.
+    @Override
+    public void giveUp(MillraceException why) {
+      givenUp = true;
+      try {
+        pipeline.evict();
+        output.close();
+      } finally {
+        fail(why);
+        parts.threads().lose();
+      }
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.millrace.worker;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.Recent;
-import dev.millrace.base.Waits;
 import dev.millrace.model.Content;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobId;
@@ -25,11 +24,8 @@ import dev.millrace.worker.slice.CpuTime;
 import dev.millrace.worker.slice.SliceGate;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -46,8 +42,6 @@ public final class LocalWorker implements Worker {
   /// output.
   static final int ENDING_PER_SLOT = 1;
 
-  private static final long IDLE_THREAD_SECONDS = 30;
-
   private final int slots;
   private final LocalPrograms programs;
   private final ToolShed tools;
@@ -56,7 +50,7 @@ public final class LocalWorker implements Worker {
   private final Recent<JobId, JobHere> jobs;
 
   private final LocalAttempt.Parts parts;
-  private final ThreadPoolExecutor threads;
+  private final TaskThreads threads;
   private final Attempts attempts = new Attempts();
   private volatile Consumer<TaskReport> balancer = _ -> {};
   private volatile Supplier<Equipment> equipment = () -> Equipment.UNKNOWN;
@@ -69,7 +63,9 @@ public final class LocalWorker implements Worker {
     this.slots = slots;
     this.programs = programs;
     this.tools = new ToolShed(slots);
-
+    int most = slots * (PLACES_PER_SLOT + ENDING_PER_SLOT);
+    this.jobs = new Recent<>(most);
+    this.threads = new TaskThreads(most);
     this.parts =
         new LocalAttempt.Parts(
             data,
@@ -77,18 +73,8 @@ public final class LocalWorker implements Worker {
             clock,
             new SliceGate(slots, clock, CpuTime.ofSystem()),
             tools,
+            threads,
             new Semaphore(slots * ENDING_PER_SLOT));
-    int most = slots * (PLACES_PER_SLOT + ENDING_PER_SLOT);
-    this.jobs = new Recent<>(most);
-    this.threads =
-        new ThreadPoolExecutor(
-            most,
-            most,
-            IDLE_THREAD_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(), // bounded by the places
-            Thread.ofPlatform().daemon().name("worker-", 0).factory());
-    threads.allowCoreThreadTimeOut(true);
   }
 
   /// Makes it a worker of a cluster, whose offer says what its machine has. The suppliers are asked
@@ -135,14 +121,12 @@ public final class LocalWorker implements Worker {
     jobs.put(id, job);
     LocalAttempt attempt = new LocalAttempt(order, job, this::report, parts);
     if (!attempts.begin(attempt)) {
-
       return Acknowledgement.TAKEN;
     }
     try {
       threads.execute(attempt);
     } catch (RejectedExecutionException _) {
       attempts.fail(order.attempt());
-
       return Acknowledgement.CLOSED;
     }
     return Acknowledgement.TAKEN;
@@ -213,7 +197,7 @@ public final class LocalWorker implements Worker {
     threads.shutdown();
     attempts.underWay().forEach(LocalAttempt::cancel);
     // Tasks have to end before their files do.
-    Waits.uninterrupted(() -> threads.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS));
+    threads.awaitEnd();
     tools.close();
   }
 }

@@ -5,31 +5,32 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.plugin.InstructionException;
+import dev.millrace.program.TaskContext;
 import java.io.IOException;
-import java.util.Optional;
-import java.util.concurrent.locks.Condition;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One call into a plug-in. The plug-in's code runs on its own thread. When it asks Millrace to
-/// read or write, the thread that waits for it, the *owner*, does this.
+/// One call into a plug-in. A piece runs on the thread of its task ([#runHere]). Calls that have no
+/// task, or that can't check whether they are still wanted, get a thread ([#runApart]).
 ///
 /// ```
-///   owner                                   the plug-in's thread
-///   run ──── start ───────────────────────► body
-///   serve ◄─────────────────── ask ──────── input.read(…)
-///     └───── done ────────────────────────► …
-///   look, 20 times a second                 …
-///   result ◄────────────────── end ──────── returns, or throws
+///   running ──────────────────────────────► ended
+///      │ cancelled, or a request failed       ▲
+///      ▼                                      │
+///   stopped ──────────────────────────────────┤
+///      │ no end within a second               │
+///      ▼                                      │
+///   left behind ──────────────────────────────┘
 /// ```
 ///
-/// So foreign code never runs while it holds Millrace's locks or files. Its interrupts, stack
-/// overflows and endless loops can do no harm there. When a look finds that the work is no longer
-/// needed, or a request fails, the call is *stopped*: all further requests of the plug-in fail in
-/// the same way, and its result is ignored. If it doesn't end soon after that, it is *left behind*:
-/// its thread can continue to run, but can no longer use Millrace.
+/// The plug-in reaches Millrace only through [#ask]. When the call is *stopped*, all further
+/// requests fail in the same way, and the result is ignored. So a call that is *left behind* can
+/// continue to run, but can no longer use Millrace, and another thread may clean up after it.
 ///
 /// @param <T> what the plug-in returns
 final class ForeignCall<T> {
@@ -39,22 +40,18 @@ final class ForeignCall<T> {
   /// Characters of a failure that a plug-in words itself.
   private static final int SAID = 2000;
 
-  /// Frames that must be free on the plug-in's stack before anything is locked.
-  private static final int FREE_FRAMES = 100;
+  /// Frames that must be free on the stack before Millrace works for the plug-in. They are at least
+  /// 32 KiB, even when compiled.
+  private static final int FREE_FRAMES = 4096;
 
-  /// What runs on the plug-in's thread.
+  /// The plug-in's code.
   interface Body<T> {
     T run() throws Exception;
   }
 
-  /// What the owner does for the plug-in.
+  /// What Millrace does for the plug-in. It throws when the work is no longer wanted.
   interface Request {
     void serve() throws IOException;
-  }
-
-  /// What the owner does now and then while it waits; throws when the work is not wanted any more.
-  interface Look {
-    void look() throws IOException;
   }
 
   private sealed interface End<T> {}
@@ -66,20 +63,18 @@ final class ForeignCall<T> {
   private final Plugin plugin;
   private final String instruction;
   private final String step;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private final AtomicReference<@Nullable Exception> stopped = new AtomicReference<>();
 
-  @GuardedBy("lock")
-  private Optional<Request> request = Optional.empty();
-
-  @GuardedBy("lock")
-  private Optional<End<T>> end = Optional.empty();
+  /// Held while a request is served. It is fair, so that a busy writer can't keep looks away.
+  private final ReentrantLock lock = new ReentrantLock(true);
 
   @GuardedBy("lock")
   private boolean leftBehind;
 
+  private volatile End<T> end = new Threw<>(ForeignFailure.unknown());
   private volatile @Nullable Thread thread;
-  private volatile @Nullable Exception stopped;
+  private volatile Runnable onStop = () -> {};
 
   /// @param instruction its name; empty before it is known
   /// @param step what the plug-in is asked to do, for messages
@@ -89,15 +84,52 @@ final class ForeignCall<T> {
     this.step = step;
   }
 
-  /// For the owner: runs `body` on a new thread and waits for its end, no longer than a plug-in has
-  /// for an answer.
+  /// Runs `body` on this thread, which is that of `task`. When the call is left behind, the task is
+  /// given up.
   ///
-  /// @throws MillraceException as [#run]
+  /// @throws MillraceException what the plug-in threw, when that is the user's failure or one that
+  ///   may pass; PLUGIN_FAILED for everything else that it threw
+  /// @throws IOException and all else: what a request failed with
+  T runHere(Body<T> body, TaskContext task) throws IOException {
+    plugin.requireFewLeftBehind(instruction);
+    Thread own = Thread.currentThread();
+    onStop =
+        () ->
+            Thread.ofVirtual()
+                .name("plugin-stop")
+                .start(() -> awaitStop(own, () -> task.giveUp(stopFailure())));
+    task.whenCancelled(this::stop);
+    execute(body);
+    return result();
+  }
+
+  /// Runs `body` on a new thread and waits for its end.
+  ///
+  /// @param look served 20 times a second meanwhile
+  /// @throws IOException as [#runHere]
+  T runApart(Body<T> body, Request look) throws IOException {
+    plugin.requireFewLeftBehind(instruction);
+    Thread started =
+        Thread.ofPlatform()
+            .daemon()
+            .inheritInheritableThreadLocals(false)
+            .name("plugin-" + (instruction.isEmpty() ? plugin.jar() : instruction))
+            .start(() -> execute(body));
+    while (stopped.get() == null && !awaitEnd(LOOK_NANOS)) {
+      serve(look);
+    }
+    awaitStop(started, () -> {});
+    return result();
+  }
+
+  /// Runs `body` on a new thread and waits for its end, no longer than a plug-in has for an answer.
+  ///
+  /// @throws MillraceException as [#runHere]
   T answer(Body<T> body) {
     long most = plugin.patience().answerNanos();
     long[] waited = {0};
     try {
-      return run(
+      return runApart(
           body,
           () -> {
             waited[0] += LOOK_NANOS;
@@ -110,139 +142,49 @@ final class ForeignCall<T> {
     }
   }
 
-  /// For the owner: runs `body` on a new thread, and serves it until it ends.
-  ///
-  /// @throws MillraceException what the plug-in threw, when that is the user's failure or one that
-  ///   may pass; PLUGIN_FAILED for everything else that it threw
-  /// @throws IOException and all else: what a look or a request failed with
-  T run(Body<T> body, Look look) throws IOException {
-    plugin.requireFewLeftBehind(instruction);
-    Thread started =
-        Thread.ofPlatform()
-            .daemon()
-            .inheritInheritableThreadLocals(false)
-            .name("plugin-" + (instruction.isEmpty() ? plugin.jar() : instruction))
-            .unstarted(() -> runForeign(body));
-    started.setContextClassLoader(plugin.loader());
-    thread = started;
-    started.start();
-    while (stopped == null) {
-      Optional<End<T>> ended = awaitTurn();
-      if (ended.isPresent()) {
-        return result(ended.get());
-      }
-      serve(look);
-    }
-    awaitStop(started);
-    throw stopReason();
-  }
-
-  /// Returns when the plug-in has ended or asks for something, the call was stopped, or it is time
-  /// for a look.
-  private Optional<End<T>> awaitTurn() {
-    lock.lock();
+  /// Returns whether the call has ended. An interrupt stops it.
+  private boolean awaitEnd(long mostNanos) {
     try {
-      long left = LOOK_NANOS;
-      while (end.isEmpty() && request.isEmpty() && stopped == null && left > 0) {
-        left = changed.awaitNanos(left);
-      }
-      return stopped == null ? end : Optional.empty();
+      return ended.await(mostNanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       stop(
           new MillraceException(
               ErrorCode.INTERRUPTED, step + ": waiting was interrupted: try again", e));
-      return Optional.empty();
-    } finally {
-      lock.unlock();
+      return false;
     }
   }
 
-  private void serve(Look look) {
-    Optional<Request> asked = asked();
-    try {
-      if (asked.isPresent()) {
-        asked.get().serve();
-      } else {
-        look.look();
+  /// Waits a short time for the end, and then leaves the call behind. A slow request is not the
+  /// plug-in's fault, so the time begins again while one is served.
+  ///
+  /// @param cleanUp runs when the call is left behind, before its thread can go on
+  private void awaitStop(Thread running, Runnable cleanUp) {
+    do {
+      if (awaitEnd(plugin.patience().stopNanos())) {
+        return;
       }
-    } catch (IOException | RuntimeException e) {
-      stop(e);
-    } catch (OutOfMemoryError | StackOverflowError | LinkageError e) {
-      stop(new IllegalStateException(step + ": " + e, e));
-    }
-    served(asked);
-  }
-
-  private Optional<Request> asked() {
+    } while (lock.isLocked());
     lock.lock();
     try {
-      return request;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private void served(Optional<Request> asked) {
-    lock.lock();
-    try {
-      if (asked.isPresent()) {
-        request = Optional.empty();
-        changed.signalAll();
-      }
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /// Waits a short time for a plug-in that was stopped. After that it is left behind.
-  private void awaitStop(Thread started) {
-    lock.lock();
-    try {
-      awaitEnd(plugin.patience().stopNanos());
-      leftBehind = end.isEmpty();
+      leftBehind = ended.getCount() > 0;
       if (leftBehind) {
-        plugin.leftBehind(instruction, step, started);
+        plugin.leftBehind(instruction, step, running);
+        cleanUp.run();
       }
     } finally {
       lock.unlock();
     }
   }
 
-  @GuardedBy("lock")
-  private void awaitEnd(long mostNanos) {
-    try {
-      long left = mostNanos;
-      while (end.isEmpty() && left > 0) {
-        left = changed.awaitNanos(left);
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
+  private T result() throws IOException {
+    switch (stopped.get()) {
+      case null -> {}
+      case IOException failure -> throw failure;
+      case RuntimeException failure -> throw failure;
+      case Exception other -> throw new IllegalStateException("bug: stopped by " + other, other);
     }
-  }
-
-  /// For the owner, after its end: whether the plug-in's thread may still run.
-  boolean isLeftBehind() {
-    lock.lock();
-    try {
-      return leftBehind;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private RuntimeException stopReason() throws IOException {
-    Exception why = stopped;
-    if (why instanceof IOException failure) {
-      throw failure;
-    }
-    return why instanceof RuntimeException failure
-        ? failure
-        : new IllegalStateException("bug: stopped without a reason", why);
-  }
-
-  private T result(End<T> ended) {
-    return switch (ended) {
+    return switch (end) {
       case Returned<T> returned -> returned.value();
       case Threw<T>(MillraceException failure) -> throw failure;
       case Threw<T>(Exception thrown) -> {
@@ -257,32 +199,31 @@ final class ForeignCall<T> {
     };
   }
 
-  /// For any thread: nothing more is done for the plug-in.
+  /// For any thread: nothing more is done for the plug-in. It does not wait.
   private void stop(Exception why) {
-    lock.lock();
-    try {
-      if (stopped == null) {
-        stopped = why;
-        changed.signalAll();
-      }
-    } finally {
-      lock.unlock();
+    if (stopped.compareAndSet(null, why) && ended.getCount() > 0) {
+      onStop.run();
     }
   }
 
-  /// On the plug-in's thread.
-  private void runForeign(Body<T> body) {
-    End<T> ended = new Threw<>(ForeignFailure.unknown());
+  private void execute(Body<T> body) {
+    Thread own = Thread.currentThread();
+    ClassLoader before = own.getContextClassLoader();
+    own.setContextClassLoader(plugin.loader());
+    thread = own;
     try {
-      ended = new Returned<>(body.run());
+      end = new Returned<>(body.run());
     } catch (InstructionException e) {
-      ended = new Threw<>(refusal(e));
+      end = new Threw<>(refusal(e));
     } catch (MillraceException e) {
-      ended = new Threw<>(e.code() == ErrorCode.PLUGIN_FAILED ? e : ForeignFailure.copyOf(e));
+      end = new Threw<>(e.code() == ErrorCode.PLUGIN_FAILED ? e : ForeignFailure.copyOf(e));
     } catch (Throwable e) {
-      ended = new Threw<>(ForeignFailure.copyOf(e));
+      end = new Threw<>(ForeignFailure.copyOf(e));
     } finally {
-      end(ended);
+      thread = null;
+      own.setContextClassLoader(before);
+      Thread.interrupted(); // The plug-in's interrupt ends with its call.
+      noteEnd();
     }
   }
 
@@ -294,11 +235,10 @@ final class ForeignCall<T> {
         ForeignFailure.copyOf(failure));
   }
 
-  private void end(End<T> ended) {
+  private void noteEnd() {
     lock.lock();
     try {
-      end = Optional.of(ended);
-      changed.signalAll();
+      ended.countDown();
       if (leftBehind) {
         plugin.endedAfterAll(instruction, step);
       }
@@ -307,58 +247,75 @@ final class ForeignCall<T> {
     }
   }
 
-  /// For the plug-in's thread: has the owner do something, and waits until it is done.
+  /// For the thread of the call: serves a request. The request sees neither the plug-in's class
+  /// loader nor its interrupt.
   ///
+  /// @param what what the plug-in does, as in `it read`
   /// @throws MillraceException the failure of this or of an earlier request, CANCELLED, or
   ///   PLUGIN_FAILED on any other thread
-  void ask(String what, Request wanted) {
+  /// @throws StackOverflowError before anything is done, when the stack is almost full
+  void ask(String what, Request request) {
     requireOwnThread(what);
-    requireStack();
-    lock.lock();
-    try {
-      check();
-      request = Optional.of(wanted);
-      changed.signalAll();
-      while (request.isPresent() && stopped == null) {
-        changed.awaitUninterruptibly();
-      }
-      check();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /// For the plug-in's threads: overflows here, where nothing is held, rather than in the middle of
-  /// a lock.
-  static void requireStack() {
     requireStack(FREE_FRAMES);
+    Thread own = Thread.currentThread();
+    ClassLoader foreign = own.getContextClassLoader();
+    own.setContextClassLoader(ForeignCall.class.getClassLoader());
+    boolean interrupted = Thread.interrupted();
+    serve(request);
+    own.setContextClassLoader(foreign);
+    if (interrupted) {
+      own.interrupt();
+    }
+    check();
   }
 
   private static int requireStack(int frames) {
     return frames == 0 ? 0 : 1 + requireStack(frames - 1);
   }
 
-  /// For any thread: throws when the call was stopped.
-  void check() {
-    Exception why = stopped;
-    if (why == null) {
-      return;
+  private void serve(Request request) {
+    lock.lock();
+    try {
+      if (stopped.get() == null) {
+        request.serve();
+      }
+    } catch (IOException | RuntimeException e) {
+      stop(e);
+    } catch (OutOfMemoryError | StackOverflowError | LinkageError e) {
+      stop(new IllegalStateException(step + ": " + e, e));
+    } finally {
+      lock.unlock();
     }
-    // A copy, since the plug-in may do with it what it likes.
-    if (why instanceof MillraceException failure) {
-      throw new MillraceException(failure.code(), String.valueOf(failure.getMessage()));
-    }
-    ErrorCode code = why instanceof IOException ? ErrorCode.IO_ERROR : ErrorCode.BUG;
-    throw new MillraceException(code, step + ": " + why.getMessage() + ": let it end");
   }
 
-  /// Throws unless this is the plug-in's thread and the call has not ended. On another thread it
-  /// also stops the call, whose answer would lack what was asked for there.
+  /// For any thread: throws when the call was stopped.
+  void check() {
+    if (stopped.get() != null) {
+      throw stopFailure();
+    }
+  }
+
+  /// Why the call was stopped. It is a copy, since the plug-in may change it.
+  private MillraceException stopFailure() {
+    Exception why = stopped.get();
+    if (why instanceof MillraceException failure) {
+      return new MillraceException(failure.code(), String.valueOf(failure.getMessage()));
+    }
+    ErrorCode code = why instanceof IOException ? ErrorCode.IO_ERROR : ErrorCode.BUG;
+    return new MillraceException(code, step + ": " + why + ": let it end");
+  }
+
+  /// Whether this is the thread of the call, and the call has not ended.
+  boolean isOwnThread() {
+    return Thread.currentThread().equals(thread);
+  }
+
+  /// Throws unless [#isOwnThread]. It also stops the call then, whose answer would lack what was
+  /// asked for.
   ///
-  /// @param what the plug-in does, as in `it read`
+  /// @param what what the plug-in does, as in `it read`
   void requireOwnThread(String what) {
-    Thread own = thread;
-    if (own == null || !own.equals(Thread.currentThread())) {
+    if (!isOwnThread()) {
       MillraceException failure = failure(what + " on a thread of its own, or after its end");
       stop(failure);
       throw failure;

@@ -37,30 +37,16 @@ record GuardedCall(
   @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
     ForeignCall<Bytes> foreign = new ForeignCall<>(plugin, instruction, "run");
-    PluginCompanion companion = new PluginCompanion();
     PluginKeep keep = context.kept(PluginKeep.class, PluginKeep::new);
     GuardedOutput guardedOutput = new GuardedOutput(foreign, output);
-    GuardedPiece piece = new GuardedPiece(foreign, companion, keep.of(plugin), input, context);
-    ForeignCall.Body<Bytes> body =
+    GuardedPiece piece = new GuardedPiece(foreign, keep.of(plugin), input, context);
+    return foreign.runHere(
         () -> {
-          companion.begin();
-          try {
-            byte[] state = code.run(piece, guardedOutput);
-            guardedOutput.handOver();
-            return require(state, foreign);
-          } finally {
-            companion.end();
-          }
-        };
-    Bytes[] state = {Bytes.EMPTY};
-    try {
-      context.accompanied(companion, () -> state[0] = foreign.run(body, context::check));
-      return state[0];
-    } finally {
-      if (foreign.isLeftBehind()) {
-        keep.forget(plugin);
-      }
-    }
+          byte[] state = code.run(piece, guardedOutput);
+          guardedOutput.handOver();
+          return require(state, foreign);
+        },
+        context);
   }
 
   private static Bytes require(byte[] state, ForeignCall<Bytes> foreign) {

@@ -3,6 +3,7 @@ package dev.millrace.worker.plugin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.BlockInput;
+import dev.millrace.base.Clock;
 import dev.millrace.plugin.Piece;
 import dev.millrace.plugin.Segment;
 import dev.millrace.program.PieceInput;
@@ -13,28 +14,25 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/// A piece as a plug-in sees it. Belongs to the plug-in's thread, but for [#check] and [#log].
+/// A piece as a plug-in sees it. It belongs to the task's thread, except for [#check] and [#log].
 final class GuardedPiece implements Piece {
   /// Small reads are made of reads of this size.
   private static final int BUFFER_BYTES = 64 << 10;
 
+  /// A plug-in may check after each line. Only some of these checks are worth a request.
+  private static final long CHECK_NANOS = 5_000_000L;
+
+  private final Clock clock = Clock.system();
   private final ForeignCall<?> call;
-  private final PluginCompanion companion;
   private final PluginKeep.Kept kept;
   private final PieceInput input;
   private final TaskContext context;
   private final List<Segment> segments;
   private final int inputs;
+  private long checkedNanos = clock.nanoTime() - CHECK_NANOS;
 
-  /// Made by the owner of the call.
-  GuardedPiece(
-      ForeignCall<?> call,
-      PluginCompanion companion,
-      PluginKeep.Kept kept,
-      PieceInput input,
-      TaskContext context) {
+  GuardedPiece(ForeignCall<?> call, PluginKeep.Kept kept, PieceInput input, TaskContext context) {
     this.call = call;
-    this.companion = companion;
     this.kept = kept;
     this.input = input;
     this.context = context;
@@ -54,7 +52,10 @@ final class GuardedPiece implements Piece {
 
   @Override
   public void check() {
-    companion.standStill();
+    if (call.isOwnThread() && clock.nanoTime() - checkedNanos >= CHECK_NANOS) {
+      call.ask("it checked", context::check);
+      checkedNanos = clock.nanoTime();
+    }
     call.check();
   }
 
@@ -123,7 +124,7 @@ final class GuardedPiece implements Piece {
     int read(long position, byte[] target, int offset, int length);
   }
 
-  /// Bytes that the owner of the call reads.
+  /// Bytes that Millrace reads for the plug-in.
   private final class Stream extends BlockInput {
     private final Source source;
     private long position;

@@ -20,7 +20,7 @@ record GuardedReduction(Plugin plugin, String instruction, Summary summary)
     List<Input> allInputs =
         inputs.stream().map(input -> new Input(input.label(), input.sizeBytes())).toList();
     List<byte[]> states = results.stream().map(result -> result.state().toArray()).toList();
-    foreign.run(
+    foreign.runApart(
         () -> {
           summary.answer(allInputs, states, guarded);
           guarded.handOver();

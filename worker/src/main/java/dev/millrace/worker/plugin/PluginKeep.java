@@ -35,11 +35,6 @@ final class PluginKeep implements AutoCloseable {
     return byPlugin.computeIfAbsent(plugin, _ -> new Kept());
   }
 
-  /// Gives up what a call that was left behind may still use.
-  void forget(Plugin plugin) {
-    byPlugin.remove(plugin);
-  }
-
   @Override
   public void close() {
     byPlugin.forEach((plugin, kept) -> {

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
 
 /// One attempt of a task as it passes through the gate. It belongs to the thread that enters, which
-/// must be a platform thread. Only [#abandon] may be called by another.
+/// must be a platform thread. Only [#abandon] and [#evict] may be called by another.
 ///
 /// ```
 /// enter … yieldIfDue … outside(…) … yieldIfDue … leave
@@ -109,6 +109,11 @@ public final class Pipeline {
   /// The pipeline waits for slots no longer: its thread goes on without one, and leaves.
   public void abandon() {
     gate.abandon(this);
+  }
+
+  /// Takes the slot from a thread that does not return. All its time in the slot is charged.
+  public void evict() {
+    gate.leave(this, OptionalLong.empty());
   }
 
   /// From now on something works for this pipeline. One at a time.

@@ -1,0 +1,67 @@
+package dev.millrace.worker;
+
+import dev.millrace.base.Waits;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/// The platform threads of a worker's tasks. A thread that does not return from a plug-in is
+/// *lost*, and another one takes its place. Thread-safe.
+final class TaskThreads {
+  private static final long IDLE_SECONDS = 30;
+  private static final long LOOK_MILLIS = 50;
+
+  private final int most;
+  private final ThreadPoolExecutor pool;
+
+  /// @param most how many run at once, not counting the lost ones
+  TaskThreads(int most) {
+    this.most = most;
+    this.pool =
+        new ThreadPoolExecutor(
+            most,
+            most,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(), // bounded by the places
+            Thread.ofPlatform()
+                .daemon()
+                .inheritInheritableThreadLocals(false)
+                .name("worker-", 0)
+                .factory());
+    pool.allowCoreThreadTimeOut(true);
+  }
+
+  /// @throws java.util.concurrent.RejectedExecutionException after [#shutdown]
+  void execute(Runnable work) {
+    pool.execute(work);
+  }
+
+  /// One thread is lost.
+  synchronized void lose() {
+    pool.setMaximumPoolSize(pool.getMaximumPoolSize() + 1);
+    pool.setCorePoolSize(pool.getMaximumPoolSize());
+  }
+
+  /// A lost thread has returned.
+  synchronized void regain() {
+    pool.setCorePoolSize(pool.getMaximumPoolSize() - 1);
+    pool.setMaximumPoolSize(pool.getCorePoolSize());
+  }
+
+  /// Accepts no more work.
+  void shutdown() {
+    pool.shutdown();
+  }
+
+  /// Waits after [#shutdown] until only lost threads are left.
+  void awaitEnd() {
+    while (busy()) {
+      Waits.uninterrupted(() -> pool.awaitTermination(LOOK_MILLIS, TimeUnit.MILLISECONDS));
+    }
+  }
+
+  private synchronized boolean busy() {
+    return !pool.getQueue().isEmpty() || pool.getPoolSize() > pool.getMaximumPoolSize() - most;
+  }
+}
