@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.zeromq.ZMQ.Socket;
 import org.zeromq.ZMQException;
 import zmq.Msg;
+import zmq.ZMQ;
+import zmq.io.Metadata;
 
 /// The connections that others make to this process. For the loop's thread alone.
 final class Door {
@@ -39,6 +41,7 @@ final class Door {
   private final Socket socket;
   private final Gate gate;
   private final Meters meters;
+  private final Newcomers newcomers;
   private final Publisher publisher;
   private final Desk desk;
   private final Members members;
@@ -56,11 +59,19 @@ final class Door {
   /// A connection.
   private static final class Guest {
     private final Bytes key;
+    private final String domain;
+
+    /// The one that it says it is. A peer can lie about its address, so this connection ends with
+    /// the guest: it can't outlast the limits on guests.
+    private final Optional<Newcomers.Connection> connection;
+
     private Line line;
     private @Nullable ClientLine client;
 
-    Guest(Bytes key, Line line) {
+    Guest(Bytes key, String domain, Optional<Newcomers.Connection> connection, Line line) {
       this.key = key;
+      this.domain = domain;
+      this.connection = connection;
       this.line = line;
     }
   }
@@ -76,13 +87,18 @@ final class Door {
     this.members = members;
     this.desk = desk;
     this.random = random;
-    publisher = new Publisher(address.getAddress(), members, sockets);
+    Runnable crowdedOut = () -> desk.drop(Dropped.CROWDED_OUT);
+    newcomers = new Newcomers(crowdedOut);
+    publisher = new Publisher(address.getAddress(), members, sockets, new Newcomers(crowdedOut));
     gate = new Gate(sockets, random, this::admits);
     random.nextBytes(farewell);
     socket = sockets.router(UNREAD);
     meters = new Meters(socket, () -> desk.drop(Dropped.TOO_MUCH));
+    socket
+        .base()
+        .setEventHook(this::hear, ZMQ.ZMQ_EVENT_ACCEPTED | ZMQ.ZMQ_EVENT_HANDSHAKE_PROTOCOL);
     // ZeroMQ puts this message where a connection has ended.
-    socket.base().setSocketOpt(zmq.ZMQ.ZMQ_DISCONNECT_MSG, farewell);
+    socket.base().setSocketOpt(ZMQ.ZMQ_DISCONNECT_MSG, farewell);
     try {
       Sockets.bind(socket, address);
     } catch (ZMQException e) {
@@ -90,6 +106,15 @@ final class Door {
           ErrorCode.CONFIGURATION,
           "control port " + address + ": in use, or not an address of this machine: choose another",
           e);
+    }
+  }
+
+  /// For ZeroMQ's thread.
+  private void hear(ZMQ.Event event) {
+    if (event.event == ZMQ.ZMQ_EVENT_ACCEPTED) {
+      newcomers.accepted(event);
+    } else {
+      meters.prepareNext();
     }
   }
 
@@ -181,7 +206,7 @@ final class Door {
     }
     if (MessageCodec.read(frames.stream().map(Msg::data).toList())
         instanceof Envelope.Addressed envelope) {
-      receive(route, key, envelope);
+      receive(route, guest(route, key, frames.getFirst(), envelope), envelope);
     } else {
       desk.drop(Dropped.UNREADABLE);
     }
@@ -193,18 +218,40 @@ final class Door {
     }
   }
 
-  private void receive(Bytes route, Bytes key, Envelope.Addressed envelope) {
-    Guest guest =
-        guests.computeIfAbsent(
-            route, _ -> new Guest(key, new Line(envelope.call().session(), outlet(route), desk)));
-    if (receiveClient(guest, envelope)) {
+  /// The sender of a message. Its first message makes a newcomer a guest.
+  private Guest guest(Bytes route, Bytes key, Msg frame, Envelope.Addressed envelope) {
+    String domain = gate.domain(frame);
+    Guest guest = guests.get(route);
+    if (guest == null || !guest.domain.equals(domain)) {
+      leave(route); // A new connection can take the routing id of an old one.
+      guest =
+          new Guest(
+              key,
+              domain,
+              newcomers.take(frame.getMetadata().get(Metadata.PEER_ADDRESS)),
+              new Line(envelope.call().session(), outlet(route), desk));
+      guests.put(route, guest);
+    }
+    return guest;
+  }
+
+  private void receive(Bytes route, Guest guest, Envelope.Addressed envelope) {
+    if (!Sockets.isGenerated(route)) {
+      // Another peer could claim the same routing id, and get the answers.
+      refuse(
+          guest,
+          envelope,
+          new MillraceException(
+              ErrorCode.INVALID_ARGUMENT, "connection: it has a routing id: connect without one"));
+      return;
+    } else if (receiveClient(guest, envelope)) {
       return;
     }
     if (guest.line.session() == Self.NO_SESSION && envelope.call().session() != Self.NO_SESSION) {
       end(guest.line, "its session begins");
       guest.line = new Line(envelope.call().session(), outlet(route), desk);
     }
-    Optional<Identity> member = members.withKey(key);
+    Optional<Identity> member = members.withKey(guest.key);
     if (member.isEmpty()) {
       receiveStranger(route, guest, envelope);
     } else if (!member.get().node().equals(envelope.sender())) {
@@ -338,10 +385,13 @@ final class Door {
 
   private void leave(Bytes route) {
     Guest guest = guests.remove(route);
-    if (guest != null && guest.client != null) {
+    if (guest == null) {
+      return;
+    }
+    guest.connection.ifPresent(Newcomers.Connection::end);
+    if (guest.client != null) {
       guest.client.end();
-    } else if (guest != null
-        && guests.values().stream().noneMatch(other -> other.line == guest.line)) {
+    } else if (guests.values().stream().noneMatch(other -> other.line == guest.line)) {
       end(guest.line, "it closed the connection");
     }
   }

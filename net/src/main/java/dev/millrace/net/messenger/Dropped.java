@@ -19,5 +19,7 @@ public enum Dropped {
   /// Past the credit of its sender, which loses the connection.
   PAST_CREDIT,
   /// More bytes than its connection may have waiting. The connection is closed.
-  TOO_MUCH
+  TOO_MUCH,
+  /// A connection without a message had to make room for a newer one.
+  CROWDED_OUT
 }

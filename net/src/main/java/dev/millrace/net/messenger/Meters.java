@@ -25,10 +25,10 @@ final class Meters {
     this.socket = socket.base();
     this.cutOff = cutOff;
     prepareNext();
-    this.socket.setEventHook(_ -> prepareNext(), ZMQ.ZMQ_EVENT_HANDSHAKE_PROTOCOL);
   }
 
-  private void prepareNext() {
+  /// To be called at each `ZMQ_EVENT_HANDSHAKE_PROTOCOL`.
+  void prepareNext() {
     String name = String.valueOf(++count);
     socket.setSocketOpt(ZMQ.ZMQ_MSG_ALLOCATOR, new Meter(meter -> announce(name, meter), cutOff));
   }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.zeromq.ZMQ.Socket;
+import zmq.ZMQ;
 
 /// The `PUB` socket of a process, which only members may subscribe to. It has a free port of its
 /// own while there is something to publish. For the loop's thread alone, except [#port].
@@ -18,14 +19,19 @@ final class Publisher {
   private final InetAddress address;
   private final Members members;
   private final Sockets sockets;
+
+  /// Subscribers send no messages, so they stay here. One that loses its place subscribes again.
+  private final Newcomers subscribers;
+
   private final Set<Bytes> admitted = new HashSet<>();
   private @Nullable Socket socket;
   private volatile int port;
 
-  Publisher(InetAddress address, Members members, Sockets sockets) {
+  Publisher(InetAddress address, Members members, Sockets sockets, Newcomers subscribers) {
     this.address = address;
     this.members = members;
     this.sockets = sockets;
+    this.subscribers = subscribers;
   }
 
   /// 0 while nothing is published.
@@ -44,6 +50,7 @@ final class Publisher {
     }
     if (socket == null) {
       socket = sockets.publisher();
+      socket.base().setEventHook(subscribers::accepted, ZMQ.ZMQ_EVENT_ACCEPTED);
     }
     if (port == 0) {
       Sockets.bind(socket, new InetSocketAddress(address, 0));

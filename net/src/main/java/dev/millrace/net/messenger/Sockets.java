@@ -1,5 +1,6 @@
 package dev.millrace.net.messenger;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.message.Message;
@@ -89,6 +90,8 @@ final class Sockets {
   Socket router(int unread) {
     Socket socket = server(SocketType.ROUTER, unread);
     socket.setRouterMandatory(true);
+    // Otherwise ZeroMQ never reads, and never frees, a second connection with the same routing id.
+    socket.setRouterHandover(true);
     return socket;
   }
 
@@ -154,6 +157,12 @@ final class Sockets {
   /// Port 0 takes any that is free.
   static void bind(Socket socket, InetSocketAddress address) {
     socket.bind(endpoint(socket, address));
+  }
+
+  /// Whether ZeroMQ may have made this routing id: a zero and four more bytes (RFC 23 reserves
+  /// those that begin with a zero).
+  static boolean isGenerated(Bytes route) {
+    return route.length() == 1 + Integer.BYTES && route.toArray()[0] == 0;
   }
 
   /// The port that a socket is bound to.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.VersionId;
@@ -95,8 +96,12 @@ final class ClientLineTest {
   }
 
   private PatchedPeer connect(Cluster.Node as) throws IOException {
+    return connect(as, Map.of());
+  }
+
+  private PatchedPeer connect(Cluster.Node as, Map<String, String> properties) throws IOException {
     peers.add(new PatchedPeer(Cluster.loopback(listening.port().orElseThrow())));
-    peers.getLast().shakeHands(as, gateway.keys().publicKey(), Map.of());
+    peers.getLast().shakeHands(as, gateway.keys().publicKey(), properties);
     return peers.getLast();
   }
 
@@ -190,13 +195,24 @@ final class ClientLineTest {
   }
 
   @Test
-  void aConnectionThatZeroMqIgnoresForItsRoutingIdIsClosed() throws Exception {
+  void aRoutingIdOfItsOwnIsRefusedAndOnlyOneConnectionHasIt() throws Exception {
     for (int i = 0; i < 2; i++) {
-      peers.add(new PatchedPeer(Cluster.loopback(listening.port().orElseThrow())));
-      peers.getLast().shakeHands(program, gateway.keys().publicKey(), Map.of("Identity", "same"));
-      ask(peers.getFirst(), REQUEST);
+      MillraceException refusal =
+          Failure.read(ask(connect(program, Map.of("Identity", "same")), REQUEST));
+      assertThat(refusal).hasMessageContaining("routing id: connect without one");
     }
-    assertCutOff(peers.getLast(), true);
+    peers.getFirst().awaitEnd();
+    assertThat(begun).isEmpty();
+  }
+
+  @Test
+  void aConnectionThatTakesTheRoutingIdOfAClientDoesNotGetItsRights() throws Exception {
+    cluster.letOthersJoin(true);
+    Map<String, String> likeGenerated = Map.of("Identity", "\0abcd");
+    assertThat(ask(connect(program, likeGenerated), REQUEST)).isEqualTo(Message.DONE);
+    PatchedPeer stranger = connect(Cluster.Node.of(3), likeGenerated);
+    assertThat(Failure.read(ask(stranger, REQUEST)).code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
+    ended.await();
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -38,7 +39,13 @@ final class PatchedPeer implements AutoCloseable {
 
   /// Connects, up to the greeting.
   PatchedPeer(InetSocketAddress address) throws IOException {
+    this(address, address.getAddress());
+  }
+
+  /// @param from one of this machine's addresses
+  PatchedPeer(InetSocketAddress address, InetAddress from) throws IOException {
     socket = new Socket();
+    socket.bind(new InetSocketAddress(from, 0));
     socket.setReceiveBufferSize(RECEIVE_BYTES);
     socket.setTcpNoDelay(true);
     socket.connect(address);
@@ -66,6 +73,11 @@ final class PatchedPeer implements AutoCloseable {
     } catch (SocketException _) {
       // It was closed with bytes unread.
     }
+  }
+
+  /// Waits until the other end has closed the connection.
+  void awaitEnd() throws IOException {
+    replay(new byte[0]);
   }
 
   Socket socket() {
