@@ -10,6 +10,7 @@ import dev.millrace.plugin.InstructionException;
 import dev.millrace.plugin.Piece;
 import dev.millrace.plugin.Split;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
@@ -184,6 +185,34 @@ final class PluginThrowsTest extends AbstractPluginTest {
     plugin.run = (piece, _) -> new byte[readDeeper(piece)];
     for (int i = 0; i < 10; i++) {
       assertItsFault(failure(), "StackOverflowError");
+    }
+  }
+
+  @Test
+  void nothingIsLostWhenItCatchesAStackOverflow() {
+    plugin.split = Split.WholeFile::new;
+    plugin.run =
+        (_, output) -> {
+          int[] count = {0};
+          try {
+            writeDeeper(output, count);
+          } catch (StackOverflowError _) {
+            // It goes on where there is room.
+          }
+          output.write(Integer.toString(count[0]).getBytes(UTF_8));
+          return FakePlugin.NOTHING;
+        };
+    String answer = new String(house.output(house.submitFresh("odd", input)), UTF_8);
+    int written = answer.lastIndexOf('x') + 1;
+    assertThat(answer.substring(written)).isEqualTo(Integer.toString(written));
+  }
+
+  private static void writeDeeper(OutputStream output, int[] count) throws IOException {
+    output.write('x');
+    count[0]++;
+    output.flush();
+    if (count[0] > 0) {
+      writeDeeper(output, count);
     }
   }
 

@@ -360,8 +360,12 @@ final class LocalAttempt implements Runnable {
       try {
         pipeline.evict();
         output.close();
-      } finally {
+      } catch (RuntimeException e) {
+        why.addSuppressed(e);
+      }
+      try {
         fail(why);
+      } finally {
         parts.threads().lose();
       }
     }

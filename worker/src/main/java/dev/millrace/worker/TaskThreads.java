@@ -57,6 +57,7 @@ final class TaskThreads {
   /// Waits after [#shutdown] until only lost threads are left.
   void awaitEnd() {
     while (busy()) {
+      pool.shutdown(); // Wakes all idle threads. The pool wakes one, which may be a lost one.
       Waits.uninterrupted(() -> pool.awaitTermination(LOOK_MILLIS, TimeUnit.MILLISECONDS));
     }
   }

@@ -6,7 +6,8 @@ import java.util.Deque;
 
 /// Tools that no task uses now. The next task gets those used last. Thread-safe.
 final class ToolShed implements AutoCloseable {
-  private final int most;
+  @GuardedBy("this")
+  private int most;
 
   @GuardedBy("this")
   private final Deque<TaskTools> idle = new ArrayDeque<>();
@@ -35,10 +36,11 @@ final class ToolShed implements AutoCloseable {
     return true;
   }
 
-  /// Closes those that no task uses.
+  /// Closes those that no task uses now, and the others when they are given back.
   @Override
   public synchronized void close() {
     idle.forEach(TaskTools::close);
     idle.clear();
+    most = 0;
   }
 }

@@ -281,7 +281,7 @@ final class ForeignCall<T> {
       }
     } catch (IOException | RuntimeException e) {
       stop(e);
-    } catch (OutOfMemoryError | StackOverflowError | LinkageError e) {
+    } catch (Error e) {
       stop(new IllegalStateException(step + ": " + e, e));
     } finally {
       lock.unlock();
@@ -302,7 +302,7 @@ final class ForeignCall<T> {
       return new MillraceException(failure.code(), String.valueOf(failure.getMessage()));
     }
     ErrorCode code = why instanceof IOException ? ErrorCode.IO_ERROR : ErrorCode.BUG;
-    return new MillraceException(code, step + ": " + why + ": let it end");
+    return new MillraceException(code, step + ": " + why + ": run the job again");
   }
 
   /// Whether this is the thread of the call, and the call has not ended.

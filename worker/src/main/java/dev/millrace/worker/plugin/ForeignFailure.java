@@ -2,6 +2,7 @@ package dev.millrace.worker.plugin;
 
 import dev.millrace.base.Text;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What a plug-in threw, copied: nothing of it runs code of the plug-in any more, when it is logged
@@ -35,7 +36,11 @@ final class ForeignFailure extends Exception {
       String message = thrown.getMessage();
       description += message == null ? "" : ": " + Text.printable(message, TEXT);
       StackTraceElement[] all = thrown.getStackTrace();
-      frames = Arrays.copyOf(all, Math.min(all.length, FRAMES));
+      frames =
+          Arrays.stream(all)
+              .limit(FRAMES)
+              .filter(Objects::nonNull)
+              .toArray(StackTraceElement[]::new);
       cause = thrown.getCause();
     } catch (Throwable e) {
       // Its own methods throw: what is known by now is all there is.

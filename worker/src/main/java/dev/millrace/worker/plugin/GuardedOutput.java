@@ -55,10 +55,8 @@ final class GuardedOutput extends OutputStream {
   /// thread.
   void handOver() {
     if (filled > 0) {
-      int length = filled;
-      filled = 0;
-      byte[] gathered = buffer;
-      call.ask(WRITE, () -> output.write(gathered, 0, length));
+      call.ask(WRITE, () -> output.write(buffer, 0, filled));
+      filled = 0; // Not before: the plug-in may catch a stack overflow and go on.
     }
   }
 
