@@ -28,6 +28,7 @@
     <module>program</module>
     <module>sandbox</module>
     <module>worker</module>
+    <module>testkit/contracts</module>
     <module>instructions</module>
     <module>balancer</module>
     <module>gateway</module>

@@ -35,7 +35,7 @@
     </dependency>
   </dependencies>
 
-  <!-- Tests of other modules hold their content stores to the contract. -->
+  <!-- Tests of other modules use the fixtures of these tests. -->
   <build>
     <plugins>
       <plugin>

@@ -25,4 +25,20 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <!-- The contracts in testkit/contracts run programs as these tests do. -->
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>tests</id>
+            <goals><goal>test-jar</goal></goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

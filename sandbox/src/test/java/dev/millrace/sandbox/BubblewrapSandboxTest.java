@@ -1,6 +1,7 @@
 package dev.millrace.sandbox;
 
 import static dev.millrace.sandbox.Runs.LIMITS;
+import static dev.millrace.sandbox.Runs.file;
 import static dev.millrace.sandbox.Runs.run;
 import static dev.millrace.sandbox.Runs.script;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,11 +24,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Programs of all sorts, good and bad, in real sandboxes.
-final class BubblewrapSandboxTest extends AbstractSandboxTest {
+/// Programs of all sorts, good and bad, in real sandboxes: what only a real sandbox promises. The
+/// contract of every [Sandbox] is in `testkit/contracts`.
+final class BubblewrapSandboxTest {
   @TempDir static Path shared;
 
   private static BubblewrapSandbox sandbox;
+
+  @TempDir Path temp;
 
   @BeforeAll
   static void open() {
@@ -41,16 +45,6 @@ final class BubblewrapSandboxTest extends AbstractSandboxTest {
     sandbox.close();
   }
 
-  @Override
-  Sandbox sandbox() {
-    return sandbox;
-  }
-
-  @Override
-  boolean unsandboxed() {
-    return false;
-  }
-
   private static SandboxOrder shipped(Path host, List<String> command) {
     return new SandboxOrder(
         command, Map.of(), List.of(new ReadOnlyFile(host, "/program/it")), LIMITS, false);
@@ -58,7 +52,8 @@ final class BubblewrapSandboxTest extends AbstractSandboxTest {
 
   @Test
   void aShippedProgramRunsThoughOnlyRootCanSeeItOutside() throws IOException {
-    Path program = file("tool", "rwx------", "#!/bin/sh\necho \"$0 $1\"; cat /program/it\n");
+    Path program =
+        file(temp.resolve("tool"), "rwx------", "#!/bin/sh\necho \"$0 $1\"; cat /program/it\n");
     Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwx------"));
     Outcome outcome = run(sandbox, shipped(program, List.of("/program/it", "x")));
     assertThat(outcome.out()).isEqualTo("/program/it x\n" + Files.readString(program));
@@ -70,7 +65,7 @@ final class BubblewrapSandboxTest extends AbstractSandboxTest {
     byte[] elf = Files.readAllBytes(Path.of("/usr/bin/true"));
     elf[18] = (byte) 243;
     elf[19] = 0;
-    Path program = file("tool", "rwxr-xr-x", "");
+    Path program = file(temp.resolve("tool"), "rwxr-xr-x", "");
     Files.write(program, elf);
     Outcome outcome = run(sandbox, shipped(program, List.of("/program/it")), "input");
     assertThat(outcome.end()).isEqualTo(new SandboxEnd.Exited(126));
@@ -156,7 +151,7 @@ final class BubblewrapSandboxTest extends AbstractSandboxTest {
 
   @Test
   void nothingOutsideCanBeReadOrWrittenByAnyWay() throws IOException {
-    Path secret = file("secret", "rw-r--r--", "told");
+    Path secret = file(temp.resolve("secret"), "rw-r--r--", "told");
     Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwxr-xr-x"));
     Outcome outcome =
         run(

@@ -5,6 +5,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -55,6 +58,15 @@ final class Runs {
 
   static Outcome run(Sandbox sandbox, String script) {
     return run(sandbox, script(script));
+  }
+
+  /// Writes a file for a program.
+  ///
+  /// @param mode such as `rwxr-xr-x`
+  static Path file(Path file, String mode, String content) throws IOException {
+    Files.writeString(file, content);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
+    return file;
   }
 
   static String text(InputStream in) {

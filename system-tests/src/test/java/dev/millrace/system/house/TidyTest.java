@@ -35,6 +35,7 @@ final class TidyTest {
   void theRepositoryIsFound() {
     assertThat(sources).hasSizeGreaterThan(50);
     assertThat(sources).extracting(JavaSource::module).contains("base", "node", "system-tests");
+    assertThat(sources).anyMatch(source -> source.path().startsWith("testkit/contracts/"));
     assertThat(REPOSITORY.markdown()).isNotEmpty();
   }
 

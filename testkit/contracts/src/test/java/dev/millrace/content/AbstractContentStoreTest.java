@@ -41,9 +41,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What every [ContentStore] does.
-public abstract class AbstractContentStoreTest {
+abstract class AbstractContentStoreTest {
   /// Where the content of the tests belongs; a store may look up its policy.
-  protected static final BucketName BUCKET = new BucketName("bucket");
+  static final BucketName BUCKET = new BucketName("bucket");
 
   private static final int FRAME = Limits.FRAME_BYTES;
   private static final int CHUNK = Limits.CHUNK_BYTES;
@@ -51,10 +51,10 @@ public abstract class AbstractContentStoreTest {
   private ContentStore store;
 
   /// An empty store.
-  protected abstract ContentStore open();
+  abstract ContentStore open();
 
   /// The chunks that it holds.
-  protected abstract Collection<ChunkId> chunks();
+  abstract Collection<ChunkId> chunks();
 
   @BeforeEach
   void openStore() {

@@ -1,6 +1,7 @@
 package dev.millrace.sandbox;
 
 import static dev.millrace.sandbox.Runs.LIMITS;
+import static dev.millrace.sandbox.Runs.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,7 +25,7 @@ abstract class AbstractSandboxTest {
 
   abstract Sandbox sandbox();
 
-  /// Whether the programs run without a sandbox.
+  /// Whether the orders ask to run without a sandbox.
   abstract boolean unsandboxed();
 
   private SandboxOrder order(
@@ -48,13 +48,6 @@ abstract class AbstractSandboxTest {
   /// Runs the file, which is shipped as `/program/deep/it`.
   private Outcome shipped(Path host, String... command) {
     return run(order(Map.of(), List.of(new ReadOnlyFile(host, "/program/deep/it")), command));
-  }
-
-  final Path file(String name, String mode, String content) throws IOException {
-    Path file = temp.resolve(name);
-    Files.writeString(file, content);
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode));
-    return file;
   }
 
   @Test
@@ -93,7 +86,7 @@ abstract class AbstractSandboxTest {
 
   @Test
   void aShippedFileIsFoundByItsPathByItsVariableAndByItsName() throws IOException {
-    Path program = file("tool", "rwx------", "#!/bin/sh\necho \"$1\"\n");
+    Path program = file(temp.resolve("tool"), "rwx------", "#!/bin/sh\necho \"$1\"\n");
     assertThat(shipped(program, "/program/deep/it", "path").out()).isEqualTo("path\n");
     assertThat(shipped(program, "sh", "-c", "\"$MILLRACE_PROGRAM/deep/it\" variable").out())
         .isEqualTo("variable\n");
@@ -105,7 +98,7 @@ abstract class AbstractSandboxTest {
 
   @Test
   void aShippedFileThatChangedIsShownAsItIsNow() throws IOException {
-    Path program = file("tool", "rwx------", "#!/bin/sh\necho one\n");
+    Path program = file(temp.resolve("tool"), "rwx------", "#!/bin/sh\necho one\n");
     assertThat(shipped(program, "/program/deep/it").out()).isEqualTo("one\n");
     Files.writeString(program, "#!/bin/sh\necho two\n");
     assertThat(shipped(program, "/program/deep/it").out()).isEqualTo("two\n");
@@ -134,13 +127,13 @@ abstract class AbstractSandboxTest {
         .containsAnyOf("not found", "No such file");
     assertThat(run(order(Map.of(), List.of(), "/program/x")).end())
         .isEqualTo(new SandboxEnd.Exited(127));
-    Path program = file("tool", "rwxr-xr-x", "#!/no/such/interpreter\n");
+    Path program = file(temp.resolve("tool"), "rwxr-xr-x", "#!/no/such/interpreter\n");
     assertThat(shipped(program, "/program/deep/it").end()).isEqualTo(new SandboxEnd.Exited(127));
   }
 
   @Test
   void aFileThatMayNotBeExecutedEndsAsInAShell() throws IOException {
-    Path program = file("tool", "rw-------", "#!/bin/sh\necho no\n");
+    Path program = file(temp.resolve("tool"), "rw-------", "#!/bin/sh\necho no\n");
     Outcome outcome = shipped(program, "/program/deep/it");
     assertThat(outcome.end()).isEqualTo(new SandboxEnd.Exited(126));
     assertThat(outcome.err()).contains("Permission denied");

@@ -4,12 +4,12 @@ import java.nio.file.Path;
 
 final class MemoryTablesTest extends AbstractTablesTest {
   @Override
-  protected CatalogTables open(Path folder) {
+  CatalogTables open(Path folder) {
     return new MemoryTables();
   }
 
   @Override
-  protected void close(CatalogTables opened) {
+  void close(CatalogTables opened) {
     // Nothing is held.
   }
 }

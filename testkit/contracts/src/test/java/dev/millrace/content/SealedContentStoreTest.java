@@ -10,12 +10,12 @@ final class SealedContentStoreTest extends AbstractContentStoreTest {
   private final Site site = Site.single();
 
   @Override
-  protected ContentStore open() {
+  ContentStore open() {
     return site.store;
   }
 
   @Override
-  protected Collection<ChunkId> chunks() {
+  Collection<ChunkId> chunks() {
     return site.nodes.node(1).all();
   }
 

@@ -1,20 +1,19 @@
-package dev.millrace.worker;
+package dev.millrace.content;
 
-import dev.millrace.content.AbstractContentStoreTest;
-import dev.millrace.content.ContentStore;
 import dev.millrace.model.ChunkId;
+import dev.millrace.worker.MemoryContentStore;
 import java.util.Collection;
 
 final class MemoryContentStoreTest extends AbstractContentStoreTest {
   private final MemoryContentStore store = new MemoryContentStore();
 
   @Override
-  protected ContentStore open() {
+  ContentStore open() {
     return store;
   }
 
   @Override
-  protected Collection<ChunkId> chunks() {
+  Collection<ChunkId> chunks() {
     return store.chunks();
   }
 }

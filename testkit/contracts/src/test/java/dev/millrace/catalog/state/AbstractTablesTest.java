@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What all [CatalogTables] do.
-public abstract class AbstractTablesTest {
+abstract class AbstractTablesTest {
   @TempDir Path temp;
 
   @SuppressWarnings("NullAway.Init") // opened before each test
@@ -31,9 +31,9 @@ public abstract class AbstractTablesTest {
   /// New tables without a row.
   ///
   /// @param folder empty
-  protected abstract CatalogTables open(Path folder);
+  abstract CatalogTables open(Path folder);
 
-  protected abstract void close(CatalogTables opened);
+  abstract void close(CatalogTables opened);
 
   @BeforeEach
   void openTables() {
