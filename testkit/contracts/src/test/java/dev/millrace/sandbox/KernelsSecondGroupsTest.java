@@ -5,7 +5,7 @@ import java.io.IOException;
 /// Tests control groups of version 2 with the real kernel, directly under the root of their tree.
 /// On a machine that also has version 1, they do not limit anything, but they still contain, freeze
 /// and kill processes.
-final class KernelsSecondGroupsTest extends AbstractControlGroupsTest {
+final class KernelsSecondGroupsTest extends AbstractKernelGroupsTest {
   @Override
   ControlGroups open(GroupMounts mounts, String name) throws IOException {
     return SecondGroups.open(
