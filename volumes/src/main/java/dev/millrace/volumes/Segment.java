@@ -22,6 +22,8 @@ final class Segment {
   final SegmentHeader header;
   final Path path;
   final SegmentFile file;
+
+  /// Guarded by the volume's lock.
   final ExtentLedger ledger;
 
   private final GroupCommit commit;

@@ -160,10 +160,16 @@ final class ClusterFaultsTest {
         leader.node().signal("CONT");
       }
       assertThat(statAt(leader, "stopped").id()).isEqualTo(newest.id());
+      awaitFollower(leader.id());
       load.awaitProgress();
       assertThat(load.verify()).isEmpty();
-      assertThat(cluster.awaitHealth().seat(leader.id())).isPresent();
     }
+  }
+
+  private void awaitFollower(NodeId id) throws Exception {
+    cluster.await(
+        "a follower",
+        status -> status.seat(id).filter(seat -> seat.answers() && !seat.leads()).isPresent());
   }
 
   @Test
@@ -178,6 +184,8 @@ final class ClusterFaultsTest {
           Await.until("a write on the other side", () -> putAt(other, "cut"), _ -> true);
       assertUnavailable(leader, "cut");
       load.awaitProgress();
+      machines.network().heal();
+      awaitFollower(leader.id());
       recover(load);
       assertThat(statAt(leader, "cut").id()).isEqualTo(newest.id());
     }

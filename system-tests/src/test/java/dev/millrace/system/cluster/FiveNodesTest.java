@@ -63,6 +63,10 @@ final class FiveNodesTest {
         Server sixth = cluster.join("sixth", home(6))) {
       sixth.awaitOutput("listens on");
       anOldNodeLeaves(cluster);
+      for (int number = 1; number <= 5; number++) {
+        String log = Files.readString(home(number).resolve("logs/millrace.log"));
+        assertThat(log.contains("event=disk-empty")).as("node %d", number).isEqualTo(number >= 4);
+      }
       flippedBitsAreRepaired(cluster);
       Cluster.assertStored(cli, "lab/", files);
       theSixthDiesAgainAndAgain(sixth, cluster);
