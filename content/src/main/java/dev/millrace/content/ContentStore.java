@@ -3,8 +3,10 @@ package dev.millrace.content;
 import dev.millrace.model.Content;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
+import dev.millrace.model.Volume;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
+import java.util.List;
 
 /// The bytes of versions. Callers write and read plain bytes; only sealed ones are stored. The
 /// store knows nothing of versions: content becomes visible when a catalog command names it.
@@ -18,6 +20,10 @@ public interface ContentStore {
   /// @throws dev.millrace.base.MillraceException KEY_MISSING or KEY_WRONG when its data key cannot
   ///   be unwrapped
   ContentReader open(Stored stored);
+
+  /// Takes note of volume rows that were just read from the catalog, so that readers need no query
+  /// for them.
+  default void remember(List<Volume> volumes) {}
 
   /// Begins to write one piece of a version.
   ContentWriter write(WriteOrder order);

@@ -19,6 +19,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.Volume;
 import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.LocatedVersion;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.storage.ClusterStorageNodes;
 import dev.millrace.wire.SealedChunk;
@@ -67,7 +68,8 @@ public final class GatewayPlans implements Plans {
   @Override
   public Plans.ReadPlan read(ObjectRef ref) {
     refuseUnderTls();
-    StoredVersion version = files.find(ref);
+    LocatedVersion located = files.locate(ref);
+    StoredVersion version = LocalFiles.requireStored(ref, located.version());
     if (!(version.stored().content() instanceof Content.Chunked chunked)) {
       throw new MillraceException(
           ErrorCode.UNSUPPORTED, "plan: the bytes are in the catalog: get them without a plan");
@@ -77,7 +79,8 @@ public final class GatewayPlans implements Plans {
         extents.stream()
             .map(extent -> extent.chunk().volume())
             .distinct()
-            .map(store.rows()::refresh)
+            // Never a remembered row: the caller may be renewing its plan because a volume moved.
+            .map(id -> located.volume(id).orElseGet(() -> store.rows().refresh(id)))
             .map(volume ->
                 holders(volume, Access.toAll(Access.Operation.READ, volume.id(), volume.epoch())))
             .toList();

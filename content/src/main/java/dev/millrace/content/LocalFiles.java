@@ -24,6 +24,7 @@ import dev.millrace.model.Missing;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
@@ -32,6 +33,7 @@ import dev.millrace.model.VersionInfo;
 import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.LocatedVersion;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Pages;
 import dev.millrace.net.VolumeLeases;
@@ -217,7 +219,18 @@ public final class LocalFiles implements Files {
   }
 
   StoredVersion find(ObjectRef ref) {
-    return switch (catalog.query(new CatalogQuery.GetVersion(ref))) {
+    return requireStored(ref, catalog.query(new CatalogQuery.GetVersion(ref)));
+  }
+
+  /// Finds a version whose bytes will be read, and gives the rows of its volumes to the store.
+  LocatedVersion locate(ObjectRef ref) {
+    LocatedVersion located = catalog.query(new CatalogQuery.LocateVersion(ref));
+    content.remember(located.volumes());
+    return located;
+  }
+
+  static StoredVersion requireStored(ObjectRef ref, ObjectVersion version) {
+    return switch (version) {
       case StoredVersion stored -> stored;
       case DeleteMarker marker -> throw Missing.deleted(ref, marker.id());
     };
@@ -225,7 +238,7 @@ public final class LocalFiles implements Files {
 
   @Override
   public OpenObject open(ObjectRef ref, ByteRange range) {
-    StoredVersion version = find(ref);
+    StoredVersion version = requireStored(ref, locate(ref).version());
     return new StoredObject(
         ObjectInfo.of(version), range.resolve(version.sizeBytes()), content.open(version.stored()));
   }

@@ -10,6 +10,7 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
+import dev.millrace.model.Volume;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -148,6 +149,11 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
   @Override
   public ContentReader open(Stored stored) {
     return transfers.open(stored, custody);
+  }
+
+  @Override
+  public void remember(List<Volume> volumes) {
+    volumes.forEach(transfers::remember);
   }
 
   @Override

@@ -82,6 +82,10 @@ public final class Transfers {
     return new LeasedPlaces(placing, order, custody);
   }
 
+  void remember(Volume volume) {
+    placing.map().remember(volume);
+  }
+
   VolumeRows rows() {
     return placing.map();
   }

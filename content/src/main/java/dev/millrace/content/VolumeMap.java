@@ -70,6 +70,7 @@ final class VolumeMap implements VolumeRows {
   /// @throws MillraceException CORRUPT_CATALOG when there is none
   @Override
   public Volume refresh(VolumeId id) {
+    Optional<Volume> before = rows.get(id).map(Row::volume);
     Volume row =
         catalog
             .apply(id)
@@ -80,12 +81,25 @@ final class VolumeMap implements VolumeRows {
                         + id
                         + ": a file needs it, but the volume map does not have it: restore the catalog"
                         + " from its backup"));
-    remember(row);
+    replace(before, row);
     return row;
   }
 
-  /// Takes over what a lease says: a reader of what was just written needs no query for it.
-  void remember(Volume volume) {
-    rows.put(volume.id(), new Row(volume, clock.nanoTime()));
+  /// A row that was known before the query began is older than the answer, whatever its epoch:
+  /// epochs go back when the catalog is restored.
+  private synchronized void replace(Optional<Volume> before, Volume answer) {
+    if (rows.get(answer.id()).map(Row::volume).equals(before)) {
+      rows.put(answer.id(), new Row(answer, clock.nanoTime()));
+    } else {
+      remember(answer);
+    }
+  }
+
+  /// Keeps a row that came with a lease or a version, so that readers need no query for it. Answers
+  /// can arrive in any order, so it never replaces a row of a later epoch.
+  synchronized void remember(Volume volume) {
+    if (rows.get(volume.id()).filter(known -> known.volume().epoch() > volume.epoch()).isEmpty()) {
+      rows.put(volume.id(), new Row(volume, clock.nanoTime()));
+    }
   }
 }

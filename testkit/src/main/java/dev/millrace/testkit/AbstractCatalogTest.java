@@ -39,6 +39,7 @@ import dev.millrace.model.VolumeId;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.LocatedVersion;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.StoredRegistry;
@@ -322,6 +323,39 @@ public abstract class AbstractCatalogTest {
         .containsExactly(Volume.State.SEALED, Volume.State.OPEN);
     assertThat(catalog.query(new CatalogQuery.ListVolumes(Optional.of(one.id()))))
         .isEqualTo(new Page<>(List.of(two), true));
+  }
+
+  private LocatedVersion located(List<VolumeId> volumes) {
+    List<Extent> extents =
+        volumes.stream().map(id -> new Extent(new ChunkId(id.value(), ++lastId), 10)).toList();
+    StoredVersion version = committed(KEY, new Content.Chunked(new Manifest(extents)));
+    LocatedVersion located = catalog.query(new CatalogQuery.LocateVersion(ObjectRef.of(version)));
+    assertThat(located.version()).isEqualTo(version);
+    return located;
+  }
+
+  @Test
+  void aLocatedVersionHasEachRowOfItsVolumesThatExistsOnce() {
+    Volume one = catalog.execute(new CatalogCommand.CreateVolume(POLICY, List.of(NODE)));
+    Volume two = catalog.execute(new CatalogCommand.CreateVolume(POLICY, List.of(NODE)));
+    catalog.execute(new CatalogCommand.CreateVolume(POLICY, List.of(NODE)));
+    assertThat(located(List.of(two.id(), new VolumeId(99), one.id(), two.id())).volumes())
+        .containsExactly(two, one);
+    StoredVersion inline = committed(KEY, inline());
+    assertThat(catalog.query(new CatalogQuery.LocateVersion(ObjectRef.current(BUCKET, KEY))))
+        .isEqualTo(new LocatedVersion(inline, List.of()));
+  }
+
+  @Test
+  void onlyTheFirstVolumesOfAVersionAreLookedUp() {
+    Volume last = catalog.execute(new CatalogCommand.CreateVolume(POLICY, List.of(NODE)));
+    Volume beyond = catalog.execute(new CatalogCommand.CreateVolume(POLICY, List.of(NODE)));
+    List<VolumeId> volumes = new ArrayList<>();
+    for (int i = 1; i < LocatedVersion.MOST_VOLUMES; i++) {
+      volumes.add(new VolumeId(1000 + i));
+    }
+    volumes.addAll(List.of(last.id(), beyond.id()));
+    assertThat(located(volumes).volumes()).containsExactly(last);
   }
 
   @Test

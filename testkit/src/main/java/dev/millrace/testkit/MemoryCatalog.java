@@ -16,6 +16,7 @@ import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.LocatedVersion;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.StoredRegistry;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -241,6 +243,7 @@ public final class MemoryCatalog implements Catalog {
               Limits.PAGE_ENTRIES,
               bucket -> RowCodec.message(bucket).getSerializedSize());
       case CatalogQuery.GetVersion q -> objects.version(q.ref());
+      case CatalogQuery.LocateVersion q -> locate(q.ref());
       case CatalogQuery.ListObjects q ->
           objects.list(q.request().limitedTo(Math.min(q.request().limit(), pageEntries)));
       case CatalogQuery.GetVolume q -> Optional.ofNullable(volumes.get(q.id()));
@@ -275,6 +278,12 @@ public final class MemoryCatalog implements Catalog {
       case CatalogQuery.VersionsToRewrap q ->
           versionsToRewrap(q.masterKeyNumber(), q.after(), q.limit());
     };
+  }
+
+  @GuardedBy("this")
+  private LocatedVersion locate(ObjectRef ref) {
+    Map<VolumeId, Volume> rows = volumes;
+    return LocatedVersion.of(objects.version(ref), id -> Optional.ofNullable(rows.get(id)));
   }
 
   private static <T extends Comparable<T>> boolean follows(T entry, T other) {

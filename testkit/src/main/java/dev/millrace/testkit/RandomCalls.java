@@ -11,6 +11,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
+import dev.millrace.model.catalog.LocatedVersion;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.StoredRegistry;
@@ -170,7 +171,8 @@ public final class RandomCalls {
         new CatalogQuery.FindKin(nouns.digest(), nouns.maybe(nouns::jobId)),
         new CatalogQuery.JobsInUse(nouns.some(4, nouns::jobId)),
         new CatalogQuery.VersionsToRewrap(nouns.smallNatural(), nouns.maybe(nouns::ref), limit()),
-        new CatalogQuery.CountSessions());
+        new CatalogQuery.CountSessions(),
+        new CatalogQuery.LocateVersion(nouns.ref()));
   }
 
   private int limit() {
@@ -227,6 +229,8 @@ public final class RandomCalls {
           case CatalogQuery.GetRegistry _ -> registry();
           case CatalogQuery.ListBuckets _ -> page(nouns::bucket);
           case CatalogQuery.GetVersion _ -> nouns.version();
+          case CatalogQuery.LocateVersion _ ->
+              new LocatedVersion(nouns.version(), nouns.some(3, nouns::volume));
           case CatalogQuery.ListObjects _ ->
               new ListPage(
                   nouns.some(3, nouns::listed),

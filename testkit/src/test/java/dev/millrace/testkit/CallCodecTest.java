@@ -6,11 +6,16 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
 import dev.millrace.wire.Crc;
 import dev.millrace.wire.catalog.CallCodec;
+import dev.millrace.wire.catalog.QueryCodec;
+import dev.millrace.wire.proto.Query;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -61,6 +66,14 @@ final class CallCodecTest {
     byte[] bytes = CallCodec.answer(query, result);
     Object read = CallCodec.readAnswer(query, bytes);
     assertThat(read).as("%s", query).isEqualTo(result);
+  }
+
+  @Test
+  void anOlderMasterTakesLocateVersionForGetVersion() {
+    ObjectRef ref = ObjectRef.current(new BucketName("bucket"), new ObjectKey("key"));
+    Query.Builder message = QueryCodec.write(new CatalogQuery.LocateVersion(ref)).toBuilder();
+    message.getGetVersionBuilder().clearWithVolumes();
+    assertThat(message.build()).isEqualTo(QueryCodec.write(new CatalogQuery.GetVersion(ref)));
   }
 
   @Test

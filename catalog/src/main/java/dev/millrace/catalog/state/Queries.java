@@ -12,6 +12,7 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.Volume;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.LocatedVersion;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.wire.catalog.ListingRow;
 import dev.millrace.wire.catalog.ProvenanceCodec;
@@ -41,6 +42,8 @@ public final class Queries {
           case CatalogQuery.GetBucket get -> rows.requireBucket(get.name());
           case CatalogQuery.ListBuckets list -> buckets(list);
           case CatalogQuery.GetVersion get -> ObjectRefs.find(rows, get.ref());
+          case CatalogQuery.LocateVersion locate ->
+              LocatedVersion.of(ObjectRefs.find(rows, locate.ref()), rows::volume);
           case CatalogQuery.ListObjects list ->
               new Listing(rows, rows.requireBucket(list.request().bucket()).id(), list.request())
                   .page();

@@ -45,6 +45,9 @@ public sealed interface CatalogQuery<R> {
   /// NO_SUCH_VERSION.
   record GetVersion(ObjectRef ref) implements CatalogQuery<ObjectVersion> {}
 
+  /// As [GetVersion], with the rows of the version's volumes. For callers that read its bytes.
+  record LocateVersion(ObjectRef ref) implements CatalogQuery<LocatedVersion> {}
+
   /// NO_SUCH_BUCKET. The cost depends on the size of the page, not on the number of stored objects.
   record ListObjects(ListRequest request) implements CatalogQuery<ListPage> {}
 

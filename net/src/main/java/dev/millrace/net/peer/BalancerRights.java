@@ -64,6 +64,7 @@ final class BalancerRights {
     return switch (query) {
       // The copies of the catalog hold the cluster's secrets.
       case CatalogQuery.GetVersion get -> !get.ref().bucket().equals(BucketName.CATALOG);
+      case CatalogQuery.LocateVersion locate -> !locate.ref().bucket().equals(BucketName.CATALOG);
       case CatalogQuery.ListObjects list -> !list.request().bucket().equals(BucketName.CATALOG);
       case CatalogQuery.GetBucket _,
           CatalogQuery.GetVolume _,

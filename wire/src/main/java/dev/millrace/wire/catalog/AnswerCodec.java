@@ -89,6 +89,7 @@ public final class AnswerCodec {
           case CatalogQuery.GetBucket _ -> AnswerForm.BUCKET;
           case CatalogQuery.ListBuckets _ -> AnswerForm.BUCKETS;
           case CatalogQuery.GetVersion _ -> AnswerForm.VERSION;
+          case CatalogQuery.LocateVersion _ -> AnswerForm.LOCATED;
           case CatalogQuery.ListObjects _ -> AnswerForm.LISTING;
           case CatalogQuery.GetVolume _ -> AnswerForm.VOLUME.optional();
           case CatalogQuery.ListVolumes _ -> AnswerForm.VOLUMES;

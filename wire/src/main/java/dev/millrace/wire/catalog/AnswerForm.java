@@ -14,6 +14,7 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.model.Volume;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.LocatedVersion;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.wire.proto.Answer;
@@ -53,6 +54,18 @@ record AnswerForm<R>(
           Answer.KindCase.VERSION,
           (answer, version) -> answer.setVersion(CallNouns.write(version)),
           answer -> CallNouns.read(answer.getVersion()));
+
+  static final AnswerForm<LocatedVersion> LOCATED =
+      new AnswerForm<>(
+          Answer.KindCase.VERSION,
+          (answer, located) ->
+              answer
+                  .setVersion(CallNouns.write(located.version()))
+                  .addAllVersionVolumes(located.volumes().stream().map(RowCodec::message).toList()),
+          answer ->
+              new LocatedVersion(
+                  CallNouns.read(answer.getVersion()),
+                  answer.getVersionVolumesList().stream().map(RowCodec::noun).toList()));
 
   static final AnswerForm<StoredVersion> STORED = narrowed(StoredVersion.class);
 

@@ -4,6 +4,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -33,6 +34,12 @@ public final class QueryCodec {
       }
       case CatalogQuery.GetVersion get ->
           message.setGetVersion(Query.GetVersion.newBuilder().setRef(NounCodec.write(get.ref())));
+      // Not a case of its own in the message, because an older master would refuse that.
+      case CatalogQuery.LocateVersion locate ->
+          message.setGetVersion(
+              Query.GetVersion.newBuilder()
+                  .setRef(NounCodec.write(locate.ref()))
+                  .setWithVolumes(true));
       case CatalogQuery.ListObjects list -> message.setListObjects(message(list.request()));
       case CatalogQuery.GetVolume get ->
           message.setGetVolume(Query.GetVolume.newBuilder().setId(get.id().value()));
@@ -127,8 +134,12 @@ public final class QueryCodec {
               message.getListBuckets().hasAfter()
                   ? Optional.of(new BucketName(message.getListBuckets().getAfter()))
                   : Optional.empty());
-      case GET_VERSION ->
-          new CatalogQuery.GetVersion(NounCodec.read(message.getGetVersion().getRef()));
+      case GET_VERSION -> {
+        ObjectRef ref = NounCodec.read(message.getGetVersion().getRef());
+        yield message.getGetVersion().getWithVolumes()
+            ? new CatalogQuery.LocateVersion(ref)
+            : new CatalogQuery.GetVersion(ref);
+      }
       case LIST_OBJECTS -> new CatalogQuery.ListObjects(noun(message.getListObjects()));
       case GET_VOLUME -> new CatalogQuery.GetVolume(new VolumeId(message.getGetVolume().getId()));
       case LIST_VOLUMES ->

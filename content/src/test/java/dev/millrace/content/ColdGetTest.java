@@ -1,0 +1,165 @@
+package dev.millrace.content;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.client.Plans;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.Content;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stored;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.Volume;
+import dev.millrace.model.WrappedKey;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.net.Catalog;
+import dev.millrace.testkit.TestKeys;
+import dev.millrace.wire.catalog.CallCodec;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// The queries of a get in a process that knows no volume yet.
+final class ColdGetTest {
+  private static final int VOLUMES = 3;
+  private static final int PIECE_BYTES = 10_000;
+  private static final ObjectKey KEY = new ObjectKey("key");
+  private static final ObjectRef CURRENT = ObjectRef.current(Site.BUCKET, KEY);
+
+  private final ChunkCluster cluster = new ChunkCluster(VOLUMES, false);
+  private final byte[] bytes = Site.bytes(1, VOLUMES * PIECE_BYTES);
+  private final VersionId version = new VersionId(cluster.ids.timeOrdered());
+  private final SealedContentStore store =
+      new SealedContentStore(
+          cluster.catalog, cluster.nodes, cluster.leases, TestKeys.ring(), cluster.ids);
+  private final LocalFiles files =
+      new LocalFiles(cluster.catalog, store, cluster.leases, cluster.ids);
+  private final List<CatalogQuery<?>> asked = new CopyOnWriteArrayList<>();
+
+  /// Answers with versions alone.
+  private record OlderMaster(Catalog catalog) implements Catalog {
+    @Override
+    public <R> R execute(CatalogCommand<R> command) {
+      return catalog.execute(command);
+    }
+
+    @Override
+    public <R> R query(CatalogQuery<R> query) {
+      if (query instanceof CatalogQuery.LocateVersion locate) {
+        var get = new CatalogQuery.GetVersion(locate.ref());
+        return CallCodec.readAnswer(query, CallCodec.answer(get, catalog.query(get)));
+      }
+      return catalog.query(query);
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  /// Each piece is written under another policy, and so to another volume.
+  @BeforeEach
+  void storeAFileInSeveralVolumes() {
+    WrappedKey key = cluster.content.newDataKey();
+    List<Manifest> pieces = new ArrayList<>();
+    for (int i = 0; i < VOLUMES; i++) {
+      BucketName bucket =
+          cluster.catalog.withBucket("copies-" + i, new StoragePolicy.Replicated(i + 1)).name();
+      ContentWriter writer =
+          cluster.content.write(new WriteOrder(bucket, KEY, version, key, i, false, false));
+      writer.write(bytes, i * PIECE_BYTES, PIECE_BYTES);
+      pieces.add(((Content.Chunked) writer.finish(i == VOLUMES - 1).content()).manifest());
+    }
+    Manifest manifest = Manifest.concatenation(pieces);
+    assertThat(manifest.volumes()).hasSize(VOLUMES);
+    Stored stored =
+        new Stored(
+            bytes.length, "etag", new Content.Chunked(manifest), key, Map.of(), Optional.empty());
+    cluster.catalog.withBucket(Site.BUCKET.value(), new StoragePolicy.Replicated(1));
+    cluster.catalog.execute(
+        new CatalogCommand.CommitVersion(
+            Site.BUCKET, KEY, version, stored, new Precondition.None()));
+    cluster.catalog.beforeQuery(asked::add);
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private static byte[] get(LocalFiles from, ObjectRef ref, ByteRange range) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    from.get(ref, range, out);
+    return out.toByteArray();
+  }
+
+  private Plans.ReadPlan plan(LocalFiles from) {
+    return new GatewayPlans(from, store, cluster.nodes, cluster.ids).read(CURRENT);
+  }
+
+  @Test
+  void aWholeFileTakesOneQuery() {
+    assertThat(get(files, CURRENT, ByteRange.whole())).isEqualTo(bytes);
+    assertThat(asked).hasSize(1);
+  }
+
+  @Test
+  void aRangeOfANamedVersionTakesOneQuery() {
+    ObjectRef named = new ObjectRef(Site.BUCKET, KEY, Optional.of(version));
+    assertThat(get(files, named, new ByteRange.From(PIECE_BYTES + 1)))
+        .isEqualTo(Arrays.copyOfRange(bytes, PIECE_BYTES + 1, bytes.length));
+    assertThat(asked).hasSize(1);
+  }
+
+  @Test
+  void aPlanTakesOneQuery() {
+    assertThat(plan(files).volumes()).hasSize(VOLUMES);
+    assertThat(asked).hasSize(1);
+  }
+
+  @Test
+  void rowsThatTheAnswerLacksAreFetchedOneByOne() {
+    LocalFiles older =
+        new LocalFiles(new OlderMaster(cluster.catalog), store, cluster.leases, cluster.ids);
+    assertThat(get(older, CURRENT, ByteRange.whole())).isEqualTo(bytes);
+    assertThat(asked).hasSize(1 + VOLUMES);
+    asked.clear();
+    assertThat(plan(older).volumes()).hasSize(VOLUMES);
+    assertThat(asked).hasSize(1 + VOLUMES);
+  }
+
+  @Test
+  void aLateAnswerDoesNotReplaceARowOfALaterEpoch() {
+    Volume old = files.locate(CURRENT).volumes().getFirst();
+    cluster.catalog.repoint(old.id(), old.members());
+    Volume moved = files.locate(CURRENT).volumes().getFirst();
+    store.remember(List.of(old));
+    assertThat(store.rows().volume(old.id())).isEqualTo(moved).isNotEqualTo(old);
+  }
+
+  @Test
+  void aRefreshAcceptsTheEarlierEpochOfARestoredCatalog() {
+    Volume restored = files.locate(CURRENT).volumes().getFirst();
+    store.remember(List.of(restored.next(Volume.State.CLOSED, restored.members())));
+    assertThat(store.rows().refresh(restored.id())).isEqualTo(restored);
+    assertThat(store.rows().volume(restored.id())).isEqualTo(restored);
+  }
+
+  @Test
+  void aStatAsksForNoVolume() {
+    assertThat(files.stat(CURRENT).sizeBytes()).isEqualTo(bytes.length);
+    assertThat(asked).containsExactly(new CatalogQuery.GetVersion(CURRENT));
+  }
+}
