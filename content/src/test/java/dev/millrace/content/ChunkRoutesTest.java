@@ -202,6 +202,34 @@ final class ChunkRoutesTest {
   }
 
   @Test
+  void aCapturedRequestIsRefusedAfterManyOthers() throws IOException {
+    Captured put = capture();
+    assertThat(send(put.head(), put.body().toArray()).status()).isEqualTo(200);
+    for (int i = 0; i < 16_400; i++) {
+      remote.stat(SampleChunks.context(2), CHUNK.id());
+    }
+    assertThat(send(put.head(), put.body().toArray()).status()).isEqualTo(401);
+  }
+
+  @Test
+  void aCapturedRequestIsRefusedAfterARestartAndItsSenderGoesOn() throws IOException {
+    cluster.laterMillis = -10_000; // The token is made well before the restart.
+    Captured put = capture();
+    assertThat(send(put.head(), put.body().toArray()).status()).isEqualTo(200);
+    cluster.laterMillis = 0;
+    try (ChunkRoutes restarted = routes(store.pool())) {
+      store.node().port().serveChunks(restarted);
+      assertThat(send(put.head(), put.body().toArray()).status()).isEqualTo(401);
+      remote.put(context, SampleChunks.of(new ChunkId(1, 7), Limits.CHUNK_BYTES));
+      assertThat(store.chunks().all()).hasSize(2);
+    }
+  }
+
+  private ChunkRoutes routes(BufferPool pool) {
+    return new ChunkRoutes(store.chunks(), store.node().view(), store.node().peers(), false, pool);
+  }
+
+  @Test
   void aBodyThatWasDamagedOnItsWayIsNotStored() throws IOException {
     Captured put = capture();
     byte[] body = put.body().toArray();
@@ -232,7 +260,6 @@ final class ChunkRoutesTest {
 
   @Test
   void request257IsToldToComeAgain() throws Exception {
-    Captured put = capture();
     Semaphore arrived = new Semaphore(0);
     CountDownLatch disk = new CountDownLatch(1);
     store
@@ -241,14 +268,9 @@ final class ChunkRoutesTest {
           arrived.release();
           Waits.uninterrupted(disk::await);
         });
-    try (ChunkRoutes roomy =
-            new ChunkRoutes(
-                store.chunks(),
-                store.node().view(),
-                store.node().peers(),
-                false,
-                new BufferPool(64 * ByteUnits.MIB));
+    try (ChunkRoutes roomy = routes(new BufferPool(64 * ByteUnits.MIB));
         ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
+      Captured put = capture();
       store.node().port().serveChunks(roomy);
       try {
         for (int i = 0; i < 256; i++) {

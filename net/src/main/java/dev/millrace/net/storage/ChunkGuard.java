@@ -24,8 +24,9 @@ final class ChunkGuard {
 
   /// A request that is permitted.
   ///
+  /// @param untilMillis the end of its token
   /// @param grant proves the answer
-  record Admitted(Access access, NodeId client, Grant grant) {}
+  record Admitted(Access access, NodeId client, long untilMillis, Grant grant) {}
 
   /// Lets a request pass, or refuses it. What the body is, the caller still has to compare with
   /// `request`; that the epoch is not too old, the volume.
@@ -46,7 +47,7 @@ final class ChunkGuard {
       throw refused("it has expired");
     }
     checkPermitted(request, said.access());
-    return new Admitted(said.access(), said.client(), grant);
+    return new Admitted(said.access(), said.client(), said.untilMillis(), grant);
   }
 
   /// Only keys of about this time, so that no one can make the node ask for any number of others. A

@@ -2,10 +2,10 @@ package dev.millrace.net.storage;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
-import dev.millrace.base.Recent;
 import dev.millrace.http.ErrorStatus;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.HttpHandler;
@@ -40,9 +40,6 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
   /// More requests at once are answered with BUSY.
   static final int MOST_REQUESTS = 256;
 
-  /// The nonces of so many requests are remembered, and refused when they come again.
-  private static final int REMEMBERED_NONCES = 16_384;
-
   private static final double HEAP_SHARE = 0.2;
   private static final long MAX_BUDGET_BYTES = 256 * ByteUnits.MIB;
 
@@ -60,7 +57,7 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
   private final ChunkGuard guard;
   private final BufferPool pool;
   private final Semaphore places = new Semaphore(MOST_REQUESTS);
-  private final Recent<Long, Boolean> nonces = new Recent<>(REMEMBERED_NONCES);
+  private final SeenRequests seen;
 
   /// Buffers for all requests to this node, as many as suit the heap.
   public static BufferPool defaultPool() {
@@ -82,6 +79,7 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
     this.pool = pool;
     this.keys = new FetchedKeys(view, peers);
     this.guard = new ChunkGuard(keys, view::leaderMillis);
+    this.seen = new SeenRequests(view::leaderMillis, Clock.system());
   }
 
   /// The number of requests that are being served.
@@ -92,6 +90,16 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
   @Override
   public void handle(Exchange exchange) {
     Request request = admit(exchange);
+    SeenRequests.Verdict verdict = seen.note(request.admitted.untilMillis(), request.asked.nonce());
+    if (verdict != SeenRequests.Verdict.FIRST) {
+      request.refuse(
+          ChunkHttp.UNAUTHORIZED,
+          ChunkGuard.refused(
+              verdict == SeenRequests.Verdict.REPEATED
+                  ? "this request was made before"
+                  : "this node no longer knows which requests were made with it"));
+      return;
+    }
     if (tls
         && exchange.peerCertificate().filter(one -> Identity.of(one).isIn(view.map())).isEmpty()) {
       request.refuse(
@@ -138,9 +146,6 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
     ChunkGuard.Admitted admitted = guard.admit(asked, token, field(exchange, ChunkHttp.PROOF));
     if (view.map().member(admitted.client()).isEmpty()) {
       throw ChunkGuard.refused("made for a node that is not a member");
-    }
-    if (!nonces.put(asked.nonce(), true)) {
-      throw ChunkGuard.refused("this request was made before");
     }
     return new Request(exchange, asked, admitted);
   }

@@ -8,7 +8,8 @@ import java.time.Duration;
 
 /// Where a caller of storage nodes gets its permissions. Thread-safe.
 public interface Grants {
-  /// How long a grant lasts.
+  /// How long a grant lasts. A storage node subtracts it from the end of a token to learn when the
+  /// token was made, so all versions in a cluster must agree on it.
   Duration LIFE = Duration.ofMinutes(5);
 
   /// A grant that permits this. May block.
