@@ -16,8 +16,18 @@ public final class Periodic implements Registration {
   ///
   /// @param name of the thread and in the log
   public Periodic(String name, Duration pause, Runnable action) {
+    this(Thread.ofVirtual(), name, pause, action);
+  }
+
+  /// Starts on a platform thread, for an action that calls a disk. A virtual thread would keep its
+  /// carrier while the disk hangs.
+  public static Periodic atDisks(String name, Duration pause, Runnable action) {
+    return new Periodic(Thread.ofPlatform().daemon(), name, pause, action);
+  }
+
+  private Periodic(Thread.Builder builder, String name, Duration pause, Runnable action) {
     this.thread =
-        Thread.ofVirtual()
+        builder
             .name("millrace-" + name)
             .start(() -> {
               try {

@@ -8,6 +8,7 @@ import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ScrubSummary;
+import dev.millrace.net.storage.DiskThreads;
 import dev.millrace.sandbox.Sandbox;
 import dev.millrace.storage.upkeep.Scrubber;
 import dev.millrace.volumes.Disks;
@@ -45,7 +46,7 @@ final class NodeAdmin implements Admin {
 
   @Override
   public List<NodeInfo> nodes() {
-    StoreUsage usage = disks.usage();
+    StoreUsage usage = DiskThreads.call(disks::usage);
     return List.of(
         new NodeInfo(
             node,
@@ -77,7 +78,7 @@ final class NodeAdmin implements Admin {
 
   @Override
   public DiskInfo addDisk(String path) {
-    return diskSet.add(disks, path);
+    return DiskThreads.call(() -> diskSet.add(disks, path));
   }
 
   @Override

@@ -14,11 +14,15 @@ import dev.millrace.net.peer.Procedures;
 import dev.millrace.storage.upkeep.MemberRepair;
 import dev.millrace.storage.upkeep.Scrubber;
 import dev.millrace.storage.upkeep.Upkeep;
+import dev.millrace.volumes.Damage;
 import dev.millrace.volumes.Disks;
+import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.volume.VolumeCalls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 
 /// What a storage node of a cluster does besides serving chunks: it obeys the leading master,
 /// scrubs and compacts. It never deletes a chunk by its own judgement. Thread-safe.
@@ -49,13 +53,37 @@ public final class StorageDuty implements Registration {
       Settings settings,
       Clock clock) {
     MemberRepair repair = new MemberRepair(view.self(), volume -> row(peers, volume), nodes);
-    this.scrubber = new Scrubber(disks, repair, settings.schedule(), clock, settings.scrubTimes());
+    this.scrubber =
+        new Scrubber(
+            disks,
+            damage -> fetch(repair, damage),
+            settings.schedule(),
+            clock,
+            settings.scrubTimes());
     VolumeService volumes = new StorageVolumes(view.self(), disks, nodes, scrubber::isOverdue);
     this.running =
         Registration.of(
             new VolumeOrders(volumes, disks, view, procedures),
-            new Periodic("compact", Upkeep.COMPACT_PAUSE, disks::compact),
-            new Periodic("scrub", SCRUB_PAUSE, scrubber::round));
+            Periodic.atDisks("compact", Upkeep.COMPACT_PAUSE, disks::compact),
+            Periodic.atDisks("scrub", SCRUB_PAUSE, scrubber::round));
+  }
+
+  /// On a virtual thread, because only there an interrupt ends a call to another node. Otherwise a
+  /// stop would wait for a member that does not answer.
+  private static Optional<SealedChunk> fetch(MemberRepair repair, Damage damage) {
+    FutureTask<Optional<SealedChunk>> copy = new FutureTask<>(() -> repair.repair(damage));
+    Thread.ofVirtual().name("millrace-repair").start(copy);
+    try {
+      return copy.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause
+          ? cause
+          : new IllegalStateException("bug: a repair died", e);
+    } catch (InterruptedException _) {
+      copy.cancel(true);
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    }
   }
 
   private static Optional<Volume> row(Peers peers, VolumeId volume) {

@@ -12,6 +12,7 @@ import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeService;
+import dev.millrace.net.storage.DiskThreads;
 import dev.millrace.volumes.DiskStore;
 import dev.millrace.volumes.Disks;
 import dev.millrace.volumes.VolumeUsage;
@@ -78,11 +79,15 @@ public final class StorageVolumes implements VolumeService {
 
   @Override
   public List<DiskInfo> disks() {
-    return store.usage().disks();
+    return DiskThreads.call(store::usage).disks();
   }
 
   @Override
   public Inventory inventory() {
+    return DiskThreads.call(this::takeInventory);
+  }
+
+  private Inventory takeInventory() {
     Map<VolumeId, Inventory.Holding> volumes = new HashMap<>();
     store.volumes().forEach(volume -> checkFiles(volume.id()));
     store.disks().forEach(DiskStore::checkPresence);
@@ -111,24 +116,25 @@ public final class StorageVolumes implements VolumeService {
 
   @Override
   public void open(VolumeId volume, long epoch) {
-    store.enter(volume, new VolumeEpoch(epoch, true));
+    DiskThreads.run(() -> store.enter(volume, new VolumeEpoch(epoch, true)));
   }
 
   @Override
   public void seal(VolumeId volume, long epoch) {
-    store.enter(volume, new VolumeEpoch(epoch, false));
+    DiskThreads.run(() -> store.enter(volume, new VolumeEpoch(epoch, false)));
   }
 
   @Override
   public ChunkSet pull(VolumeId volume, long epoch, ChunkSet chunks, NodeId from) {
-    ChunkService own = new StorageNode(node, store);
+    ChunkService own = DiskThreads.around(new StorageNode(node, store));
     ChunkService source = others.chunks(from);
     Set<ChunkId> missing = ConcurrentHashMap.newKeySet();
     forEach(
         chunks.ids(volume),
         id -> {
           if (!read(own, id, epoch, _ -> {})
-              && !read(source, id, epoch, copy -> store.restore(copy, epoch))) {
+              && !read(
+                  source, id, epoch, copy -> DiskThreads.run(() -> store.restore(copy, epoch)))) {
             missing.add(id);
           }
         });
@@ -180,6 +186,10 @@ public final class StorageVolumes implements VolumeService {
 
   @Override
   public ChunkSet census(VolumeId volume, ChunkSet expected) {
+    return DiskThreads.call(() -> intact(volume));
+  }
+
+  private ChunkSet intact(VolumeId volume) {
     checkFiles(volume);
     return ChunkSet.listed(after -> store.chunks(volume, after.orElse(null), Limits.PAGE_ENTRIES))
         .minus(store.damaged(volume));
@@ -187,12 +197,12 @@ public final class StorageVolumes implements VolumeService {
 
   @Override
   public void free(VolumeId volume, ChunkSet chunks) {
-    forEach(chunks.ids(volume), store::delete);
+    forEach(chunks.ids(volume), id -> DiskThreads.run(() -> store.delete(id)));
   }
 
   @Override
   public void drop(VolumeId volume, long epoch) {
-    store.drop(volume, epoch);
+    DiskThreads.run(() -> store.drop(volume, epoch));
     LOG.info("event=volume-dropped volume={} epoch={}", volume, epoch);
   }
 

@@ -9,6 +9,7 @@ import dev.millrace.net.ClusterView;
 import dev.millrace.net.Registration;
 import dev.millrace.net.VolumeService;
 import dev.millrace.net.peer.Procedures;
+import dev.millrace.net.storage.DiskThreads;
 import dev.millrace.volumes.DiskStore;
 import dev.millrace.volumes.Disks;
 import dev.millrace.wire.peer.Procedure;
@@ -17,12 +18,18 @@ import dev.millrace.wire.volume.Mandate;
 import dev.millrace.wire.volume.VolumeCalls;
 import dev.millrace.wire.volume.VolumeCalls.Ordered;
 import dev.millrace.wire.volume.VolumeCalls.Subject;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Carries out the leading master's orders on this node's disks, and refuses those of a master that
 /// was replaced. Thread-safe.
 final class VolumeOrders implements Registration {
+  /// More orders at once are answered with BUSY. A peer may have 64 unanswered requests, so orders
+  /// that wait for a hung disk leave room for the leader's other messages.
+  private static final int MOST_ORDERS = 48;
+
+  private final Semaphore places = new Semaphore(MOST_ORDERS);
   private final Disks disks;
   private final ClusterView view;
   private final Procedures procedures;
@@ -72,20 +79,33 @@ final class VolumeOrders implements Registration {
     return procedures.serve(
         procedure,
         (_, order) -> {
-          Mandate known = raise(order.mandate());
-          if (order.mandate().isOlderThan(known)) {
+          if (!places.tryAcquire()) {
             throw new MillraceException(
-                ErrorCode.NOT_LEADER,
-                "order of "
-                    + order.mandate()
-                    + ": node "
-                    + view.self().brief()
-                    + " obeys "
-                    + known
-                    + ": leave it to the new leader");
+                ErrorCode.BUSY,
+                "node " + view.self().brief() + ": too many orders wait for its disks: try again");
           }
-          return action.apply(order.body());
+          try {
+            checkMandate(order.mandate());
+            return action.apply(order.body());
+          } finally {
+            places.release();
+          }
         });
+  }
+
+  private void checkMandate(Mandate mandate) {
+    Mandate known = DiskThreads.call(() -> raise(mandate));
+    if (mandate.isOlderThan(known)) {
+      throw new MillraceException(
+          ErrorCode.NOT_LEADER,
+          "order of "
+              + mandate
+              + ": node "
+              + view.self().brief()
+              + " obeys "
+              + known
+              + ": leave it to the new leader");
+    }
   }
 
   /// Notes a mandate on all disks, and returns the newest that any of them knows.

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.ClusterId;
 import dev.millrace.model.DiskInfo;
@@ -38,7 +41,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -60,6 +69,9 @@ final class StorageDutyTest extends AbstractVolumeServiceTest {
   private final MemoryCluster cluster = new MemoryCluster(clock);
   private final MemoryCluster.Node master = cluster.put(MemoryCluster.member(9, Role.MASTER));
   private final Map<Integer, Running> running = new ConcurrentHashMap<>();
+
+  private final Set<Thread> atDisks = ConcurrentHashMap.newKeySet();
+  private volatile Runnable beforePull = () -> {};
 
   @TempDir private Path folder;
 
@@ -85,7 +97,21 @@ final class StorageDutyTest extends AbstractVolumeServiceTest {
         id(number),
         options,
         new IdSource(clock, new SecureRandom()),
-        Clock.system());
+        new DiskClock());
+  }
+
+  /// Notes the threads that write: a disk asks for the time when it claims space.
+  private final class DiskClock implements Clock {
+    @Override
+    public long currentMillis() {
+      return Clock.system().currentMillis();
+    }
+
+    @Override
+    public long nanoTime() {
+      atDisks.add(Thread.currentThread());
+      return Clock.system().nanoTime();
+    }
   }
 
   private void start(int number, StoreOptions options) {
@@ -103,7 +129,10 @@ final class StorageDutyTest extends AbstractVolumeServiceTest {
                 node,
                 node,
                 node.procedures(),
-                other -> chunks((int) other.value().low()),
+                other -> {
+                  beforePull.run();
+                  return chunks((int) other.value().low());
+                },
                 settings,
                 clock)));
   }
@@ -157,6 +186,41 @@ final class StorageDutyTest extends AbstractVolumeServiceTest {
         Files.delete(file);
       }
     }
+  }
+
+  @Test
+  void aPullWritesOnPlatformThreads() {
+    store(1);
+    volumes(2).open(ID, 1);
+    atDisks.clear();
+    assertThat(volumes(2).pull(ID, 1, ONE, id(1))).isEqualTo(ChunkSet.EMPTY);
+    assertThat(atDisks).isNotEmpty().noneMatch(Thread::isVirtual);
+  }
+
+  @Test
+  void ordersThatHangAreLimited() throws InterruptedException {
+    store(1, 2);
+    Semaphore arrived = new Semaphore(0);
+    CountDownLatch hang = new CountDownLatch(1);
+    beforePull =
+        () -> {
+          arrived.release();
+          Waits.uninterrupted(hang::await);
+        };
+    try (ExecutorService leader = Executors.newVirtualThreadPerTaskExecutor()) {
+      try {
+        for (int i = 0; i < 48; i++) {
+          leader.execute(() -> volumes(2).pull(ID, 1, ONE, id(1)));
+        }
+        assertThat(arrived.tryAcquire(48, 1, TimeUnit.MINUTES)).isTrue();
+        assertThatThrownBy(() -> volumes(2).open(ID, 2))
+            .isInstanceOfSatisfying(
+                MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BUSY));
+      } finally {
+        hang.countDown();
+      }
+    }
+    volumes(2).open(ID, 2);
   }
 
   @Test

@@ -124,7 +124,7 @@ public final class Membership implements ClusterView, AutoCloseable {
             port,
             attendance,
             maps.onChange(this::mapChanged),
-            new Periodic("usage", MEASURE_EVERY, () -> usage = facts.usage().get()),
+            Periodic.atDisks("usage", MEASURE_EVERY, () -> usage = facts.usage().get()),
             new Periodic("master-certificate", STEP.multipliedBy(2), this::certifyIfMaster),
             new Periodic(
                 "sessions",

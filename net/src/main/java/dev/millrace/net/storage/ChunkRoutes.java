@@ -35,7 +35,7 @@ import java.util.regex.Pattern;
 /// Serves the chunks of this node under `/chunks/`, to those who have a token. Thread-safe.
 ///
 /// A request takes memory only after its proof was checked. From then on every answer is proven,
-/// also a failure.
+/// also a failure. A request whose disk hangs keeps its place, its buffer and a platform thread.
 public final class ChunkRoutes implements HttpHandler, AutoCloseable {
   /// More requests at once are answered with BUSY.
   static final int MOST_REQUESTS = 256;
@@ -73,7 +73,7 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
   /// @param pool holds the bytes of all requests
   public ChunkRoutes(
       ChunkService chunks, ClusterView view, Peers peers, boolean tls, BufferPool pool) {
-    this.chunks = chunks;
+    this.chunks = DiskThreads.around(chunks);
     this.view = view;
     this.tls = tls;
     this.pool = pool;

@@ -1,0 +1,72 @@
+package dev.millrace.content;
+
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.VolumeId;
+import dev.millrace.net.ChunkService;
+import dev.millrace.testkit.SampleChunks;
+import dev.millrace.wire.SealedChunk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A storage node whose disk hangs while other nodes write to it. The disk reads from an empty
+/// FIFO, so it waits in the kernel as a real one does. A latch would free a virtual thread's
+/// carrier.
+final class HungDiskTest {
+  /// More than there are carriers, unless the machine has more cores than a node takes requests.
+  private static final int PUTS = Math.min(200, Runtime.getRuntime().availableProcessors() + 2);
+
+  @TempDir private Path folder;
+
+  @Test
+  void theNodeGoesOnAnswering() throws Exception {
+    Path fifo = folder.resolve("disk");
+    assertThat(new ProcessBuilder("mkfifo", fifo.toString()).start().waitFor()).isZero();
+    try (ChunkCluster cluster = new ChunkCluster(1, false);
+        FileChannel cure = FileChannel.open(fifo, READ, WRITE)) {
+      ChunkCluster.Store store = cluster.stores.getFirst();
+      ChunkService remote = cluster.nodes.chunks(store.id());
+      Semaphore arrived = new Semaphore(0);
+      store.chunks().open(new VolumeId(1), 1);
+      store
+          .chunks()
+          .beforePut(_ -> {
+            arrived.release();
+            readAByte(fifo);
+          });
+      try (ExecutorService callers = Executors.newThreadPerTaskExecutor(Thread::new)) {
+        try {
+          for (int i = 1; i <= PUTS; i++) {
+            SealedChunk chunk = SampleChunks.of(new ChunkId(1, i), 5000);
+            callers.execute(() -> remote.put(SampleChunks.context(1), chunk));
+          }
+          assertThat(arrived.tryAcquire(PUTS, 30, TimeUnit.SECONDS)).isTrue();
+          assertThat(remote.stat(SampleChunks.context(1), new ChunkId(1, 1))).isEmpty();
+        } finally {
+          cure.write(ByteBuffer.allocate(4096));
+        }
+      }
+      assertThat(store.chunks().all()).hasSize(PUTS);
+    }
+  }
+
+  private static void readAByte(Path fifo) {
+    try (FileChannel channel = FileChannel.open(fifo, READ)) {
+      channel.read(ByteBuffer.allocate(1));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

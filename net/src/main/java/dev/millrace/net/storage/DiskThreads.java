@@ -1,0 +1,95 @@
+package dev.millrace.net.storage;
+
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.NodeId;
+import dev.millrace.net.ChunkContext;
+import dev.millrace.net.ChunkService;
+import dev.millrace.wire.ChunkInfo;
+import dev.millrace.wire.SealedChunk;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/// Moves calls to a disk from virtual threads to platform threads. Thread-safe.
+///
+/// A virtual thread that waits for a file keeps its carrier, and the JDK adds no other one for most
+/// file operations. So one hung call for each core would stop all virtual threads of the process.
+///
+/// The caller waits until the call has ended, even when it is interrupted. So it may lend its
+/// buffers, and its own limit on requests is also the limit on these threads. For a call that ends
+/// at a deadline, see [OwnChunks].
+public final class DiskThreads {
+  private static final long IDLE_SECONDS = 10;
+
+  private static final Executor THREADS =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          IDLE_SECONDS,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          Thread.ofPlatform().daemon().name("millrace-disk-call-", 0).factory());
+
+  private DiskThreads() {}
+
+  /// Returns what `work` returns, and throws what it throws. A platform thread does it itself.
+  public static <T> T call(Supplier<T> work) {
+    if (!Thread.currentThread().isVirtual()) {
+      return work.get();
+    }
+    try {
+      return CompletableFuture.supplyAsync(work, THREADS).join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+
+  /// As [#call], for work without a result.
+  public static void run(Runnable work) {
+    call(() -> {
+      work.run();
+      return true;
+    });
+  }
+
+  /// The same chunks, with each call made by [#call].
+  public static ChunkService around(ChunkService disks) {
+    return new Chunks(disks);
+  }
+
+  private record Chunks(ChunkService disks) implements ChunkService {
+    @Override
+    public NodeId node() {
+      return disks.node();
+    }
+
+    @Override
+    public void put(ChunkContext context, SealedChunk chunk) {
+      run(() -> disks.put(context, chunk));
+    }
+
+    @Override
+    public int read(
+        ChunkContext context, ChunkId id, int firstFrame, int frameCount, byte[] target) {
+      return call(() -> disks.read(context, id, firstFrame, frameCount, target));
+    }
+
+    @Override
+    public Optional<ChunkInfo> stat(ChunkContext context, ChunkId id) {
+      return call(() -> disks.stat(context, id));
+    }
+
+    @Override
+    public void delete(ChunkContext context, ChunkId id) {
+      run(() -> disks.delete(context, id));
+    }
+  }
+}
