@@ -155,7 +155,7 @@ final class ForeignCall<T> {
     }
   }
 
-  /// Waits a short time for the end, and then leaves the call behind. A slow request is not the
+  /// Waits a short time for the end, after which the call is left behind. A slow request is not the
   /// plug-in's fault, so the time begins again while one is served.
   ///
   /// @param cleanUp runs when the call is left behind, before its thread can go on
