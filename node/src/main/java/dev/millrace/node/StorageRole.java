@@ -37,7 +37,7 @@ record StorageRole(
     Home home = basis.home();
     ClusterView view = network.membership();
     DiskSet diskSet = new DiskSet(home, basis.config(), basis.ids(), basis.clock());
-    Disks disks = closing.add(diskSet.open(true));
+    Disks disks = closing.add(diskSet.open(network.membership().isFirstStart()));
     ChunkService own = new StorageNode(home.node(), disks);
     var pool = ChunkRoutes.defaultPool();
     ClusterStorageNodes nodes =

@@ -136,6 +136,11 @@ public final class Membership implements ClusterView, AutoCloseable {
                 })));
   }
 
+  /// Whether this is the node's first start in its cluster.
+  public boolean isFirstStart() {
+    return papers.start().generation() == 1;
+  }
+
   /// Waits until a map has shown this start of the node as open.
   ///
   /// @return false when the time is over
