@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One call into a plug-in. A piece runs on the thread of its task ([#runHere]). Calls that have no
-/// task, or that can't check whether they are still wanted, get a thread ([#runApart]).
+/// task, or that can't check whether they are still wanted, run on a thread that the plug-in has
+/// for parsing and reducing ([#runApart]).
 ///
 /// ```
 ///   running ──────────────────────────────► ended
@@ -92,37 +93,31 @@ final class ForeignCall<T> {
   /// @throws IOException and all else: what a request failed with
   T runHere(Body<T> body, TaskContext task) throws IOException {
     plugin.requireFewLeftBehind(instruction);
-    Thread own = Thread.currentThread();
     onStop =
         () ->
             Thread.ofVirtual()
                 .name("plugin-stop")
-                .start(() -> awaitStop(own, () -> task.giveUp(stopFailure())));
+                .start(() -> awaitStop(() -> task.giveUp(stopFailure())));
     task.whenCancelled(this::stop);
     execute(body);
     return result();
   }
 
-  /// Runs `body` on a new thread and waits for its end.
+  /// Runs `body` on one of the plug-in's threads and waits for its end.
   ///
   /// @param look served 20 times a second meanwhile
   /// @throws IOException as [#runHere]
   T runApart(Body<T> body, Request look) throws IOException {
     plugin.requireFewLeftBehind(instruction);
-    Thread started =
-        Thread.ofPlatform()
-            .daemon()
-            .inheritInheritableThreadLocals(false)
-            .name("plugin-" + (instruction.isEmpty() ? plugin.jar() : instruction))
-            .start(() -> execute(body));
+    plugin.execute(() -> execute(body));
     while (stopped.get() == null && !awaitEnd(LOOK_NANOS)) {
       serve(look);
     }
-    awaitStop(started, () -> {});
+    awaitStop(() -> {});
     return result();
   }
 
-  /// Runs `body` on a new thread and waits for its end, no longer than a plug-in has for an answer.
+  /// Runs `body` as [#runApart] does, no longer than a plug-in has for an answer.
   ///
   /// @throws MillraceException as [#runHere]
   T answer(Body<T> body) {
@@ -159,7 +154,7 @@ final class ForeignCall<T> {
   /// plug-in's fault, so the time begins again while one is served.
   ///
   /// @param cleanUp runs when the call is left behind, before its thread can go on
-  private void awaitStop(Thread running, Runnable cleanUp) {
+  private void awaitStop(Runnable cleanUp) {
     do {
       if (awaitEnd(plugin.patience().stopNanos())) {
         return;
@@ -169,7 +164,7 @@ final class ForeignCall<T> {
     try {
       leftBehind = ended.getCount() > 0;
       if (leftBehind) {
-        plugin.leftBehind(instruction, step, running);
+        plugin.leftBehind(instruction, step, thread);
         cleanUp.run();
       }
     } finally {

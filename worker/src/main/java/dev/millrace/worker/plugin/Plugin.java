@@ -2,6 +2,10 @@ package dev.millrace.worker.plugin;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,11 +19,13 @@ final class Plugin {
   /// called. Each such call uses a processor or memory.
   static final int LEFT_BEHIND = 4;
 
+  private static final long IDLE_SECONDS = 10;
   private static final String REMEDY = "report it to the plug-in's maker";
 
   private final String jar;
   private final ClassLoader loader;
   private final Patience patience;
+  private final Executor threads;
   private final AtomicInteger leftBehind = new AtomicInteger();
 
   /// How long a node waits for a plug-in.
@@ -37,6 +43,23 @@ final class Plugin {
     this.jar = jar;
     this.loader = loader;
     this.patience = patience;
+    this.threads =
+        new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE, // Each call has a caller that waits, or counts as left behind.
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            Thread.ofPlatform()
+                .daemon()
+                .inheritInheritableThreadLocals(false)
+                .name("plugin-" + jar + "-", 0)
+                .factory());
+  }
+
+  /// Begins a call at once, on a platform thread that runs only this plug-in.
+  void execute(Runnable call) {
+    threads.execute(call);
   }
 
   String jar() {
@@ -79,7 +102,7 @@ final class Plugin {
     }
   }
 
-  void leftBehind(String instruction, String step, Thread thread) {
+  void leftBehind(String instruction, String step, @Nullable Thread thread) {
     int count = leftBehind.incrementAndGet();
     LOG.error(
         "event=plugin-left-behind plugin={} instruction={} step={} thread={} count={} reason=\"it was"
@@ -87,7 +110,7 @@ final class Plugin {
         jar,
         instruction,
         step,
-        thread.getName(),
+        thread == null ? "none" : thread.getName(),
         count);
   }
 
