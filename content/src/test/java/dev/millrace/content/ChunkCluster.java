@@ -113,6 +113,7 @@ public final class ChunkCluster implements AutoCloseable {
     duty =
         new LeaseDuty(
             new FixedTerm(lineage, 1, catalog, 0, LOG_MILLIS),
+            master.view(),
             volumes,
             this::secret,
             master.procedures(),
@@ -148,6 +149,11 @@ public final class ChunkCluster implements AutoCloseable {
     @Override
     public NodeId self() {
       return view.self();
+    }
+
+    @Override
+    public int generation() {
+      return view.generation();
     }
 
     @Override

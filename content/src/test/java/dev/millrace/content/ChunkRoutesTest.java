@@ -19,6 +19,7 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.Endpoint;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.VolumeId;
+import dev.millrace.model.cluster.Member;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
@@ -221,6 +222,39 @@ final class ChunkRoutesTest {
       store.node().port().serveChunks(restarted);
       assertThat(send(put.head(), put.body().toArray()).status()).isEqualTo(401);
       remote.put(context, SampleChunks.of(new ChunkId(1, 7), Limits.CHUNK_BYTES));
+      assertThat(store.chunks().all()).hasSize(2);
+    }
+  }
+
+  @Test
+  void aCapturedRequestIsRefusedAfterARestartAlthoughTheClockWentBack() throws IOException {
+    cluster.laterMillis = 20_000;
+    Captured put = capture();
+    assertThat(send(put.head(), put.body().toArray()).status()).isEqualTo(200);
+    cluster.laterMillis = 0;
+    Member was = store.node().view().map().member(store.id()).orElseThrow();
+    cluster
+        .network
+        .members()
+        .put(
+            new Member(
+                was.id(),
+                was.curveKey(),
+                was.roles(),
+                was.labels(),
+                was.addresses(),
+                was.generation() + 1,
+                was.standing(),
+                was.liveness(),
+                was.tlsKey()));
+    try (ChunkRoutes restarted = routes(store.pool())) {
+      store.node().port().serveChunks(restarted);
+      assertThat(send(put.head(), put.body().toArray()).status()).isEqualTo(401);
+      cluster.laterMillis = 10;
+      cluster
+          .nodes
+          .chunks(store.id())
+          .put(context, SampleChunks.of(new ChunkId(1, 7), Limits.CHUNK_BYTES));
       assertThat(store.chunks().all()).hasSize(2);
     }
   }

@@ -7,6 +7,9 @@ import dev.millrace.model.cluster.ClusterMap;
 public interface ClusterView {
   NodeId self();
 
+  /// The generation of this process, which no other start of the node has; 0 until it is granted.
+  int generation();
+
   /// The newest map that this node has. After a start, that is the one that it kept in its home.
   ClusterMap map();
 

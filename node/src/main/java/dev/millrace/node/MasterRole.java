@@ -134,6 +134,7 @@ final class MasterRole implements AutoCloseable {
     duties.add(
         new LeaseDuty(
             term,
+            membership,
             volumes,
             () -> holder.tokenSecret(secret, nodes.keyInUse().number()),
             procedures,

@@ -127,6 +127,11 @@ public final class MemoryCluster {
     }
 
     @Override
+    public int generation() {
+      return map.member(self).map(Member::generation).orElse(0);
+    }
+
+    @Override
     public long leaderMillis() {
       return clock.currentMillis();
     }

@@ -296,6 +296,12 @@ public final class Membership implements ClusterView, AutoCloseable {
   }
 
   @Override
+  public int generation() {
+    NodeStart start = papers.start();
+    return start.granted() ? start.generation() : 0;
+  }
+
+  @Override
   public long leaderMillis() {
     LeaderTime last = leaderTime;
     return last == null
@@ -366,9 +372,7 @@ public final class Membership implements ClusterView, AutoCloseable {
     private Probe.Report report(NodeId sender, Probe probe) {
       map().member(sender).ifPresent(member -> running().attendance().probed(member, probe));
       noteTime(sender, probe.clockMillis());
-      NodeStart start = papers.start();
-      return new Probe.Report(
-          start.granted() ? start.generation() : 0, clock.currentMillis(), busy.getAsInt(), usage);
+      return new Probe.Report(generation(), clock.currentMillis(), busy.getAsInt(), usage);
     }
 
     private void noteTime(NodeId sender, long millis) {

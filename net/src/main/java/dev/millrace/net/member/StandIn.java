@@ -132,6 +132,11 @@ public final class StandIn implements ClusterView, Peers, AutoCloseable {
 
   /// This machine's time: no echo comes here.
   @Override
+  public int generation() {
+    return 0;
+  }
+
+  @Override
   public long leaderMillis() {
     return clock.currentMillis();
   }

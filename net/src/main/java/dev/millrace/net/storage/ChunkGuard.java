@@ -3,7 +3,6 @@ package dev.millrace.net.storage;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.model.NodeId;
 import dev.millrace.wire.access.Access;
 import dev.millrace.wire.access.Access.Operation;
 import dev.millrace.wire.access.ChunkToken;
@@ -24,9 +23,8 @@ final class ChunkGuard {
 
   /// A request that is permitted.
   ///
-  /// @param untilMillis the end of its token
   /// @param grant proves the answer
-  record Admitted(Access access, NodeId client, long untilMillis, Grant grant) {}
+  record Admitted(ChunkToken token, Grant grant) {}
 
   /// Lets a request pass, or refuses it. What the body is, the caller still has to compare with
   /// `request`; that the epoch is not too old, the volume.
@@ -47,7 +45,7 @@ final class ChunkGuard {
       throw refused("it has expired");
     }
     checkPermitted(request, said.access());
-    return new Admitted(said.access(), said.client(), said.untilMillis(), grant);
+    return new Admitted(said, grant);
   }
 
   /// Only keys of about this time, so that no one can make the node ask for any number of others. A

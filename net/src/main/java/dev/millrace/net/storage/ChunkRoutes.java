@@ -19,6 +19,7 @@ import dev.millrace.net.peer.Peers;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.Crc;
 import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.access.ChunkToken;
 import dev.millrace.wire.message.Failure;
 import dev.millrace.wire.volume.RecordShape;
 import java.io.IOException;
@@ -90,7 +91,11 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
   @Override
   public void handle(Exchange exchange) {
     Request request = admit(exchange);
-    SeenRequests.Verdict verdict = seen.note(request.admitted.untilMillis(), request.asked.nonce());
+    ChunkToken token = request.admitted.token();
+    SeenRequests.Verdict verdict =
+        token.suits(view.generation())
+            ? seen.note(token.untilMillis(), request.asked.nonce())
+            : SeenRequests.Verdict.RETIRED; // Another process has seen its nonces.
     if (verdict != SeenRequests.Verdict.FIRST) {
       request.refuse(
           ChunkHttp.UNAUTHORIZED,
@@ -144,7 +149,7 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
       throw ChunkGuard.refused("it can't be read");
     }
     ChunkGuard.Admitted admitted = guard.admit(asked, token, field(exchange, ChunkHttp.PROOF));
-    if (view.map().member(admitted.client()).isEmpty()) {
+    if (view.map().member(admitted.token().client()).isEmpty()) {
       throw ChunkGuard.refused("made for a node that is not a member");
     }
     return new Request(exchange, asked, admitted);
@@ -173,11 +178,11 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
       this.exchange = exchange;
       this.asked = asked;
       this.admitted = admitted;
-      this.context = ChunkContext.of(admitted.access().epoch());
+      this.context = ChunkContext.of(admitted.token().access().epoch());
     }
 
     void serve() {
-      switch (admitted.access().operation()) {
+      switch (admitted.token().access().operation()) {
         case WRITE -> put();
         case DELETE -> {
           chunks.delete(context, asked.chunk());

@@ -7,6 +7,8 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.net.ClusterView;
 import dev.millrace.net.Registration;
 import dev.millrace.net.Term;
 import dev.millrace.net.VolumeLease;
@@ -34,6 +36,7 @@ public final class LeaseDuty implements Registration {
 
   private final Term term;
   private final long lineage;
+  private final ClusterView view;
   private final VolumeLeases leases;
   private final Procedures procedures;
   private final Supplier<TokenSecret> secret;
@@ -43,12 +46,14 @@ public final class LeaseDuty implements Registration {
   /// @param secret asked at each use, because a rotation of the master key changes it
   public LeaseDuty(
       Term term,
+      ClusterView view,
       VolumeLeases leases,
       Supplier<TokenSecret> secret,
       Procedures procedures,
       Clock clock) {
     this.term = term;
     this.lineage = term.lineage();
+    this.view = view;
     this.leases = leases;
     this.clock = clock;
     this.procedures = procedures;
@@ -77,8 +82,13 @@ public final class LeaseDuty implements Registration {
     }
     TokenMint mint = secret.get().mint(lineage, clock);
     return uses.stream()
-        .map(use -> mint.grant(use.node(), use.access(), caller, Grants.LIFE))
+        .map(use ->
+            mint.grant(use.node(), generation(use.node()), use.access(), caller, Grants.LIFE))
         .toList();
+  }
+
+  private int generation(NodeId node) {
+    return view.map().member(node).map(Member::generation).orElse(0);
   }
 
   private Bytes key(NodeId caller, TransferCalls.KeyName name) {

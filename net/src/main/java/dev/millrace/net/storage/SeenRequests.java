@@ -21,6 +21,8 @@ import java.util.function.LongSupplier;
 /// - when there are too many nonces, and it has expired or has the most of them;
 /// - when there are too many tokens, and it ends first;
 /// - when it was made before this process began, because an earlier one may have seen its nonces.
+///   This rule compares clocks. It matters for tokens of earlier versions, which name no
+///   generation.
 ///
 /// Tokens are told apart by their ends. Those that end in the same millisecond share their fate.
 final class SeenRequests {

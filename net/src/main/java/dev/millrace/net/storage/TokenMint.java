@@ -54,11 +54,14 @@ public final class TokenMint {
 
   /// Permits something at one storage node.
   ///
+  /// @param generation of that node
   /// @param life from now on; at most [#LONGEST_LIFE]
-  public Grant grant(NodeId node, Access access, NodeId client, Duration life) {
+  public Grant grant(NodeId node, int generation, Access access, NodeId client, Duration life) {
     Check.that(life.compareTo(LONGEST_LIFE) <= 0, "a token for %s", life);
     long now = clock.currentMillis();
     int number = keyNumber(now);
-    return key(node, number).grant(new ChunkToken(access, client, number, now + life.toMillis()));
+    int start = ChunkToken.markOf(generation);
+    return key(node, number)
+        .grant(new ChunkToken(access, client, start, number, now + life.toMillis()));
   }
 }

@@ -50,7 +50,7 @@ final class ChunkGuardTest {
       new ChunkGuard(number -> Optional.of(mint.key(NODE, number)), clock::currentMillis);
 
   private Grant grant(Operation operation) {
-    return mint.grant(NODE, Access.toAll(operation, VOLUME, 5), CLIENT, MINUTE);
+    return mint.grant(NODE, 1, Access.toAll(operation, VOLUME, 5), CLIENT, MINUTE);
   }
 
   private ChunkGuard.Admitted admit(Asked request, Grant grant) {
@@ -69,10 +69,10 @@ final class ChunkGuardTest {
 
   @Test
   void whatATokenPermitsIsDoneInItsEpoch() {
-    assertThat(admit(PUT, grant(Operation.WRITE)).access())
+    assertThat(admit(PUT, grant(Operation.WRITE)).token().access())
         .isEqualTo(Access.toAll(Operation.WRITE, VOLUME, 5));
     Asked get = new Asked("GET", CHUNK, "frames=0-7", 0, 0, 1);
-    assertThat(admit(get, grant(Operation.READ)).access().epoch()).isEqualTo(5);
+    assertThat(admit(get, grant(Operation.READ)).token().access().epoch()).isEqualTo(5);
     admit(new Asked("HEAD", CHUNK, "-", 0, 0, 1), grant(Operation.READ));
     admit(new Asked("DELETE", CHUNK, "-", 0, 0, 1), grant(Operation.DELETE));
   }
@@ -89,7 +89,7 @@ final class ChunkGuardTest {
   @Test
   void aTokenIsGoodInTheHourAfterItWasMade() {
     nowMillis = 1_000 * HOUR.toMillis() - 1;
-    Grant grant = mint.grant(NODE, Access.toAll(Operation.WRITE, VOLUME, 5), CLIENT, HOUR);
+    Grant grant = mint.grant(NODE, 1, Access.toAll(Operation.WRITE, VOLUME, 5), CLIENT, HOUR);
     nowMillis += HOUR.toMillis() - 1;
     admit(PUT, grant);
   }
@@ -98,7 +98,8 @@ final class ChunkGuardTest {
   void keysOfOtherHoursAreNotAskedFor() {
     Access all = Access.toAll(Operation.WRITE, VOLUME, 5);
     int number = TokenMint.keyNumber(nowMillis) + 2;
-    Grant grant = mint.key(NODE, number).grant(new ChunkToken(all, CLIENT, number, Long.MAX_VALUE));
+    Grant grant =
+        mint.key(NODE, number).grant(new ChunkToken(all, CLIENT, 0, number, Long.MAX_VALUE));
     assertRefused(ErrorCode.UNAUTHENTICATED, PUT, grant);
   }
 
@@ -106,7 +107,7 @@ final class ChunkGuardTest {
   void aTokenIsForOneNode() {
     Access all = Access.toAll(Operation.WRITE, VOLUME, 5);
     assertRefused(
-        ErrorCode.UNAUTHENTICATED, PUT, mint.grant(OTHER, all, CLIENT, Duration.ofMinutes(1)));
+        ErrorCode.UNAUTHENTICATED, PUT, mint.grant(OTHER, 1, all, CLIENT, Duration.ofMinutes(1)));
   }
 
   @Test
@@ -124,8 +125,8 @@ final class ChunkGuardTest {
   @Test
   void aTokenMayBeForOneChunkAndASize() {
     Access one = new Access(Operation.WRITE, VOLUME, 5, Optional.of(CHUNK), 100);
-    Grant grant = mint.grant(NODE, one, CLIENT, MINUTE);
-    assertThat(admit(PUT, grant).access()).isEqualTo(one);
+    Grant grant = mint.grant(NODE, 1, one, CLIENT, MINUTE);
+    assertThat(admit(PUT, grant).token().access()).isEqualTo(one);
     assertRefused(
         ErrorCode.ACCESS_DENIED, new Asked("PUT", CHUNK, "plain=85", 101, 0x1234, 99), grant);
     Asked other = new Asked("PUT", new ChunkId(7, 43), "plain=84", 100, 0x1234, 99);

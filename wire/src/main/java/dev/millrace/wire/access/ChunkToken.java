@@ -16,7 +16,7 @@ import java.util.Optional;
 ///   0  u8   format, 1
 ///   1  u8   operation: 1 read, 2 write, 3 delete
 ///   2  u8   1 when it is about one chunk
-///   3       unused, 0
+///   3  u8   mark of the storage node's generation
 ///   4  u32  number of the key
 ///   8  u64  volume
 ///  16  u64  epoch
@@ -28,15 +28,31 @@ import java.util.Optional;
 /// ```
 ///
 /// @param client the node that it was made for
+/// @param start the [mark][#markOf] of the storage node's generation; 0 from a master of an earlier
+///   version
 /// @param keyNumber of the node's key under which it is proven
 /// @param untilMillis when it ends, by the leading master's clock
-public record ChunkToken(Access access, NodeId client, int keyNumber, long untilMillis) {
+public record ChunkToken(Access access, NodeId client, int start, int keyNumber, long untilMillis) {
   public static final int ENCODED_BYTES = 64;
 
   private static final byte FORMAT = 1;
+  private static final int MARKS = 255;
 
   public ChunkToken {
     Check.that(keyNumber >= 0, "key number %d", keyNumber);
+    Check.that(start >= 0 && start <= MARKS, "mark %d", start);
+  }
+
+  /// A generation in one byte, from 1 to 255. Any 255 generations in a row have different marks.
+  public static int markOf(int generation) {
+    return 1 + Math.floorMod(generation, MARKS);
+  }
+
+  /// Whether it may have been made for this start of its storage node.
+  ///
+  /// @param generation of the node; 0 until its start is granted
+  public boolean suits(int generation) {
+    return start == 0 || (generation > 0 && start == markOf(generation));
   }
 
   public byte[] encode() {
@@ -45,7 +61,7 @@ public record ChunkToken(Access access, NodeId client, int keyNumber, long until
         .put(FORMAT)
         .put((byte) access.operation().number())
         .put((byte) (access.only().isPresent() ? 1 : 0))
-        .put((byte) 0)
+        .put((byte) start)
         .putInt(keyNumber)
         .putLong(access.volume().value())
         .putLong(access.epoch())
@@ -66,7 +82,7 @@ public record ChunkToken(Access access, NodeId client, int keyNumber, long until
     byte format = in.get();
     Optional<Operation> operation = Operation.ofNumber(in.get());
     boolean one = in.get() == 1;
-    in.get();
+    int start = Byte.toUnsignedInt(in.get());
     int keyNumber = in.getInt();
     long volume = in.getLong();
     long epoch = in.getLong();
@@ -89,6 +105,6 @@ public record ChunkToken(Access access, NodeId client, int keyNumber, long until
             one ? Optional.of(new ChunkId(volume, local)) : Optional.empty(),
             (int) mostBytes);
     NodeId client = new NodeId(new Id128(in.getLong(), in.getLong()));
-    return Optional.of(new ChunkToken(access, client, keyNumber, in.getLong()));
+    return Optional.of(new ChunkToken(access, client, start, keyNumber, in.getLong()));
   }
 }

@@ -9,6 +9,7 @@ import dev.millrace.model.VolumeId;
 import dev.millrace.wire.access.Access.Operation;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class ChunkTokenTest {
@@ -18,10 +19,10 @@ final class ChunkTokenTest {
   void itsBytesAreThoseOfTheDocument() {
     Access access =
         new Access(Operation.WRITE, new VolumeId(7), 5, Optional.of(new ChunkId(7, 42)), 256);
-    ChunkToken token = new ChunkToken(access, CLIENT, 500_000, 0x11223344);
+    ChunkToken token = new ChunkToken(access, CLIENT, 200, 500_000, 0x11223344);
     assertThat(HexFormat.of().formatHex(token.encode()))
         .isEqualTo(
-            "01020100"
+            "010201c8"
                 + "20a10700"
                 + "0700000000000000"
                 + "0500000000000000"
@@ -36,7 +37,8 @@ final class ChunkTokenTest {
   @Test
   void eachOperationIsRead() {
     for (Operation operation : Operation.values()) {
-      ChunkToken token = new ChunkToken(Access.toAll(operation, new VolumeId(1), 0), CLIENT, 0, -1);
+      ChunkToken token =
+          new ChunkToken(Access.toAll(operation, new VolumeId(1), 0), CLIENT, 0, 0, -1);
       assertThat(ChunkToken.decode(token.encode())).contains(token);
     }
   }
@@ -44,7 +46,7 @@ final class ChunkTokenTest {
   @Test
   void whatIsNoTokenIsNotRead() {
     ChunkToken token =
-        new ChunkToken(Access.toAll(Operation.READ, new VolumeId(1), 0), CLIENT, 1, 1);
+        new ChunkToken(Access.toAll(Operation.READ, new VolumeId(1), 0), CLIENT, 1, 1, 1);
     assertThat(ChunkToken.decode(new byte[ChunkToken.ENCODED_BYTES])).isEmpty();
     assertThat(ChunkToken.decode(new byte[0])).isEmpty();
     for (int unknown : new int[] {0, 1, 7, 15, 23, 39}) {
@@ -52,5 +54,23 @@ final class ChunkTokenTest {
       bytes[unknown] = (byte) 0x84;
       assertThat(ChunkToken.decode(bytes)).as("byte " + unknown).isEmpty();
     }
+  }
+
+  @Test
+  void itSuitsOneOf255Generations() {
+    for (int made = 1; made < 600; made++) {
+      ChunkToken token = marked(ChunkToken.markOf(made));
+      assertThat(IntStream.range(made, made + 255).filter(token::suits)).containsExactly(made);
+      assertThat(token.suits(0)).isFalse();
+    }
+  }
+
+  @Test
+  void oneOfAnEarlierVersionSuitsAnyGeneration() {
+    assertThat(marked(0).suits(7)).isTrue();
+  }
+
+  private static ChunkToken marked(int start) {
+    return new ChunkToken(Access.toAll(Operation.READ, new VolumeId(1), 0), CLIENT, start, 1, 1);
   }
 }

@@ -122,6 +122,7 @@ final class KeylessCluster implements AutoCloseable {
                 clock),
             new LeaseDuty(
                 new MemoryTerm(catalog),
+                master,
                 volumes,
                 () -> new TokenSecret(SECRET, 1, SECRET),
                 master.procedures(),
