@@ -20,14 +20,14 @@ final class Census {
   private final Catalog catalog;
   private final VolumeBook book;
   private final Fleet fleet;
-  private final Garbage garbage;
+  private final OrphanAges orphans;
   private final Clock clock;
 
-  Census(Catalog catalog, VolumeBook book, Fleet fleet, Garbage garbage, Clock clock) {
+  Census(Catalog catalog, VolumeBook book, Fleet fleet, OrphanAges orphans, Clock clock) {
     this.catalog = catalog;
     this.book = book;
     this.fleet = fleet;
-    this.garbage = garbage;
+    this.orphans = orphans;
     this.clock = clock;
   }
 
@@ -81,7 +81,7 @@ final class Census {
               .flatMap(site -> site.holding(facts.id()).stream())
               .map(Inventory.Holding::someDamaged)
               .reduce(survey.atAny(facts.row().members()), ChunkSet::plus);
-      garbage.sighted(facts.id(), stored.minus(survey.named()));
+      orphans.sighted(facts.id(), stored.minus(survey.named()));
       count
           .copies()
           .forEach((node, copy) -> {

@@ -13,10 +13,8 @@ import dev.millrace.wire.volume.ChunkSet;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /// Frees the chunks that nothing names: garbage after a minute, and orphans after a day. A member
 /// that is lost keeps them, and the census finds them as orphans when it is back.
 ///
-/// [#sighted] is thread-safe; one thread calls [#step].
+/// Not thread-safe.
 final class Garbage {
   /// A reader that began just before the last version was destroyed still gets its bytes.
   static final Duration GRACE = Duration.ofSeconds(60);
@@ -37,33 +35,19 @@ final class Garbage {
 
   private static final Logger LOG = LoggerFactory.getLogger(Garbage.class);
 
-  /// Chunks of a volume that had no name in any census since a time.
-  private record Unnamed(ChunkSet chunks, long sinceNanos) {}
-
   private final Catalog catalog;
   private final VolumeBook book;
   private final Fleet fleet;
+  private final OrphanAges orphans;
   private final Clock clock;
   private final Sightings listed = new Sightings(MAX_NOTED);
-  private final Map<VolumeId, Unnamed> unnamed = new ConcurrentHashMap<>();
 
-  Garbage(Catalog catalog, VolumeBook book, Fleet fleet, Clock clock) {
+  Garbage(Catalog catalog, VolumeBook book, Fleet fleet, OrphanAges orphans, Clock clock) {
     this.catalog = catalog;
     this.book = book;
     this.fleet = fleet;
+    this.orphans = orphans;
     this.clock = clock;
-  }
-
-  /// Notes the chunks without a name that a census found. Newer ones wait until the older ones are
-  /// gone.
-  void sighted(VolumeId volume, ChunkSet chunks) {
-    unnamed.merge(
-        volume,
-        new Unnamed(chunks, clock.nanoTime()),
-        (before, now) -> {
-          ChunkSet still = before.chunks().within(chunks);
-          return still.isEmpty() ? now : new Unnamed(still, before.sinceNanos());
-        });
   }
 
   void step() {
@@ -78,12 +62,9 @@ final class Garbage {
           .forEach(this::collect);
     } while (after.isPresent() && !Thread.currentThread().isInterrupted());
     listed.endPass();
-    unnamed.forEach((volume, old) -> {
-      if (clock.nanoTime() - old.sinceNanos() >= ORPHAN_AGE.toNanos()
-          && unnamed.remove(volume, old)) {
-        old.chunks().parts(Limits.PAGE_ENTRIES).forEach(part -> sweep(volume, part));
-      }
-    });
+    orphans.step(
+        ORPHAN_AGE,
+        (volume, old) -> old.parts(Limits.PAGE_ENTRIES).forEach(part -> sweep(volume, part)));
   }
 
   private void collect(VolumeId volume, List<ChunkId> chunks) {
@@ -93,8 +74,8 @@ final class Garbage {
     }
   }
 
-  private void sweep(VolumeId volume, ChunkSet orphans) {
-    Set<ChunkId> condemned = catalog.execute(new CatalogCommand.CondemnChunks(orphans.ids(volume)));
+  private void sweep(VolumeId volume, ChunkSet chunks) {
+    Set<ChunkId> condemned = catalog.execute(new CatalogCommand.CondemnChunks(chunks.ids(volume)));
     if (!condemned.isEmpty() && free(volume, condemned)) {
       LOG.info("event=orphans-swept volume={} chunks={}", volume, condemned.size());
     }

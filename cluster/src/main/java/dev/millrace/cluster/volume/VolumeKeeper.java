@@ -45,8 +45,8 @@ import java.util.random.RandomGenerator;
 ///
 /// Facts flow one way. [Fleet] hears the nodes, [Census] counts their copies, and [Ledger] counts
 /// the versions. From these facts [Leasing] opens volumes, [Repairs] closes and copies them, and
-/// [Garbage] frees chunks. Only the volumes' rows are in the log: a new leader finds out the rest
-/// again.
+/// [Garbage] frees chunks. Only the volumes' rows and the [OrphanAges] are in the log: a new leader
+/// finds out the rest again.
 public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
   private static final Duration LISTEN_PAUSE = Duration.ofMillis(250);
   private static final Duration CENSUS_PAUSE = Duration.ofMillis(500);
@@ -84,8 +84,9 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
     this.book = new VolumeBook(catalog);
     this.fleet = new Fleet(roster, book, nodes, settings.after(), clock);
     this.leasing = new Leasing(book, fleet, random, clock);
-    this.garbage = new Garbage(catalog, book, fleet, clock);
-    this.census = new Census(catalog, book, fleet, garbage, clock);
+    OrphanAges orphans = new OrphanAges(term, clock);
+    this.garbage = new Garbage(catalog, book, fleet, orphans, clock);
+    this.census = new Census(catalog, book, fleet, orphans, clock);
     this.ledger = new Ledger(term, book, fleet, this::masterDomains, clock);
     this.repairs =
         new Repairs(catalog, roster, book, fleet, new Throttle(settings.bytesPerSecond()), clock);

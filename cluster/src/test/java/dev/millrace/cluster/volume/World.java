@@ -76,6 +76,10 @@ final class World implements Roster {
   final Set<Integer> masters = new HashSet<>(Set.of(1));
   final SplittableRandom random;
   boolean networkFault;
+
+  /// Of the next leader.
+  long lineage = 1;
+
   Wire wire = before(_ -> {});
 
   /// Changes what nodes report.
@@ -292,6 +296,7 @@ final class World implements Roster {
   /// A term whose catalog refuses all calls after the next election.
   private final class Leadership implements Term, Catalog {
     private final long own;
+    private final long ownLineage = lineage;
 
     Leadership(long own) {
       this.own = own;
@@ -299,7 +304,7 @@ final class World implements Roster {
 
     @Override
     public long lineage() {
-      return 1;
+      return ownLineage;
     }
 
     @Override

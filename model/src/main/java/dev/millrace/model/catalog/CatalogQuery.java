@@ -154,7 +154,7 @@ public sealed interface CatalogQuery<R> {
     }
   }
 
-  /// All leases, by name. There is about one for each machine.
+  /// All leases, by name. There is about one for each machine, and one with the ages of orphans.
   record ListLeases() implements CatalogQuery<List<Lease>> {}
 
   /// How many commands were refused because of their epoch ([CatalogCommand.Fenced]).

@@ -9,8 +9,10 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -123,6 +125,17 @@ public final class ChunkSet {
       hashes[bucket(local)] += hash(local);
     }
     return Arrays.stream(hashes).boxed().toList();
+  }
+
+  /// The [#hashes] of the buckets that are not empty.
+  public Set<Long> marks() {
+    return hashes().stream().filter(hash -> hash != 0).collect(Collectors.toUnmodifiableSet());
+  }
+
+  /// The chunks of the buckets that are the same as in the set with these [#marks].
+  public ChunkSet marked(Set<Long> marks) {
+    List<Long> own = hashes();
+    return filter(local -> marks.contains(own.get(bucket(local))));
   }
 
   /// One step of SplitMix64 (Steele, Lea, Flood: *Fast splittable pseudorandom number generators*,

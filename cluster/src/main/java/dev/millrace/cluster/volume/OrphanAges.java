@@ -1,0 +1,160 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.base.Clock;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.cluster.Lease;
+import dev.millrace.net.Term;
+import dev.millrace.wire.volume.ChunkSet;
+import dev.millrace.wire.volume.OrphanNote;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+
+/// For how long chunks have had no name. An age is the sum of what the leaders measured with their
+/// monotonic clocks, so it is never too high, whatever the wall clocks do.
+///
+/// While such chunks exist, the leader writes their ages into the catalog once an hour. The next
+/// leader counts on from there, unless it is of another lineage: a restored catalog may have lost
+/// the commits that named them.
+///
+/// [#sighted] is thread-safe; one thread calls [#step].
+final class OrphanAges {
+  /// The lease whose holder is the [OrphanNote]. Masters of earlier versions store such a row and
+  /// ignore it, and its epoch keeps a late command from replacing a newer note.
+  private static final String ROW = "orphans";
+
+  /// A change of leader loses at most this much of an age.
+  private static final Duration NOTE_EVERY = Duration.ofHours(1);
+
+  /// With [#MOST_MARKS], this keeps a note under 256 KiB. The volumes that do not fit age only in
+  /// memory until older orphans are gone.
+  private static final int MOST_VOLUMES = 1_000;
+
+  private static final int MOST_MARKS = 64 * ChunkSet.BUCKETS;
+
+  /// Chunks of a volume that had no name in any census since a time.
+  private record Unnamed(ChunkSet chunks, long sinceNanos) {}
+
+  /// The same from an earlier leader.
+  private record Inherited(Set<Long> marks, long sinceNanos) {}
+
+  private final Term term;
+  private final Clock clock;
+  private final Map<VolumeId, Unnamed> unnamed = new ConcurrentHashMap<>();
+
+  /// Those that no census has found yet. They are given up at the time of the first note.
+  private final Map<VolumeId, Inherited> inherited = new HashMap<>();
+
+  private boolean loaded;
+  private long epoch;
+  private long notedNanos;
+
+  OrphanAges(Term term, Clock clock) {
+    this.term = term;
+    this.clock = clock;
+  }
+
+  /// Notes the chunks without a name that a census found. Newer ones wait until the older ones are
+  /// gone.
+  void sighted(VolumeId volume, ChunkSet chunks) {
+    unnamed.merge(
+        volume,
+        new Unnamed(chunks, clock.nanoTime()),
+        (before, now) -> {
+          ChunkSet still = before.chunks().within(chunks);
+          return still.isEmpty() ? now : new Unnamed(still, before.sinceNanos());
+        });
+  }
+
+  /// Gives the chunks that have reached an age to `sweep`, and forgets them. Writes the note when
+  /// it is due.
+  void step(Duration age, BiConsumer<VolumeId, ChunkSet> sweep) {
+    if (!loaded) {
+      load();
+    }
+    inherited.entrySet().removeIf(entry -> adopt(entry.getKey(), entry.getValue()));
+    unnamed.forEach((volume, old) -> {
+      if (clock.nanoTime() - old.sinceNanos() >= age.toNanos() && unnamed.remove(volume, old)) {
+        sweep.accept(volume, old.chunks());
+      }
+    });
+    if (clock.nanoTime() - notedNanos >= NOTE_EVERY.toNanos()) {
+      inherited.clear();
+      write(oldest());
+      notedNanos = clock.nanoTime();
+    }
+  }
+
+  private void load() {
+    Optional<Lease> row =
+        term.catalog().query(new CatalogQuery.ListLeases()).stream()
+            .filter(lease -> lease.name().equals(ROW))
+            .findAny();
+    notedNanos = clock.nanoTime();
+    epoch = row.map(Lease::epoch).orElse(0L);
+    row.flatMap(Lease::holder)
+        .flatMap(OrphanNote::parse)
+        .filter(note -> note.lineage() == term.lineage())
+        .map(OrphanNote::entries)
+        .orElse(List.of())
+        .forEach(entry ->
+            inherited.put(
+                entry.volume(), new Inherited(entry.marks(), notedNanos - entry.age().toNanos())));
+    loaded = true;
+  }
+
+  /// Gives an earlier leader's age to the chunks that it noted.
+  ///
+  /// @return false when none of them has been sighted
+  private boolean adopt(VolumeId volume, Inherited earlier) {
+    Unnamed seen = unnamed.get(volume);
+    if (seen == null) {
+      return false;
+    }
+    ChunkSet old = seen.chunks().marked(earlier.marks());
+    return !old.isEmpty() && unnamed.replace(volume, seen, new Unnamed(old, earlier.sinceNanos()));
+  }
+
+  /// The oldest orphans, as many as a note holds.
+  private List<OrphanNote.Entry> oldest() {
+    long now = clock.nanoTime();
+    List<Map.Entry<VolumeId, Unnamed>> waiting =
+        unnamed.entrySet().stream()
+            .filter(entry -> !entry.getValue().chunks().isEmpty())
+            .sorted(Comparator.comparingLong(entry -> entry.getValue().sinceNanos() - now))
+            .limit(MOST_VOLUMES)
+            .toList();
+    List<OrphanNote.Entry> entries = new ArrayList<>();
+    int room = MOST_MARKS;
+    for (Map.Entry<VolumeId, Unnamed> entry : waiting) {
+      Set<Long> marks = entry.getValue().chunks().marks();
+      room -= marks.size();
+      if (room < 0) {
+        break;
+      }
+      Duration age = Duration.ofNanos(Math.max(0, now - entry.getValue().sinceNanos()));
+      entries.add(new OrphanNote.Entry(entry.getKey(), age, marks));
+    }
+    return entries;
+  }
+
+  /// The last note stays when no orphans are left. Ids are not used twice, so it does no harm.
+  private void write(List<OrphanNote.Entry> entries) {
+    if (!entries.isEmpty()) {
+      String note = new OrphanNote(term.lineage(), entries).text();
+      epoch++;
+      term.catalog()
+          .execute(
+              new CatalogCommand.SetLease(new Lease(ROW, epoch, Optional.of(note), Duration.ZERO)));
+    }
+  }
+}

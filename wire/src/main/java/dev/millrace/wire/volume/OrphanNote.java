@@ -1,0 +1,60 @@
+package dev.millrace.wire.volume;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.millrace.model.VolumeId;
+import dev.millrace.wire.proto.OrphanNoteRow;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// What a leading master tells its successors about the chunks that nothing names.
+///
+/// @param lineage of the leader that wrote it
+public record OrphanNote(long lineage, List<Entry> entries) {
+  /// Chunks of one volume that have had no name for at least `age`.
+  ///
+  /// @param marks see [ChunkSet#marks]
+  public record Entry(VolumeId volume, Duration age, Set<Long> marks) {
+    public Entry {
+      marks = Set.copyOf(marks);
+    }
+  }
+
+  public OrphanNote {
+    entries = List.copyOf(entries);
+  }
+
+  /// An `OrphanNoteRow` in Base64.
+  public String text() {
+    OrphanNoteRow.Builder row = OrphanNoteRow.newBuilder().setLineage(lineage);
+    for (Entry entry : entries) {
+      row.addEntriesBuilder()
+          .setVolume(entry.volume().value())
+          .setAgeMillis(entry.age().toMillis())
+          .addAllMarks(entry.marks().stream().sorted().toList());
+    }
+    return Base64.getEncoder().encodeToString(row.build().toByteArray());
+  }
+
+  /// Reads what [#text] wrote. Absent for a text that is not such a message.
+  public static Optional<OrphanNote> parse(String text) {
+    OrphanNoteRow row;
+    try {
+      row = OrphanNoteRow.parseFrom(Base64.getDecoder().decode(text));
+    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new OrphanNote(
+            row.getLineage(), row.getEntriesList().stream().map(OrphanNote::read).toList()));
+  }
+
+  private static Entry read(OrphanNoteRow.Entry entry) {
+    return new Entry(
+        new VolumeId(entry.getVolume()),
+        Duration.ofMillis(entry.getAgeMillis()),
+        Set.copyOf(entry.getMarksList()));
+  }
+}
