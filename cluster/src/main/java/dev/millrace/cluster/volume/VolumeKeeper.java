@@ -50,7 +50,7 @@ import java.util.random.RandomGenerator;
 public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
   private static final Duration LISTEN_PAUSE = Duration.ofMillis(250);
   private static final Duration CENSUS_PAUSE = Duration.ofMillis(500);
-  private static final Duration PLAN_PAUSE = Duration.ofMillis(500);
+  private static final Duration PLAN_PAUSE = Duration.ofSeconds(1);
   private static final Duration LEDGER_PAUSE = Duration.ofSeconds(1);
   private static final Duration GARBAGE_PAUSE = Duration.ofSeconds(10);
 
