@@ -5,6 +5,7 @@ import static dev.millrace.sandbox.Runs.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.sandbox.Runs.Outcome;
@@ -15,18 +16,36 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The contract of [Sandbox], [Running] and [SandboxOrder] for every program, with or without a
 /// sandbox.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class AbstractSandboxTest {
   @TempDir Path temp;
 
-  abstract Sandbox sandbox();
+  /// One for all tests of a class, because a real sandbox tests its machine first.
+  @AutoClose private Sandbox sandbox;
+
+  /// The sandbox under test: the real one, unless a subclass has another. It must have a method
+  /// `close`.
+  Sandbox open(Path folder) {
+    return new BubblewrapSandbox(folder, Clock.system());
+  }
 
   /// Whether the orders ask to run without a sandbox.
-  abstract boolean unsandboxed();
+  boolean unsandboxed() {
+    return false;
+  }
+
+  @BeforeAll
+  void begin(@TempDir Path shared) {
+    sandbox = open(shared.resolve("sandbox"));
+  }
 
   private SandboxOrder order(
       Map<String, String> environment, List<ReadOnlyFile> files, String... command) {
@@ -38,7 +57,7 @@ abstract class AbstractSandboxTest {
   }
 
   private Outcome run(SandboxOrder order) {
-    return Runs.run(sandbox(), order);
+    return Runs.run(sandbox, order);
   }
 
   private Outcome run(String script) {
@@ -53,7 +72,7 @@ abstract class AbstractSandboxTest {
   @Test
   void bytesGoThroughAProgram() {
     String text = "grüße\n".repeat(100_000);
-    Outcome outcome = Runs.run(sandbox(), order(Map.of(), List.of(), "cat"), text);
+    Outcome outcome = Runs.run(sandbox, order(Map.of(), List.of(), "cat"), text);
     assertThat(outcome.end()).isEqualTo(new SandboxEnd.Exited(0));
     assertThat(outcome.out()).isEqualTo(text);
     assertThat(outcome.err()).isEmpty();
@@ -167,7 +186,7 @@ abstract class AbstractSandboxTest {
 
   @Test
   void aPausedProgramUsesNoTime() throws IOException {
-    try (Running running = sandbox().start(script("echo on; while :; do :; done"))) {
+    try (Running running = sandbox.start(script("echo on; while :; do :; done"))) {
       assertThat(running.stdout().read()).isEqualTo('o');
       running.pause();
       long before = running.cpuNanos();
@@ -204,11 +223,10 @@ abstract class AbstractSandboxTest {
   @Test
   void childrenLeftBehindAreGoneWithTheProgram() throws IOException {
     try (Running running =
-        sandbox()
-            .start(
-                script(
-                    "for i in 1 2 3; do setsid sh -c 'sleep 1000 & sleep 1000' & done; echo on;"
-                        + " read -r line; exit 5"))) {
+        sandbox.start(
+            script(
+                "for i in 1 2 3; do setsid sh -c 'sleep 1000 & sleep 1000' & done; echo on;"
+                    + " read -r line; exit 5"))) {
       assertThat(running.stdout().read()).isEqualTo('o');
       Set<ProcessHandle> processes = ((Attempt) running).processes();
       assertThat(processes).hasSizeGreaterThan(3);
@@ -222,10 +240,8 @@ abstract class AbstractSandboxTest {
   @Test
   void aKillEndsEverything() throws IOException {
     try (Running running =
-        sandbox()
-            .start(
-                script(
-                    "trap '' TERM; setsid sh -c 'trap \"\" TERM; echo on; sleep 1000' & wait"))) {
+        sandbox.start(
+            script("trap '' TERM; setsid sh -c 'trap \"\" TERM; echo on; sleep 1000' & wait"))) {
       assertThat(running.stdout().read()).isEqualTo('o');
       Set<ProcessHandle> processes = ((Attempt) running).processes();
       running.kill();
@@ -239,7 +255,7 @@ abstract class AbstractSandboxTest {
 
   @Test
   void inputClosedEarlyIsNoFailureOfTheProgram() throws IOException {
-    try (Running running = sandbox().start(script("head -c 3; exec 0<&-; echo done"))) {
+    try (Running running = sandbox.start(script("head -c 3; exec 0<&-; echo done"))) {
       byte[] input = new byte[1 << 20];
       assertThatThrownBy(
               () -> {

@@ -1,34 +1,4 @@
 package dev.millrace.sandbox;
 
-import dev.millrace.base.Clock;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.io.TempDir;
-
 /// Programs in real sandboxes.
-final class BubblewrapSandboxContractTest extends AbstractSandboxTest {
-  @TempDir static Path shared;
-
-  private static BubblewrapSandbox sandbox;
-
-  @BeforeAll
-  static void open() {
-    sandbox = new BubblewrapSandbox(shared.resolve("sandbox"), Clock.system());
-  }
-
-  @AfterAll
-  static void close() {
-    sandbox.close();
-  }
-
-  @Override
-  Sandbox sandbox() {
-    return sandbox;
-  }
-
-  @Override
-  boolean unsandboxed() {
-    return false;
-  }
-}
+final class BubblewrapSandboxContractTest extends AbstractSandboxTest {}
