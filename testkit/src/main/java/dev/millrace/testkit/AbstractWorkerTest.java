@@ -2,10 +2,12 @@ package dev.millrace.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Content;
@@ -47,6 +49,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -360,6 +363,20 @@ public abstract class AbstractWorkerTest {
     assertThat(fail(order(job, new TaskId(0, 0), List.of(input("a\n")))).message())
         .contains("unknown");
     assertThat(written(finish(order(command("cat"), input("b\n"))))).isEqualTo("b\n");
+  }
+
+  @Test
+  void anUnknownInstructionIsNotDescribed() {
+    Program unknown = new Program.Instruction("unknown", List.of());
+    assertNoSuchProgram(() -> house.worker().describe(unknown, JobOptions.USUAL));
+    assertNoSuchProgram(() -> house.worker().instruction("unknown"));
+  }
+
+  private static void assertNoSuchProgram(ThrowingCallable call) {
+    assertThatThrownBy(call)
+        .isInstanceOfSatisfying(
+            MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_SUCH_PROGRAM))
+        .hasMessageContaining("unknown");
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.millrace.base.Waits;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Program;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.cluster.Liveness;
@@ -67,7 +68,7 @@ final class RemoteWorkersTest {
   private final SettableClock clock = new SettableClock(0);
   private final WorkerNetwork network = new WorkerNetwork(clock);
   private final WorkerHost host = network.host(MEMBER);
-  private final ScriptedWorker worker = new ScriptedWorker(NODE);
+  private final MemoryWorker worker = new MemoryWorker(SampleTasks.offer(NODE));
   private final Registration offered = host.add(worker);
   private final RemoteWorkers workers = network.balancer(EPOCH, OPEN);
   private final WorkerNews news = WorkerNews.of(workers);
@@ -83,9 +84,23 @@ final class RemoteWorkersTest {
     expect(new Directive.Start(NODE, order));
   }
 
+  private TaskReport.Finished finish(AttemptId attempt, int stateBytes) {
+    TaskReport.Finished end =
+        new TaskReport.Finished(attempt, SampleTasks.result(NODE, stateBytes));
+    worker.report(end);
+    return end;
+  }
+
+  /// Gives the worker a result that no balancer has heard of.
+  private HeldAttempt keep(TaskOrder order, int stateBytes) throws InterruptedException {
+    assertThat(worker.start(order)).isEqualTo(Acknowledgement.TAKEN);
+    expect(new Directive.Start(NODE, order));
+    return HeldAttempt.of(order, Optional.of(finish(order.attempt(), stateBytes).result()));
+  }
+
   private void expect(Directive... calls) throws InterruptedException {
     for (Directive call : calls) {
-      assertThat(worker.calls.take()).isEqualTo(call);
+      assertThat(worker.calls().take()).isEqualTo(call);
     }
   }
 
@@ -118,14 +133,10 @@ final class RemoteWorkersTest {
   @Test
   void anOrderThatArrivesAgainAfterItsAttemptEndedIsNotRunAgain() throws InterruptedException {
     CountDownLatch repeated = new CountDownLatch(1);
-    worker.onStart =
-        order -> {
-          worker.finish(order, 0);
-          return Acknowledgement.TAKEN;
-        };
     network.use((request, to) -> {
       if (!TaskEnvelope.request(request).isPoll()) {
         var _ = to.apply(request);
+        worker.status().forEach(status -> finish(status.attempt(), 0));
         var _ = to.apply(request);
         repeated.countDown();
       }
@@ -157,7 +168,7 @@ final class RemoteWorkersTest {
   @Test
   void largeOrdersAndResultsGoOverTheDataPort() throws InterruptedException {
     start(FIRST.withKeys(SampleTasks.bytes(Message.MESSAGE_BYTES)));
-    assertThat(worker.finish(FIRST, 1 << 20)).isEqualTo(news.next(TaskReport.class));
+    assertThat(finish(FIRST.attempt(), 1 << 20)).isEqualTo(news.next(TaskReport.class));
   }
 
   @Test
@@ -166,7 +177,7 @@ final class RemoteWorkersTest {
       throw failure(ErrorCode.UNAVAILABLE);
     });
     start(FIRST);
-    assertThat(worker.finish(FIRST, 0)).isEqualTo(news.next(TaskReport.class));
+    assertThat(finish(FIRST.attempt(), 0)).isEqualTo(news.next(TaskReport.class));
   }
 
   @Test
@@ -178,7 +189,7 @@ final class RemoteWorkersTest {
 
   @Test
   void aRefusalComesAsAReport() {
-    worker.onStart = _ -> Acknowledgement.CLOSED;
+    worker.close();
     remote.start(FIRST);
     assertThat(news.next(TaskReport.Failed.class).code()).isEqualTo(ErrorCode.UNAVAILABLE);
   }
@@ -188,10 +199,9 @@ final class RemoteWorkersTest {
     start(FIRST);
     List<HeldAttempt> held = new ArrayList<>();
     for (int i = 2; i < 8; i++) { // More than one answer takes.
-      held.add(HeldAttempt.of(order(EPOCH, i), Optional.of(SampleTasks.result(NODE, 1 << 20))));
+      held.add(keep(order(EPOCH, i), 1 << 20));
     }
     held.add(HeldAttempt.of(FIRST, Optional.empty()));
-    worker.held = held;
     workers.close();
 
     CountDownLatch verified = new CountDownLatch(1);
@@ -208,7 +218,7 @@ final class RemoteWorkersTest {
     verified.countDown();
     held.stream().skip(1).forEach(_ -> next.next(TaskReport.Finished.class));
     assertThat(adopted.held()).containsExactlyInAnyOrderElementsOf(held);
-    assertThat(worker.finish(FIRST, 0)).isEqualTo(next.next(TaskReport.class));
+    assertThat(finish(FIRST.attempt(), 0)).isEqualTo(next.next(TaskReport.class));
     adopted.discard(List.of(SECOND.attempt()));
     expect(
         new Directive.Cancel(NODE, SECOND.attempt()),
@@ -218,7 +228,7 @@ final class RemoteWorkersTest {
   @Test
   void aWorkerThatReturnsDiscardsWhatItDidMeanwhile() throws InterruptedException {
     start(SECOND);
-    assertThat(worker.finish(SECOND, 0)).isEqualTo(news.next(TaskReport.class));
+    assertThat(finish(SECOND.attempt(), 0)).isEqualTo(news.next(TaskReport.class));
     start(FIRST);
     network.members().put(MEMBER.with(Liveness.SUSPECT));
     assertThat(news.next(Suspected.class)).isEqualTo(new Suspected(NODE, true));
@@ -226,8 +236,7 @@ final class RemoteWorkersTest {
     assertThat(news.next(Lost.class).node()).isEqualTo(NODE);
     assertThat(remote.start(SECOND)).isEqualTo(Acknowledgement.CLOSED);
     remote.endJob(JOB);
-    worker.finish(FIRST, 0);
-    worker.held = List.of(HeldAttempt.of(FIRST, Optional.of(SampleTasks.result(NODE, 0))));
+    finish(FIRST.attempt(), 0);
 
     network.members().put(MEMBER);
     assertThat(news.next(Worker.class).held()).isEmpty();
@@ -235,13 +244,14 @@ final class RemoteWorkersTest {
         new Directive.Discard(NODE, FIRST.attempt()),
         new Directive.Release(NODE, List.of(SECOND.attempt())),
         new Directive.EndJob(NODE, JOB));
+    assertThat(worker.held()).isEmpty();
   }
 
   @Test
   void theEndOfAJobDiscardsWhatWasNotReported() throws InterruptedException {
     start(FIRST);
     start(SECOND);
-    assertThat(worker.finish(FIRST, 0)).isEqualTo(news.next(TaskReport.class));
+    assertThat(finish(FIRST.attempt(), 0)).isEqualTo(news.next(TaskReport.class));
     remote.endJob(JOB);
     expect(new Directive.Discard(NODE, SECOND.attempt()), new Directive.EndJob(NODE, JOB));
   }
@@ -250,7 +260,7 @@ final class RemoteWorkersTest {
   void aProcessThatStartedAgainIsLostAtOnceAndOfferedAgain() throws InterruptedException {
     start(FIRST);
     host.close();
-    network.host(MEMBER).add(new ScriptedWorker(NODE));
+    network.host(MEMBER).add(new MemoryWorker(SampleTasks.offer(NODE)));
     news.next(Lost.class);
     assertThat(news.next(Worker.class).status()).isEmpty();
   }
@@ -269,9 +279,9 @@ final class RemoteWorkersTest {
 
   @Test
   void offersFollowTheWorkerAndTheMap() {
-    assertThat(remote.offer()).isEqualTo(worker.offer);
-    worker.offer = new WorkerOffer(NODE, NODE, 3, 9, Equipment.UNKNOWN, 0);
-    assertThat(news.next(Worker.class).offer()).isEqualTo(worker.offer);
+    assertThat(remote.offer()).isEqualTo(worker.offer());
+    worker.changeOffer(new WorkerOffer(NODE, NODE, 3, 9, Equipment.UNKNOWN, 0));
+    assertThat(news.next(Worker.class).offer()).isEqualTo(worker.offer());
     network.members().put(MEMBER.with(Standing.DRAINING));
     assertThat(news.next(Worker.class).offer().places()).isZero();
     network.members().put(MEMBER.with(Standing.DRAINING).with(Liveness.SUSPECT));
@@ -295,12 +305,14 @@ final class RemoteWorkersTest {
   @Test
   void aGatewayThatJoinsOffersItsForeignWorkersUntilTheyLeave() {
     Member gateway = MemoryCluster.member(2, Role.GATEWAY);
-    Registration connected = network.host(gateway).add(new ScriptedWorker(FOREIGN));
+    Registration connected =
+        network.host(gateway).add(new MemoryWorker(SampleTasks.offer(FOREIGN)));
     Worker foreign = news.next(Worker.class);
     assertThat(foreign.offer().host()).isEqualTo(gateway.id());
-    assertThat(foreign.instruction("upper").description()).contains(FOREIGN.toString());
-    assertThatThrownBy(() -> foreign.describe(FIRST.job().program(), JobOptions.USUAL))
-        .hasMessage("grep the");
+    assertThat(foreign.instruction("grep").description()).contains(FOREIGN.toString());
+    Program upper = new Program.Instruction("upper", List.of());
+    assertThatThrownBy(() -> foreign.describe(upper, JobOptions.USUAL))
+        .hasMessage("instruction 'upper': not in the offer: name another one");
     connected.close();
     assertThat(news.next(Lost.class).node()).isEqualTo(FOREIGN);
   }
@@ -308,7 +320,7 @@ final class RemoteWorkersTest {
   @Test
   void ordersGetTheirKeysAndResultsWithForeignChunksAreRefused() throws InterruptedException {
     workers.close();
-    worker.held = List.of(HeldAttempt.of(FIRST, Optional.of(SampleTasks.result(NODE, 0))));
+    keep(FIRST, 0);
     CountDownLatch watched = new CountDownLatch(1);
     Bytes sealed = SampleTasks.bytes(33);
     RemoteWorkers strict =
@@ -340,7 +352,7 @@ final class RemoteWorkersTest {
     doubted.start(order);
     assertThat(next.next(TaskReport.Failed.class).code()).isEqualTo(ErrorCode.TIMEOUT);
     expect(new Directive.Start(NODE, order.withKeys(sealed)));
-    worker.finish(order, 0);
+    finish(order.attempt(), 0);
     assertThat(next.next(TaskReport.Failed.class).code()).isEqualTo(ErrorCode.ACCESS_DENIED);
     expect(new Directive.Release(NODE, List.of(order.attempt())));
     assertThat(strict.refusedReports()).isEqualTo(2);

@@ -32,7 +32,7 @@ final class WorkerHostTest {
   private final NodeId balancer = cluster.put(WorkerNetwork.BALANCER).self();
   private final WorkerHost host =
       new WorkerHost(node.self(), node.procedures(), new SplittableRandom(1));
-  private final ScriptedWorker worker = new ScriptedWorker(node.self());
+  private final MemoryWorker worker = new MemoryWorker(SampleTasks.offer(node.self()));
   private final Directive start = new Directive.Start(node.self(), SampleTasks.order(7, 1));
 
   @BeforeEach
@@ -54,14 +54,14 @@ final class WorkerHostTest {
   private void assertRefused(NodeId caller, Message message, ErrorCode code) {
     assertThatThrownBy(() -> node.procedures().answer(caller, message))
         .isInstanceOfSatisfying(MillraceException.class, e -> assertThat(e.code()).isEqualTo(code));
-    assertThat(worker.calls).isEmpty();
+    assertThat(worker.calls()).isEmpty();
   }
 
   @ParameterizedTest
   @EnumSource
   void aBatchIsAcknowledgedInItsOwnEncoding(Encoding encoding) {
     Message answer = node.procedures().answer(balancer, batch(7, 2, encoding));
-    assertThat(worker.calls).containsExactly(start);
+    assertThat(worker.calls()).containsExactly(start);
     assertThat(answer.header()).isEqualTo(new Header.WorkerStatus(SampleTasks.JOB, 0));
     assertThat(Encoding.of(answer.body())).isEqualTo(encoding);
     assertThat(TaskEnvelope.status(answer.body()).taken()).isEqualTo(1);
@@ -98,6 +98,6 @@ final class WorkerHostTest {
     bad.forEach(message -> assertRefused(balancer, message, ErrorCode.INVALID_ARGUMENT));
     assertThat(host.refusedRequests()).isEqualTo(bad.size());
     node.procedures().answer(balancer, good);
-    assertThat(worker.calls).containsExactly(start);
+    assertThat(worker.calls()).containsExactly(start);
   }
 }
