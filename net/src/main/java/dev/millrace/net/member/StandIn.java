@@ -130,12 +130,12 @@ public final class StandIn implements ClusterView, Peers, AutoCloseable {
     return map;
   }
 
-  /// This machine's time: no echo comes here.
   @Override
   public int generation() {
     return 0;
   }
 
+  /// This machine's time: no echo comes here.
   @Override
   public long leaderMillis() {
     return clock.currentMillis();
