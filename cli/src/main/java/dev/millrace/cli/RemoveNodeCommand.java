@@ -1,6 +1,7 @@
 package dev.millrace.cli;
 
 import dev.millrace.base.Text;
+import dev.millrace.client.ClusterAdmin.Removal;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
 import java.util.Map;
@@ -11,6 +12,7 @@ final class RemoveNodeCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .flag("It will not come back: make its copies again from the others", "--lost")
+        .flag("Even if it runs or has the only copy of a file, as after a theft", "--force")
         .words("NODE", 1, 1, "Its id from 'millrace nodes', or the beginning of it")
         .example("millrace remove 8c11 --lost");
   }
@@ -23,11 +25,12 @@ final class RemoveNodeCommand implements Command {
           "'" + Text.printable(name) + "': not a node: objects are removed with 'millrace rm'");
     }
     Member member = session.clusterStatus().named(name);
-    boolean lost = arguments.flag("--lost");
-    session.cluster().remove(member.id(), lost);
+    Removal unforced = arguments.flag("--lost") ? Removal.LOST : Removal.DRAINED;
+    Removal removal = arguments.flag("--force") ? Removal.FORCED : unforced;
+    session.cluster().remove(member.id(), removal);
     session.answer(
         Map.of("removed", member.id().toString()), "removed node " + member.id().brief());
-    if (lost && member.has(Role.GATEWAY)) {
+    if (removal != Removal.DRAINED && member.has(Role.GATEWAY)) {
       session.remark(
           "node "
               + member.id().brief()

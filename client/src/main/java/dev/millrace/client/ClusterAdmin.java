@@ -58,9 +58,19 @@ public interface ClusterAdmin {
 
   /// Takes a node out of the cluster for good. PRECONDITION_FAILED for a master, for the last
   /// gateway, and for a node whose copies are needed.
-  ///
-  /// @param lost the node will not come back, so it need not be drained
-  void remove(NodeId node, boolean lost);
+  void remove(NodeId node, Removal removal);
+
+  /// What a removal demands of the node's copies.
+  enum Removal {
+    /// They were moved to other nodes.
+    DRAINED,
+
+    /// The node is down and will not come back, and none of them is the last one.
+    LOST,
+
+    /// Nothing. The node may be running, and files may be lost.
+    FORCED
+  }
 
   /// Changes how many copies a bucket keeps. The copies of its files follow in the background.
   ///

@@ -79,7 +79,7 @@ public final class NoCluster implements ClusterAdmin {
   }
 
   @Override
-  public void remove(NodeId node, boolean lost) {
+  public void remove(NodeId node, Removal removal) {
     throw refusal();
   }
 

@@ -1,6 +1,7 @@
 package dev.millrace.gateway;
 
 import dev.millrace.client.ClusterAdmin;
+import dev.millrace.client.ClusterAdmin.Removal;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.ClientJson;
 import dev.millrace.client.api.ClusterJson;
@@ -45,7 +46,7 @@ final class ClusterRoutes {
         Route.of("POST", ROOT + "/masters", this::addMasters),
         Route.of("DELETE", ROOT + "/masters/{node}", this::removeMaster),
         Route.of("POST", ROOT + "/nodes/{node}/drain", this::drain),
-        Route.of("DELETE", ROOT + "/nodes/{node}", this::remove, "lost"));
+        Route.of("DELETE", ROOT + "/nodes/{node}", this::remove, "lost", "force"));
   }
 
   private void status(Exchange exchange, Map<String, String> path) {
@@ -130,7 +131,8 @@ final class ClusterRoutes {
   }
 
   private void remove(Exchange exchange, Map<String, String> path) {
-    cluster.remove(node(path), exchange.query().flag("lost"));
+    Removal unforced = exchange.query().flag("lost") ? Removal.LOST : Removal.DRAINED;
+    cluster.remove(node(path), exchange.query().flag("force") ? Removal.FORCED : unforced);
     exchange.respond(Response.empty());
   }
 

@@ -233,6 +233,13 @@ final class ClusterCommandsTest {
   }
 
   @Test
+  void forceRemovesANodeWhateverItHoldsButNoMaster() {
+    assertThat(run(1, "remove 00000002 --force")).contains("masters remove 00000002");
+    run(0, "remove 00000004 --force");
+    assertThat(duties.nodes()).hasSize(3);
+  }
+
+  @Test
   void aPolicyNeedsAMachineForEachCopy() {
     assertThat(run(1, "mb lab --policy replicated(3)")).contains("2 machines", "--force");
     run(0, "mb lab --policy replicated(2)");
@@ -285,14 +292,26 @@ final class ClusterCommandsTest {
     Files.writeString(second.resolve("node"), pid + " " + address);
     Path starting = Files.writeString(home.resolve("local/starting"), pid + "\n");
     assertThat(run(1, "nodes --wait 0")).contains("still starting");
-    Files.delete(starting);
-    assertThat(run(0, "nodes")).contains("00000004");
+    ByteArrayOutputStream ready =
+        new ByteArrayOutputStream() {
+          @Override
+          public synchronized void write(byte[] bytes, int offset, int length) {
+            super.write(bytes, offset, length);
+            if (toString(UTF_8).contains("waiting until its cluster is ready")) {
+              var _ = starting.toFile().delete();
+            }
+          }
+        };
+    assertThat(run(0, "nodes", ready)).contains("waiting until", "00000004");
     assertThat(home.resolve("catalog")).doesNotExist();
   }
 
   /// Runs a command that must end with this status, and returns all that it wrote.
   private String run(int status, String line) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    return run(status, line, new ByteArrayOutputStream());
+  }
+
+  private String run(int status, String line, ByteArrayOutputStream out) {
     var surroundings =
         new Terminal.Surroundings(
             Map.of("MILLRACE_HOME", home.toString()),

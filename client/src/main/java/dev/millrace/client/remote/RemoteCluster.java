@@ -97,10 +97,12 @@ final class RemoteCluster implements ClusterAdmin {
   }
 
   @Override
-  public void remove(NodeId node, boolean lost) {
-    api.json(
-        Call.of(
-            "DELETE", path("nodes").segment(node.toString()).with("lost", Boolean.toString(lost))));
+  public void remove(NodeId node, Removal removal) {
+    var target =
+        path("nodes")
+            .segment(node.toString())
+            .with("lost", Boolean.toString(removal != Removal.DRAINED));
+    api.json(Call.of("DELETE", removal == Removal.FORCED ? target.with("force", "true") : target));
   }
 
   @Override

@@ -105,7 +105,7 @@ final class Departures {
           node,
           "it is not lost, and holds copies: run 'millrace drain "
               + node.brief()
-              + "', or stop it first");
+              + "', or stop it first; if it was stolen, use --force");
     }
     refuseLastCopy(site, sites);
   }

@@ -278,6 +278,20 @@ final class RepairTest {
   }
 
   @Test
+  void aLastCopyThatWasRemovedByForceCountsAsLost() {
+    world.policy(World.BUCKET, "replicated(1)");
+    ChunkId chunk = world.write(world.lease());
+    StoredVersion version = world.commit(chunk);
+    world.run(3);
+    world.remove(world.row(chunk).members().getFirst());
+    world.run(3);
+    assertThat(world.keeper.redundancy().lost()).isOne();
+    world.destroy(version);
+    world.run(3);
+    assertThat(world.keeper.redundancy()).matches(Redundancy::complete);
+  }
+
+  @Test
   void aSourceThatLosesItsDiskDuringARepairIsReplacedByAnother() {
     ChunkId chunk = world.put();
     NodeId source = world.row(chunk).members().getFirst();

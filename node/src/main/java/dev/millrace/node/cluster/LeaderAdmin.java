@@ -186,7 +186,7 @@ public final class LeaderAdmin implements ClusterAdmin {
   }
 
   @Override
-  public void remove(NodeId node, boolean lost) {
+  public void remove(NodeId node, Removal removal) {
     change(() -> {
       Member member = member(node);
       if (member.has(Role.MASTER)) {
@@ -197,7 +197,9 @@ public final class LeaderAdmin implements ClusterAdmin {
           && members().filter(other -> other.has(Role.GATEWAY)).count() == 1) {
         throw refusal(node, "it is the last gateway", "join another one first");
       }
-      copies.checkRemoval(node, lost);
+      if (removal != Removal.FORCED) {
+        copies.checkRemoval(node, removal == Removal.LOST);
+      }
       roster.remove(node);
     });
   }

@@ -3,6 +3,7 @@ package dev.millrace.node.monitor;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.ClusterAdmin;
+import dev.millrace.client.ClusterAdmin.Removal;
 import dev.millrace.client.NoCluster;
 import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.model.NodeId;
@@ -138,7 +139,7 @@ final class ExtraGateways {
       cluster.status().orElseThrow(NoCluster::refusal).members().stream()
           .map(Member::id)
           .filter(member -> id.equals(Optional.of(member)))
-          .forEach(member -> cluster.remove(member, false));
+          .forEach(member -> cluster.remove(member, Removal.DRAINED));
     }
     WatchedNode node = nodes.remove(homes().indexOf(home));
     List<ProcessHandle> process = node.release().stream().toList();

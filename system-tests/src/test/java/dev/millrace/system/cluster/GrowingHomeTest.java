@@ -57,8 +57,15 @@ final class GrowingHomeTest {
       assertThat(Cluster.ends(first.cli(), 1, "masters", "recover", "--only-me"))
           .contains("would split");
       cluster.awaitState(first.id(), Liveness.LOST);
-      assertThat(cluster.ok("remove", id, "--lost")).contains("key rotate");
+
+      // A thief starts it again.
+      first.start();
+      cluster.awaitState(first.id(), Liveness.OPEN);
       Cli second = machines.all().get(1).cli();
+      assertThat(Cluster.ends(second, 1, "remove", id, "--lost")).contains("--force");
+      assertThat(Cluster.ends(second, 0, "remove", id, "--force")).contains("key rotate");
+      assertThat(first.cli().run("ls", "lab/").status()).isNotZero();
+      first.kill();
       assertThat(Cluster.ends(second, 0, "key", "rotate"))
           .contains("waiting until", "the API has a new token");
       Cluster.assertStored(second, "lab/", files);
@@ -96,7 +103,7 @@ final class GrowingHomeTest {
     assertThat(cluster.refused("masters", "remove", all.getFirst().id().brief()))
         .containsAnyOf("last", "only");
     assertThat(cluster.ok("masters", "add", all.get(1).id().brief(), all.get(2).id().brief()))
-        .contains("leader");
+        .contains("waiting for", "leader");
     assertThat(cluster.awaitHealth().masters()).hasSize(3);
     assertThat(cluster.refused("policy", "lab", "replicated(4)")).contains("3 machines");
     cluster.ok("policy", "lab", "replicated(3)");
@@ -114,6 +121,18 @@ final class GrowingHomeTest {
     Cluster.assertStored(last.cli(), "lab/", work.resolve("files"));
     assertThat(Cluster.ends(last.cli(), 0, "masters"))
         .containsPattern(dead.id().brief() + " +(suspect|lost)");
+    String id = dead.id().brief();
+    Cluster.ends(last.cli(), 0, "masters", "remove", id);
+    Await.until(
+        "removed", () -> last.cli().run("remove", id, "--lost").status(), status -> status == 0);
+    Cluster.ends(
+        last.cli(),
+        0,
+        "put",
+        "--require-full",
+        work.resolve("files/large").toString(),
+        "lab/large");
+    Cluster.assertStored(last.cli(), "lab/", work.resolve("files"));
   }
 
   private void jobsRunThroughAnyGateway(ThreeMachines machines) throws Exception {
