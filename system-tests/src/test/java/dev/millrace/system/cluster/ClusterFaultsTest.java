@@ -195,9 +195,11 @@ final class ClusterFaultsTest {
   void withoutAMajorityNothingIsAnsweredUntilItIsBack() throws Exception {
     Machine survivor = machines.leader();
     machines.others(survivor).forEach(Machine::kill);
-    try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+    try (ExecutorService thread = Executors.newCachedThreadPool()) {
       Future<String> health = thread.submit(() -> cluster.refused("health"));
+      Future<Optional<ErrorCode>> write = thread.submit(() -> refusalAt(survivor));
       assertUnavailable(survivor, "files/small");
+      assertThat(write.get()).contains(ErrorCode.UNAVAILABLE);
       assertThat(health.get()).contains("no majority", "masters recover");
     }
     recover();
@@ -248,7 +250,7 @@ final class ClusterFaultsTest {
     Homes.delete(follower.home().resolve("catalog"));
     machines.startAll();
     cluster.await("a new incarnation", status -> incarnation(status, id) > before);
-    assertThat(follower.node().output()).contains("incarnation");
+    assertThat(follower.node().output()).contains("event=master-new-incarnation");
 
     machines.leader().kill();
     Await.until("a write after the leader's kill", () -> putAt(survivor(), "voted"), _ -> true);

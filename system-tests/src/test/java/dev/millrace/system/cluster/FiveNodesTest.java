@@ -114,7 +114,7 @@ final class FiveNodesTest {
     String old = Homes.id(home(3)).brief();
     try (Load load = new Load(cluster, "draining")) {
       load.awaitProgress();
-      assertThat(cluster.ok("drain", old)).contains("is drained");
+      assertThat(cluster.ok("drain", old)).contains("waiting for", "is drained");
       load.awaitProgress();
       assertThat(load.verify()).isEmpty();
     }

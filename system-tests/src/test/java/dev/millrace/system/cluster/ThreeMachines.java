@@ -1,5 +1,7 @@
 package dev.millrace.system.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.remote.Gateway;
@@ -60,6 +62,8 @@ final class ThreeMachines implements AutoCloseable {
     }
     for (Machine other : others(first)) {
       other.node().awaitOutput("joined cluster");
+      assertThat(other.node().output())
+          .containsPattern("joined cluster \\S+ as node " + other.id().brief() + ".*: .*storage");
     }
     startAll();
     return founded;
