@@ -21,10 +21,19 @@ final class ChunkReads {
   private final ReadOrder order;
 
   ChunkReads(VolumeRows rows, StorageNodes nodes, BufferPool pool) {
+    this(rows, nodes, pool, new ReadOrder(nodes::reach));
+  }
+
+  private ChunkReads(VolumeRows rows, StorageNodes nodes, BufferPool pool, ReadOrder order) {
     this.rows = rows;
     this.nodes = nodes;
     this.pool = pool;
-    this.order = new ReadOrder(nodes::reach);
+    this.order = order;
+  }
+
+  /// Reads by other rows. What is learned about the nodes is shared with this one.
+  ChunkReads with(VolumeRows other) {
+    return new ChunkReads(other, nodes, pool, order);
   }
 
   /// Whether this process has a copy of the chunk, as far as it knows.

@@ -21,9 +21,11 @@ public interface ContentStore {
   ///   be unwrapped
   ContentReader open(Stored stored);
 
-  /// Takes note of volume rows that were just read from the catalog, so that readers need no query
-  /// for them.
-  default void remember(List<Volume> volumes) {}
+  /// The same, with the rows of its volumes that were just read from the catalog. The reader needs
+  /// no query for them.
+  default ContentReader open(Stored stored, List<Volume> volumes) {
+    return open(stored);
+  }
 
   /// Begins to write one piece of a version.
   ContentWriter write(WriteOrder order);

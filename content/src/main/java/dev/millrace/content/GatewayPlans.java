@@ -75,12 +75,13 @@ public final class GatewayPlans implements Plans {
           ErrorCode.UNSUPPORTED, "plan: the bytes are in the catalog: get them without a plan");
     }
     List<Extent> extents = chunked.manifest().extents();
+    // Never a remembered row: the caller may be renewing its plan because a volume moved.
+    VolumeRows rows = new LocatedRows(located.volumes(), store.rows());
     List<Plans.Holders> volumes =
         extents.stream()
             .map(extent -> extent.chunk().volume())
             .distinct()
-            // Never a remembered row: the caller may be renewing its plan because a volume moved.
-            .map(id -> located.volume(id).orElseGet(() -> store.rows().refresh(id)))
+            .map(rows::volume)
             .map(volume ->
                 holders(volume, Access.toAll(Access.Operation.READ, volume.id(), volume.epoch())))
             .toList();

@@ -30,10 +30,13 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
 import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.LocatedVersion;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Pages;
 import dev.millrace.net.VolumeLeases;
@@ -41,7 +44,9 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /// The object service: files over a catalog and a content store.
 public final class LocalFiles implements Files {
@@ -222,11 +227,23 @@ public final class LocalFiles implements Files {
     return requireStored(ref, catalog.query(new CatalogQuery.GetVersion(ref)));
   }
 
-  /// Finds a version whose bytes will be read, and gives the rows of its volumes to the store.
+  /// Finds a version whose bytes will be read, with the rows of its volumes. Rows that the answer
+  /// lacks are taken from pages of the volume map.
   LocatedVersion locate(ObjectRef ref) {
     LocatedVersion located = catalog.query(new CatalogQuery.LocateVersion(ref));
-    content.remember(located.volumes());
-    return located;
+    List<Volume> rows = new ArrayList<>(located.volumes());
+    NavigableSet<VolumeId> absent = new TreeSet<>(located.absent());
+    while (!absent.isEmpty()) {
+      long before = absent.first().value() - 1;
+      Optional<VolumeId> after = before == 0 ? Optional.empty() : Optional.of(new VolumeId(before));
+      Page<Volume> page = catalog.query(new CatalogQuery.ListVolumes(after));
+      page.entries().stream().filter(row -> absent.contains(row.id())).forEach(rows::add);
+      if (page.last()) {
+        break;
+      }
+      absent.headSet(page.entries().getLast().id(), true).clear();
+    }
+    return new LocatedVersion(located.version(), rows);
   }
 
   static StoredVersion requireStored(ObjectRef ref, ObjectVersion version) {
@@ -238,9 +255,15 @@ public final class LocalFiles implements Files {
 
   @Override
   public OpenObject open(ObjectRef ref, ByteRange range) {
-    StoredVersion version = requireStored(ref, locate(ref).version());
+    return open(ref, locate(ref), range);
+  }
+
+  OpenObject open(ObjectRef ref, LocatedVersion located, ByteRange range) {
+    StoredVersion version = requireStored(ref, located.version());
     return new StoredObject(
-        ObjectInfo.of(version), range.resolve(version.sizeBytes()), content.open(version.stored()));
+        ObjectInfo.of(version),
+        range.resolve(version.sizeBytes()),
+        content.open(version.stored(), located.volumes()));
   }
 
   @Override

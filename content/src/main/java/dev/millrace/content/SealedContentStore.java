@@ -152,8 +152,8 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
   }
 
   @Override
-  public void remember(List<Volume> volumes) {
-    volumes.forEach(transfers::remember);
+  public ContentReader open(Stored stored, List<Volume> volumes) {
+    return transfers.open(stored, custody, new LocatedRows(volumes, rows()));
   }
 
   @Override

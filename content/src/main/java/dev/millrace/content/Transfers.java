@@ -42,8 +42,12 @@ public final class Transfers {
 
   /// As [ContentStore#open].
   public ContentReader open(Stored stored, Custody custody) {
+    return open(stored, custody, rows());
+  }
+
+  ContentReader open(Stored stored, Custody custody, VolumeRows rows) {
     return new SealedContentReader(
-        reads,
+        reads.with(rows),
         writing.pool(),
         clock,
         custody.unwrap(stored.key()),
@@ -82,11 +86,7 @@ public final class Transfers {
     return new LeasedPlaces(placing, order, custody);
   }
 
-  void remember(Volume volume) {
-    placing.map().remember(volume);
-  }
-
-  VolumeRows rows() {
+  VolumeMap rows() {
     return placing.map();
   }
 

@@ -95,8 +95,8 @@ final class VolumeMap implements VolumeRows {
     }
   }
 
-  /// Keeps a row that came with a lease or a version, so that readers need no query for it. Answers
-  /// can arrive in any order, so it never replaces a row of a later epoch.
+  /// Keeps a row that came with a lease, so that readers need no query for it. Answers can arrive
+  /// in any order, so it never replaces a row of a later epoch.
   synchronized void remember(Volume volume) {
     if (rows.get(volume.id()).filter(known -> known.volume().epoch() > volume.epoch()).isEmpty()) {
       rows.put(volume.id(), new Row(volume, clock.nanoTime()));

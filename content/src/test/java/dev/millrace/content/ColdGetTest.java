@@ -2,10 +2,14 @@ package dev.millrace.content;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.Limits;
+import dev.millrace.client.OpenObject;
 import dev.millrace.client.Plans;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
+import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
@@ -18,16 +22,20 @@ import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Precondition;
+import dev.millrace.net.BufferPool;
 import dev.millrace.net.Catalog;
+import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestKeys;
 import dev.millrace.wire.catalog.CallCodec;
 import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,14 +92,43 @@ final class ColdGetTest {
     }
     Manifest manifest = Manifest.concatenation(pieces);
     assertThat(manifest.volumes()).hasSize(VOLUMES);
-    Stored stored =
-        new Stored(
-            bytes.length, "etag", new Content.Chunked(manifest), key, Map.of(), Optional.empty());
     cluster.catalog.withBucket(Site.BUCKET.value(), new StoragePolicy.Replicated(1));
-    cluster.catalog.execute(
-        new CatalogCommand.CommitVersion(
-            Site.BUCKET, KEY, version, stored, new Precondition.None()));
+    commit(version, manifest, key);
     cluster.catalog.beforeQuery(asked::add);
+  }
+
+  private void commit(VersionId id, Manifest manifest, WrappedKey key) {
+    Content content = new Content.Chunked(manifest);
+    Stored stored =
+        new Stored(manifest.sizeBytes(), "etag", content, key, Map.of(), Optional.empty());
+    cluster.catalog.execute(
+        new CatalogCommand.CommitVersion(Site.BUCKET, KEY, id, stored, new Precondition.None()));
+  }
+
+  /// Puts the file between two parts that each have one byte in each of `count` new volumes.
+  ///
+  /// @return where the bytes of the file are now
+  private ByteRange spreadOver(int count) {
+    Stored file = files.find(CURRENT).stored();
+    Manifest middle = ((Content.Chunked) file.content()).manifest();
+    commit(
+        new VersionId(cluster.ids.timeOrdered()),
+        Manifest.concatenation(List.of(inNewVolumes(count), middle, inNewVolumes(count))),
+        file.key());
+    asked.clear();
+    return new ByteRange.Between(count, count + bytes.length - 1L);
+  }
+
+  private Manifest inNewVolumes(int count) {
+    var create =
+        new CatalogCommand.CreateVolume(
+            new StoragePolicy.Replicated(VOLUMES),
+            cluster.stores.stream().map(ChunkCluster.Store::id).toList());
+    return new Manifest(
+        Stream.generate(() -> cluster.catalog.execute(create))
+            .limit(count)
+            .map(volume -> new Extent(new ChunkId(volume.id().value(), 1), 1))
+            .toList());
   }
 
   @AfterEach
@@ -130,29 +167,63 @@ final class ColdGetTest {
   }
 
   @Test
-  void rowsThatTheAnswerLacksAreFetchedOneByOne() {
+  void aFileInMoreVolumesThanAProcessRemembersTakesOneQuery() {
+    assertThat(get(files, CURRENT, spreadOver(9000))).isEqualTo(bytes);
+    assertThat(asked).hasSize(1);
+  }
+
+  @Test
+  void aPlanOfManyVolumesTakesOneQuery() {
+    var _ = spreadOver(130);
+    assertThat(plan(files).volumes()).hasSize(260 + VOLUMES);
+    assertThat(asked).hasSize(1);
+  }
+
+  @Test
+  void aGetThatLastsLongDoesNotReadItsRowsAgain() {
+    SettableClock clock = new SettableClock(0);
+    ContentStore timed =
+        new SealedContentStore(
+            cluster.catalog,
+            cluster.nodes,
+            cluster.leases,
+            TestKeys.ring(),
+            cluster.ids,
+            clock,
+            BufferPool.MIN_BUDGET_BYTES);
+    LocalFiles from = new LocalFiles(cluster.catalog, timed, cluster.leases, cluster.ids);
+    try (OpenObject object = from.open(CURRENT, ByteRange.whole())) {
+      clock.advanceMillis(60_000);
+      object.writeTo(OutputStream.nullOutputStream());
+    }
+    assertThat(asked).hasSize(1);
+  }
+
+  @Test
+  void rowsThatTheAnswerLacksAreFetchedInPages() {
     LocalFiles older =
         new LocalFiles(new OlderMaster(cluster.catalog), store, cluster.leases, cluster.ids);
-    assertThat(get(older, CURRENT, ByteRange.whole())).isEqualTo(bytes);
-    assertThat(asked).hasSize(1 + VOLUMES);
-    asked.clear();
     assertThat(plan(older).volumes()).hasSize(VOLUMES);
-    assertThat(asked).hasSize(1 + VOLUMES);
+    assertThat(asked).hasSize(2);
+    ByteRange range = spreadOver(Limits.PAGE_ENTRIES);
+    assertThat(get(older, CURRENT, range)).isEqualTo(bytes);
+    assertThat(asked).hasSize(1 + 3);
+    assertThat(older.locate(CURRENT).absent()).isEmpty();
   }
 
   @Test
   void aLateAnswerDoesNotReplaceARowOfALaterEpoch() {
     Volume old = files.locate(CURRENT).volumes().getFirst();
     cluster.catalog.repoint(old.id(), old.members());
-    Volume moved = files.locate(CURRENT).volumes().getFirst();
-    store.remember(List.of(old));
+    Volume moved = store.rows().refresh(old.id());
+    store.transfers().rows().remember(old);
     assertThat(store.rows().volume(old.id())).isEqualTo(moved).isNotEqualTo(old);
   }
 
   @Test
   void aRefreshAcceptsTheEarlierEpochOfARestoredCatalog() {
     Volume restored = files.locate(CURRENT).volumes().getFirst();
-    store.remember(List.of(restored.next(Volume.State.CLOSED, restored.members())));
+    store.transfers().rows().remember(restored.next(Volume.State.CLOSED, restored.members()));
     assertThat(store.rows().refresh(restored.id())).isEqualTo(restored);
     assertThat(store.rows().volume(restored.id())).isEqualTo(restored);
   }

@@ -347,14 +347,13 @@ public abstract class AbstractCatalogTest {
   }
 
   @Test
-  void onlyTheFirstVolumesOfAVersionAreLookedUp() {
+  void allVolumesOfAVersionAreLookedUp() {
     Volume last = catalog.execute(new CatalogCommand.CreateVolume(POLICY, List.of(NODE)));
-    Volume beyond = catalog.execute(new CatalogCommand.CreateVolume(POLICY, List.of(NODE)));
     List<VolumeId> volumes = new ArrayList<>();
-    for (int i = 1; i < LocatedVersion.MOST_VOLUMES; i++) {
+    for (int i = 0; i < 2000; i++) {
       volumes.add(new VolumeId(1000 + i));
     }
-    volumes.addAll(List.of(last.id(), beyond.id()));
+    volumes.add(last.id());
     assertThat(located(volumes).volumes()).containsExactly(last);
   }
 

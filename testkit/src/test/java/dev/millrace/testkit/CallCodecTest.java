@@ -5,13 +5,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
+import dev.millrace.model.catalog.LocatedVersion;
 import dev.millrace.wire.Crc;
 import dev.millrace.wire.catalog.CallCodec;
 import dev.millrace.wire.catalog.QueryCodec;
@@ -19,12 +33,17 @@ import dev.millrace.wire.proto.Query;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class CallCodecTest {
   private static final int ROUNDS = 50;
@@ -74,6 +93,46 @@ final class CallCodecTest {
     Query.Builder message = QueryCodec.write(new CatalogQuery.LocateVersion(ref)).toBuilder();
     message.getGetVersionBuilder().clearWithVolumes();
     assertThat(message.build()).isEqualTo(QueryCodec.write(new CatalogQuery.GetVersion(ref)));
+  }
+
+  /// The manifest has 16 MiB, which is all that a command may have. The rows are as long as rows
+  /// with so many members can be.
+  @ParameterizedTest
+  @CsvSource({"3, 180000", "8, 87000"})
+  void besideTheLargestManifestAnAnswerHasAsManyRowsAsFit(int copies, int promised) {
+    Extent extent = new Extent(new ChunkId(1, 1), Limits.CHUNK_BYTES);
+    Manifest manifest = new Manifest(Collections.nCopies((16 << 20) / 20, extent));
+    Stored stored =
+        new Stored(
+            manifest.sizeBytes(),
+            "etag",
+            new Content.Chunked(manifest),
+            TestKeys.ring().newDataKey(),
+            Map.of(),
+            Optional.empty());
+    StoredVersion version =
+        new StoredVersion(
+            new BucketName("bucket"),
+            new ObjectKey("key"),
+            new VersionId(new Id128(1, 1)),
+            1,
+            1,
+            stored);
+    var query = new CatalogQuery.LocateVersion(ObjectRef.of(version));
+    List<NodeId> members = Collections.nCopies(copies, new NodeId(new Id128(1, 1)));
+    Volume row =
+        new Volume(
+            new VolumeId(1),
+            new StoragePolicy.Replicated(copies),
+            members,
+            Volume.State.SEALED,
+            Long.MAX_VALUE);
+    byte[] answer =
+        CallCodec.answer(
+            query, new LocatedVersion(version, Collections.nCopies(2 * promised, row)));
+    assertThat(answer.length).isBetween(CallCodec.ANSWER_BYTES - 192, CallCodec.ANSWER_BYTES);
+    assertThat(CallCodec.readAnswer(query, answer).volumes().size())
+        .isGreaterThanOrEqualTo(promised);
   }
 
   @Test

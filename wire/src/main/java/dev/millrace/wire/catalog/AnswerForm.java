@@ -1,5 +1,6 @@
 package dev.millrace.wire.catalog;
 
+import com.google.protobuf.CodedOutputStream;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.ChunkId;
@@ -18,6 +19,7 @@ import dev.millrace.model.catalog.LocatedVersion;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.wire.proto.Answer;
+import dev.millrace.wire.proto.VolumeRow;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -58,10 +60,7 @@ record AnswerForm<R>(
   static final AnswerForm<LocatedVersion> LOCATED =
       new AnswerForm<>(
           Answer.KindCase.VERSION,
-          (answer, located) ->
-              answer
-                  .setVersion(CallNouns.write(located.version()))
-                  .addAllVersionVolumes(located.volumes().stream().map(RowCodec::message).toList()),
+          AnswerForm::writeLocated,
           answer ->
               new LocatedVersion(
                   CallNouns.read(answer.getVersion()),
@@ -274,5 +273,20 @@ record AnswerForm<R>(
       throw NounCodec.corrupt("an answer is " + is + " in place of " + kind, null);
     }
     return reader.apply(answer);
+  }
+
+  /// Writes as many rows as fit into the answer beside the version.
+  private static void writeLocated(Answer.Builder answer, LocatedVersion located) {
+    answer.setVersion(CallNouns.write(located.version()));
+    int roomBytes =
+        CallCodec.ANSWER_BYTES - CallCodec.CRC_BYTES - answer.build().getSerializedSize();
+    for (Volume volume : located.volumes()) {
+      VolumeRow row = RowCodec.message(volume);
+      roomBytes -= CodedOutputStream.computeMessageSize(Answer.VERSION_VOLUMES_FIELD_NUMBER, row);
+      if (roomBytes < 0) {
+        return;
+      }
+      answer.addVersionVolumes(row);
+    }
   }
 }

@@ -43,7 +43,7 @@ public final class CallCodec {
   /// inputs, which came with one command, or a job's answer with its parts, which came with two.
   public static final int ANSWER_BYTES = 2 * CALL_BYTES;
 
-  private static final int CRC_BYTES = Integer.BYTES;
+  static final int CRC_BYTES = Integer.BYTES;
 
   private CallCodec() {}
 

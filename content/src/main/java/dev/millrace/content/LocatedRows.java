@@ -1,0 +1,33 @@
+package dev.millrace.content;
+
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The rows that came with a version, for one get. They neither age nor make room for others, so
+/// the get needs no further query while its volumes stay where they are. Thread-safe.
+final class LocatedRows implements VolumeRows {
+  private final Map<VolumeId, Volume> rows = new ConcurrentHashMap<>();
+  private final VolumeRows catalog;
+
+  /// @param catalog only its [VolumeRows#refresh] is used
+  LocatedRows(List<Volume> located, VolumeRows catalog) {
+    this.catalog = catalog;
+    located.forEach(volume -> rows.put(volume.id(), volume));
+  }
+
+  @Override
+  public Volume volume(VolumeId id) {
+    Volume row = rows.get(id);
+    return row == null ? refresh(id) : row;
+  }
+
+  @Override
+  public Volume refresh(VolumeId id) {
+    Volume row = catalog.refresh(id);
+    rows.put(id, row);
+    return row;
+  }
+}
