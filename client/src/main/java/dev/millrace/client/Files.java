@@ -20,6 +20,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /// Buckets and the objects in them.
@@ -147,7 +148,13 @@ public interface Files {
   /// and with INVALID_RANGE.
   OpenObject open(ObjectRef ref, ByteRange range);
 
-  /// The same, in a way that gives [OpenObject#stats] where that is possible.
+  /// Opens the part that `choice` picks when it sees the version. A node asks its catalog once.
+  default OpenObject openChosen(ObjectRef ref, Function<ObjectInfo, ByteRange> choice) {
+    ObjectInfo version = stat(ref);
+    return open(version.ref(), choice.apply(version));
+  }
+
+  /// As [#open], in a way that gives [OpenObject#stats] where that is possible.
   default OpenObject openWithStats(ObjectRef ref, ByteRange range) {
     return open(ref, range);
   }

@@ -4,6 +4,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.client.Files.PutRequest;
+import dev.millrace.model.ByteRange;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.ChunkPosition;
 import dev.millrace.model.Endpoint;
@@ -35,6 +36,15 @@ public interface Plans {
   /// All that is needed to read a version.
   record ReadPlan(ObjectInfo version, Bytes dataKey, List<Extent> extents, List<Holders> volumes) {}
 
+  /// How a get has begun.
+  sealed interface Opened {
+    /// The caller reads from the storage nodes.
+    record Planned(ReadPlan plan) implements Opened {}
+
+    /// The gateway sends the bytes. The caller closes the object.
+    record Relayed(OpenObject object) implements Opened {}
+  }
+
   /// A put that has begun.
   ///
   /// @param nodes some of the storage nodes, so that the caller can check that it reaches them
@@ -47,6 +57,11 @@ public interface Plans {
 
   /// Fails as [Files#stat], and with UNSUPPORTED for a version that has no chunks.
   ReadPlan read(ObjectRef ref);
+
+  /// Begins a get, and asks the catalog once. Fails as [Files#open].
+  ///
+  /// @param leastBytes positive. A shorter part is relayed, and so is one that can't have a plan
+  Opened open(ObjectRef ref, ByteRange range, long leastBytes);
 
   /// Begins a put.
   WritePlan write(PutRequest request);

@@ -98,22 +98,24 @@ public final class DirectFiles implements Files {
     }
   }
 
-  /// Begins a download at the gateway, so that a small file costs one request.
+  /// Takes one request, whose answer is the plan or the bytes.
   @Override
   public OpenObject open(ObjectRef ref, ByteRange range) {
-    OpenObject object = gateway.open(ref, range);
-    if (object.part().length() < leastBytes) {
-      return object;
-    }
-    try (object) {
-      return new PlannedObject(gateway, plans, tools().pool(), object.info(), object.part());
-    }
+    return open(ref, range, leastBytes);
+  }
+
+  private OpenObject open(ObjectRef ref, ByteRange range, long planFromBytes) {
+    return switch (plans.open(ref, range, planFromBytes)) {
+      case Plans.Opened.Relayed(OpenObject object) -> object;
+      case Plans.Opened.Planned(Plans.ReadPlan plan) ->
+          new PlannedObject(
+              gateway, plans, tools().pool(), plan, range.resolve(plan.version().sizeBytes()));
+    };
   }
 
   @Override
   public OpenObject openWithStats(ObjectRef ref, ByteRange range) {
-    ObjectInfo info = gateway.stat(ref);
-    return new PlannedObject(gateway, plans, tools().pool(), info, range.resolve(info.sizeBytes()));
+    return open(ref, range, 1);
   }
 
   @Override

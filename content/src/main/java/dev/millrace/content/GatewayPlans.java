@@ -7,6 +7,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Recent;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.Plans;
+import dev.millrace.model.ByteRange;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.ChunkPosition;
 import dev.millrace.model.Content;
@@ -45,6 +46,9 @@ public final class GatewayPlans implements Plans {
 
   private static final int NODES_TO_CHECK = 16;
 
+  /// With its passes, a read plan of so many chunks fits into the 64 MiB that a caller accepts.
+  private static final int MOST_EXTENTS = 500_000;
+
   private record Given(ChunkPlaces.Place place, ChunkPosition position) {}
 
   private record Write(
@@ -74,9 +78,39 @@ public final class GatewayPlans implements Plans {
       throw new MillraceException(
           ErrorCode.UNSUPPORTED, "plan: the bytes are in the catalog: get them without a plan");
     }
-    List<Extent> extents = chunked.manifest().extents();
+    return plan(version, chunked.manifest().extents(), located.volumes());
+  }
+
+  @Override
+  public Plans.Opened open(ObjectRef ref, ByteRange range, long leastBytes) {
+    LocatedVersion located = files.locate(ref);
+    StoredVersion version = LocalFiles.requireStored(ref, located.version());
+    if (!nodes.alwaysTls()
+        && range.resolve(version.sizeBytes()).length() >= leastBytes
+        && version.stored().content() instanceof Content.Chunked chunked
+        && fitsAPlan(chunked.manifest(), located.volumes())) {
+      try {
+        return new Plans.Opened.Planned(
+            plan(version, chunked.manifest().extents(), located.volumes()));
+      } catch (MillraceException e) {
+        // Without a leader there are no new tokens, but this gateway may have what it needs.
+        if (!DirectFiles.gatewayMayHelp(e)) {
+          throw e;
+        }
+      }
+    }
+    return new Plans.Opened.Relayed(files.open(version, located.volumes(), range));
+  }
+
+  private static boolean fitsAPlan(Manifest manifest, List<Volume> volumes) {
+    return manifest.extents().size() <= MOST_EXTENTS
+        && volumes.stream().mapToInt(volume -> volume.members().size()).sum()
+            <= PlannedNodes.KEPT_GRANTS;
+  }
+
+  private Plans.ReadPlan plan(StoredVersion version, List<Extent> extents, List<Volume> located) {
     // Never a remembered row: the caller may be renewing its plan because a volume moved.
-    VolumeRows rows = new LocatedRows(located.volumes(), store.rows());
+    VolumeRows rows = new LocatedRows(located, store.rows());
     List<Plans.Holders> volumes =
         extents.stream()
             .map(extent -> extent.chunk().volume())

@@ -47,6 +47,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /// The object service: files over a catalog and a content store.
 public final class LocalFiles implements Files {
@@ -255,15 +256,21 @@ public final class LocalFiles implements Files {
 
   @Override
   public OpenObject open(ObjectRef ref, ByteRange range) {
-    return open(ref, locate(ref), range);
+    return openChosen(ref, _ -> range);
   }
 
-  OpenObject open(ObjectRef ref, LocatedVersion located, ByteRange range) {
+  @Override
+  public OpenObject openChosen(ObjectRef ref, Function<ObjectInfo, ByteRange> choice) {
+    LocatedVersion located = locate(ref);
     StoredVersion version = requireStored(ref, located.version());
+    return open(version, located.volumes(), choice.apply(ObjectInfo.of(version)));
+  }
+
+  OpenObject open(StoredVersion version, List<Volume> volumes, ByteRange range) {
     return new StoredObject(
         ObjectInfo.of(version),
         range.resolve(version.sizeBytes()),
-        content.open(version.stored(), located.volumes()));
+        content.open(version.stored(), volumes));
   }
 
   @Override

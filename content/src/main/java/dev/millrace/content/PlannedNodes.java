@@ -26,8 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// The storage nodes as the plan of one transfer names them. Thread-safe.
 final class PlannedNodes implements StorageNodes, Grants, AutoCloseable {
-  /// More than the copies of all volumes that one version lies in.
-  private static final int KEPT_GRANTS = 65_536;
+  /// A version whose volumes have more copies in all is read through a gateway.
+  static final int KEPT_GRANTS = 65_536;
 
   private static final int CONNECT_MILLIS = 1000;
 

@@ -25,17 +25,19 @@ final class PlannedObject implements OpenObject {
   private final Files gateway;
   private final Plans plans;
   private final BufferPool pool;
+  private final Plans.ReadPlan plan;
   private final ObjectInfo info;
   private final ByteRange.Resolved part;
   private Optional<ReadStats> stats = Optional.empty();
   private long writtenBytes;
 
   PlannedObject(
-      Files gateway, Plans plans, BufferPool pool, ObjectInfo info, ByteRange.Resolved part) {
+      Files gateway, Plans plans, BufferPool pool, Plans.ReadPlan plan, ByteRange.Resolved part) {
     this.gateway = gateway;
     this.plans = plans;
     this.pool = pool;
-    this.info = info;
+    this.plan = plan;
+    this.info = plan.version();
     this.part = part;
   }
 
@@ -71,7 +73,6 @@ final class PlannedObject implements OpenObject {
   }
 
   private void readDirectly(OutputStream sink) {
-    Plans.ReadPlan plan = plans.read(info.ref());
     List<Endpoint> addresses =
         plan.volumes().stream()
             .flatMap(holders -> holders.passes().stream())

@@ -180,6 +180,14 @@ final class ColdGetTest {
   }
 
   @Test
+  void aFileWithMoreCopiesThanAPlanHoldsIsRelayed() {
+    ByteRange range = spreadOver(PlannedNodes.KEPT_GRANTS / VOLUMES / 2 + 1);
+    assertThat(new GatewayPlans(files, store, cluster.nodes, cluster.ids).open(CURRENT, range, 1))
+        .isInstanceOf(Plans.Opened.Relayed.class);
+    assertThat(asked).hasSize(1);
+  }
+
+  @Test
   void aGetThatLastsLongDoesNotReadItsRowsAgain() {
     SettableClock clock = new SettableClock(0);
     ContentStore timed =

@@ -3,6 +3,7 @@ package dev.millrace.gateway;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.client.api.AdminJson;
+import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
@@ -17,17 +18,15 @@ final class Json {
   /// What a request may take of the heap for each byte that it may have.
   private static final int HEAP_FACTOR = 4;
 
-  private static final String TYPE = "application/json";
-
   private Json() {}
 
   static void respond(Exchange exchange, JsonObject json) {
-    exchange.respond(Response.of(200, TYPE, json.bytes()));
+    exchange.respond(Response.of(200, ApiNames.JSON, json.bytes()));
   }
 
   static Response error(int status, ErrorCode code, String message) {
     Map<String, String> headers = new HashMap<>();
-    headers.put("Content-Type", TYPE);
+    headers.put("Content-Type", ApiNames.JSON);
     if (status == 401) {
       headers.put("WWW-Authenticate", "Bearer");
     } else if (status == 503) {

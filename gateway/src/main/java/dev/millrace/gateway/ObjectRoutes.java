@@ -30,7 +30,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /// Objects: their bytes and what is known of them. The key travels as a query parameter, where
 /// nothing on the way normalises it.
@@ -38,6 +40,7 @@ final class ObjectRoutes {
   private static final String OBJECTS = ApiNames.ROOT + "/objects/{bucket}";
   private static final int LENGTH_REQUIRED = 411;
   private static final int RANGE_NOT_SATISFIABLE = 416;
+  private static final Pattern POSITIVE = Pattern.compile("[1-9][0-9]{0,17}");
 
   private final Files files;
   private final Supplier<Plans> plans;
@@ -99,24 +102,67 @@ final class ObjectRoutes {
       return;
     }
     Optional<ByteRange> asked = exchange.header("Range").flatMap(RangeHeader::parse);
-    try (OpenObject object = files.open(ref, asked.orElse(ByteRange.whole()))) {
-      if (asked.isEmpty() || ofThisVersion(exchange, object.info())) {
-        send(exchange, object, asked.isPresent() && object.info().sizeBytes() > 0);
-        return;
+    Optional<Plans.Opened> opened = planOrBytes(exchange, ref, asked.orElse(ByteRange.whole()));
+    if (opened.isPresent()) {
+      send(exchange, opened.get(), asked.isPresent());
+    } else if (asked.isPresent()) {
+      getRange(exchange, ref, asked.get());
+    } else {
+      try (OpenObject object = files.open(ref, ByteRange.whole())) {
+        send(exchange, object, false);
       }
+    }
+  }
+
+  /// Absent unless the caller prefers a plan, sets no condition, and this node makes plans.
+  private Optional<Plans.Opened> planOrBytes(Exchange exchange, ObjectRef ref, ByteRange range) {
+    Optional<String> leastBytes = exchange.header(ApiNames.PLAN_FROM_BYTES);
+    if (leastBytes.isEmpty() || exchange.header("If-Range").isPresent()) {
+      return Optional.empty();
+    }
+    if (!POSITIVE.matcher(leastBytes.get()).matches()) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          ApiNames.PLAN_FROM_BYTES + ": not a positive number of up to 18 digits: send one");
+    }
+    Plans planner;
+    try {
+      planner = plans.get();
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.UNSUPPORTED) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+    return Optional.of(planner.open(ref, range, Long.parseLong(leastBytes.get())));
+  }
+
+  private void getRange(Exchange exchange, ObjectRef ref, ByteRange range) {
+    AtomicLong sizeBytes = new AtomicLong();
+    try (OpenObject object =
+        files.openChosen(
+            ref,
+            version -> {
+              sizeBytes.set(version.sizeBytes());
+              return rangeApplies(exchange, version) ? range : ByteRange.whole();
+            })) {
+      send(exchange, object, rangeApplies(exchange, object.info()));
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.INVALID_RANGE) {
         throw e;
       }
-      ObjectInfo found = files.stat(ref);
-      if (found.sizeBytes() > 0 && ofThisVersion(exchange, found)) {
-        refuseRange(exchange, found.sizeBytes(), String.valueOf(e.getMessage()));
-        return;
-      }
+      refuseRange(exchange, sizeBytes.get(), String.valueOf(e.getMessage()));
     }
-    // It has a part of another version, or there are no parts: it gets all.
-    try (OpenObject object = files.open(ref, ByteRange.whole())) {
-      send(exchange, object, false);
+  }
+
+  private static void send(Exchange exchange, Plans.Opened opened, boolean ranged) {
+    switch (opened) {
+      case Plans.Opened.Planned(Plans.ReadPlan plan) -> Json.respond(exchange, PlanJson.of(plan));
+      case Plans.Opened.Relayed(OpenObject object) -> {
+        try (object) {
+          send(exchange, object, ranged && rangeApplies(exchange, object.info()));
+        }
+      }
     }
   }
 
@@ -140,12 +186,13 @@ final class ObjectRoutes {
   }
 
   /// A client that goes on with a download says which version it has the beginning of: of another
-  /// one it gets the whole.
-  private static boolean ofThisVersion(Exchange exchange, ObjectInfo version) {
-    return exchange
-        .header("If-Range")
-        .map(value -> value.equals('"' + version.etag() + '"'))
-        .orElse(true);
+  /// one it gets the whole. An empty version has no parts.
+  private static boolean rangeApplies(Exchange exchange, ObjectInfo version) {
+    return version.sizeBytes() > 0
+        && exchange
+            .header("If-Range")
+            .map(value -> value.equals('"' + version.etag() + '"'))
+            .orElse(true);
   }
 
   private static void refuseRange(Exchange exchange, long size, String message) {

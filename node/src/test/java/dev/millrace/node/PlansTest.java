@@ -34,17 +34,23 @@ import dev.millrace.model.ReadStats;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.net.storage.ClusterStorageNodes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,6 +85,7 @@ final class PlansTest {
     private final Millrace nowhere =
         new RemoteMillrace(URI.create("http://127.0.0.1:1"), BearerToken.random());
     private volatile Plans plans = over(cluster.nodes);
+    private volatile boolean plansMade = true;
 
     Plans over(ClusterStorageNodes nodes) {
       return new GatewayPlans(cluster.files, cluster.content, nodes, cluster.ids);
@@ -91,7 +98,7 @@ final class PlansTest {
 
     @Override
     public Plans plans() {
-      return plans;
+      return plansMade ? plans : Millrace.super.plans();
     }
 
     @Override
@@ -131,6 +138,77 @@ final class PlansTest {
       assertThat(Arrays.equals(out.toByteArray(), 0, out.size(), BYTES, from, BYTES.length))
           .isTrue();
       return object.stats();
+    }
+  }
+
+  /// Runs a get, and checks that it asks the catalog once.
+  private <T> T inOneQuery(Callable<T> get) throws Exception {
+    List<CatalogQuery<?>> asked = new CopyOnWriteArrayList<>();
+    cluster.catalog.beforeQuery(asked::add);
+    T result = get.call();
+    assertThat(asked).hasSize(1);
+    return result;
+  }
+
+  /// Reads a part of [#BYTES], and tells whether it came by a plan.
+  private boolean planned(Files files, ByteRange range) throws Exception {
+    return inOneQuery(() -> {
+      try (OpenObject object = files.open(ObjectRef.current(BUCKET, KEY), range)) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        object.writeTo(out);
+        ByteRange.Resolved part = range.resolve(object.info().sizeBytes());
+        int from = (int) part.offset();
+        int to = from + (int) part.length();
+        assertThat(Arrays.equals(out.toByteArray(), 0, out.size(), BYTES, from, to)).isTrue();
+        return object.stats().isPresent();
+      }
+    });
+  }
+
+  @Test
+  void aGetTakesOneQueryWithAndWithoutAPlan() throws Exception {
+    direct.put(PUT, new RewindableBody(BYTES));
+    Files choosy = new DirectFiles(remote.files(), remote.plans(), 1000);
+    assertThat(planned(choosy, ByteRange.whole())).isTrue();
+    assertThat(planned(choosy, new ByteRange.Between(5, 1004))).isTrue();
+    assertThat(planned(choosy, new ByteRange.Between(5, 1003))).isFalse();
+    assertThat(planned(choosy, new ByteRange.Suffix(0))).isFalse();
+    assertThat(inOneQuery(() -> assertReads(777))).isPresent();
+    Files never = new DirectFiles(remote.files(), remote.plans(), Long.MAX_VALUE);
+    assertThat(planned(never, ByteRange.whole())).isFalse();
+    assertFails(ErrorCode.INVALID_RANGE, () -> assertReads(BYTES.length));
+  }
+
+  @Test
+  void anInlineOrEmptyFileTakesOneQuery() throws Exception {
+    for (int size : List.of(10, 0)) {
+      direct.put(PutRequest.of(BUCKET, KEY), new ByteArrayInputStream(BYTES, 0, size));
+      assertThat(planned(direct, ByteRange.whole())).isFalse();
+      assertThat(planned(direct, new ByteRange.Suffix(3))).isFalse();
+    }
+  }
+
+  @Test
+  void aGatewayThatIgnoresTheWishForAPlanSendsTheBytes() throws Exception {
+    direct.put(PUT, new RewindableBody(BYTES));
+    gate.plansMade = false;
+    assertThat(planned(direct, new ByteRange.From(777))).isFalse();
+  }
+
+  @Test
+  void aRangeThatIsIgnoredOrRefusedTakesOneQuery() throws Exception {
+    direct.put(PutRequest.of(BUCKET, KEY), new ByteArrayInputStream(BYTES, 0, 10));
+    URI object = URI.create("http://127.0.0.1:" + server.port() + "/api/v1/objects/bucket?key=key");
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(object)
+            .header("Authorization", token.authorization())
+            .header("Range", "bytes=10-");
+    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      Callable<HttpResponse<byte[]>> get =
+          () -> http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+      assertThat(inOneQuery(get).headers().firstValue("Content-Range")).contains("bytes */10");
+      request.header("If-Range", "\"other\"");
+      assertThat(inOneQuery(get).body()).isEqualTo(Arrays.copyOf(BYTES, 10));
     }
   }
 
@@ -194,7 +272,7 @@ final class PlansTest {
   }
 
   @Test
-  void underTlsThereAreNoPlans() {
+  void underTlsThereAreNoPlans() throws Exception {
     try (ClusterStorageNodes strict =
         new ClusterStorageNodes(
             cluster.gateway.view(),
@@ -205,7 +283,7 @@ final class PlansTest {
       gate.plans = gate.over(strict);
       assertFails(ErrorCode.UNSUPPORTED, () -> remote.plans().write(PUT));
       direct.put(PUT, new RewindableBody(BYTES));
-      assertThat(assertReads(0)).isEmpty();
+      assertThat(inOneQuery(() -> assertReads(0))).isEmpty();
     }
   }
 

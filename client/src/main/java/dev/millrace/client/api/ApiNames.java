@@ -37,5 +37,11 @@ public final class ApiNames {
   /// `true` in an upload that must fail rather than be stored with fewer copies.
   public static final String REQUIRE_FULL = "x-millrace-require-full";
 
+  /// In a download: the caller prefers a read plan when the part has at least this many bytes. Such
+  /// an answer is [#JSON], which the bytes of an object never are.
+  public static final String PLAN_FROM_BYTES = "x-millrace-plan-from-bytes";
+
+  public static final String JSON = "application/json";
+
   private ApiNames() {}
 }

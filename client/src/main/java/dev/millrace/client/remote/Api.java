@@ -110,7 +110,7 @@ final class Api implements Dispatch {
   @Override
   public JsonObject json(Call call, JsonObject body) {
     byte[] bytes = body.bytes();
-    return json(call.with("Content-Type", "application/json"), bytes, bytes.length);
+    return json(call.with("Content-Type", ApiNames.JSON), bytes, bytes.length);
   }
 
   JsonObject json(Call call, byte[] body, int length) {

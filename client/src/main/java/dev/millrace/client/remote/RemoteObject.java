@@ -3,8 +3,10 @@ package dev.millrace.client.remote;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.client.FileSink;
 import dev.millrace.client.OpenObject;
+import dev.millrace.client.Plans;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.ObjectHeaders;
+import dev.millrace.client.api.PlanJson;
 import dev.millrace.client.api.SharedFile;
 import dev.millrace.client.api.TransferLine;
 import dev.millrace.http.client.Call;
@@ -32,10 +34,14 @@ final class RemoteObject implements OpenObject {
 
   /// @param nodes asked for the rest when `api` fails
   RemoteObject(Dispatch nodes, Api api, ObjectRef ref, ByteRange range) {
+    // A node that writes to the file itself can't be replaced half way.
+    this(nodes, api, api.download(call(ref, range), !nodes.failsOver()), ref, range);
+  }
+
+  private RemoteObject(Dispatch nodes, Api api, Api.Reply reply, ObjectRef ref, ByteRange range) {
     this.nodes = nodes;
     this.api = api;
-    // A node that writes to the file itself can't be replaced half way.
-    this.reply = api.download(call(ref, range), !nodes.failsOver());
+    this.reply = reply;
     boolean understood = false;
     try {
       this.info = ObjectHeaders.read(ref, reply.answer().headers());
@@ -45,6 +51,24 @@ final class RemoteObject implements OpenObject {
       if (!understood) {
         reply.close();
       }
+    }
+  }
+
+  /// As [Plans#open]. An older gateway ignores the wish for a plan, and sends the bytes.
+  static Plans.Opened orPlan(
+      Dispatch nodes, Api api, ObjectRef ref, ByteRange range, long leastBytes) {
+    Call call = call(ref, range);
+    if (call.method().equals("GET")) {
+      call = call.with(ApiNames.PLAN_FROM_BYTES, Long.toString(Math.min(leastBytes, MOST_BYTES)));
+    }
+    Api.Reply reply = api.download(call, false);
+    if (!ApiNames.JSON.equals(reply.answer().headers().get("content-type"))) {
+      return new Plans.Opened.Relayed(new RemoteObject(nodes, api, reply, ref, range));
+    }
+    try (reply) {
+      return new Plans.Opened.Planned(PlanJson.readPlan(Api.readJson(reply.answer())));
+    } catch (IOException e) {
+      throw api.broken(e);
     }
   }
 

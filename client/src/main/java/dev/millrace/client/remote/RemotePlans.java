@@ -10,6 +10,7 @@ import dev.millrace.client.api.PlanJson;
 import dev.millrace.client.api.VersionJson;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.Target;
+import dev.millrace.model.ByteRange;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.ChunkPosition;
 import dev.millrace.model.NodeId;
@@ -29,6 +30,11 @@ final class RemotePlans implements Plans {
   @Override
   public Plans.ReadPlan read(ObjectRef ref) {
     return PlanJson.readPlan(api.json(Call.of("GET", plan(ref))));
+  }
+
+  @Override
+  public Plans.Opened open(ObjectRef ref, ByteRange range, long leastBytes) {
+    return api.attempt(() -> true, node -> RemoteObject.orPlan(api, node, ref, range, leastBytes));
   }
 
   @Override
