@@ -58,12 +58,17 @@ class Cluster(contextlib.ExitStack):
         self.callback(process.terminate)
         return process, log
 
-    def up(self, number, *options, launcher=(LAUNCHER,)):
-        """Starts a node. Without options, it is not part of a cluster."""
+    def launch(self, number, *options, launcher=(LAUNCHER,)):
+        """Starts a node, and returns as `spawn`. Without options, it is not part of a cluster."""
         place = ["--listen", f"127.0.1.{number}", "--label", f"machine=m{number}"]
         words = [*place, *options] if options else ["--port", "0"]
         node, log = self.spawn(number, [*launcher, "up", *words])
         self.nodes[number] = node
+        return node, log
+
+    def up(self, number, *options, launcher=(LAUNCHER,)):
+        """Starts a node, and waits until it runs."""
+        node, log = self.launch(number, *options, launcher=launcher)
         until(f"node {number}", lambda: "Millrace runs" in log.read_text() or node.poll() is not None)
         if node.poll() is not None:
             raise Failed(f"node {number}: {log.read_text()}")
