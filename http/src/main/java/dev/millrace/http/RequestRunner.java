@@ -62,7 +62,7 @@ final class RequestRunner extends Handler.Abstract {
     }
     long nanos = Clock.system().nanoTime() - start;
     ACCESS.info(
-        "request method={} path={} status={} bytes={} ms={} remote={}{}",
+        "event=request method={} path={} status={} bytes={} ms={} remote={}{}",
         Text.printable(exchange.method()),
         Text.printable(exchange.path()),
         exchange.status(),

@@ -6,8 +6,10 @@ import com.sun.source.tree.LiteralTree;
 import com.sun.source.tree.MemberSelectTree;
 import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.Tree;
+import com.sun.source.tree.VariableTree;
 import com.sun.source.util.TreeScanner;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -26,6 +28,7 @@ final class LogRule implements JavaRule {
     if (!source.isMain()) {
       return List.of();
     }
+    Set<String> loggers = loggers(source);
     List<Violation> found = new ArrayList<>();
     new TreeScanner<@Nullable Void, @Nullable Void>() {
       @Override
@@ -33,7 +36,7 @@ final class LogRule implements JavaRule {
           MethodInvocationTree call, @Nullable Void unused) {
         if (call.getMethodSelect() instanceof MemberSelectTree select
             && LEVELS.contains(select.getIdentifier().toString())
-            && select.getExpression().toString().equals("LOG")) {
+            && isLogger(select.getExpression(), loggers)) {
           String line = text(call.getArguments().getFirst());
           if (!LINE.matcher(line).matches() && !source.isExcused(source.line(call))) {
             found.add(
@@ -44,6 +47,32 @@ final class LogRule implements JavaRule {
       }
     }.scan(source.unit(), null);
     return found;
+  }
+
+  /// The names of the file's variables of type `Logger`, and `LOG`, which may be imported.
+  private static Set<String> loggers(JavaSource source) {
+    Set<String> names = new HashSet<>(Set.of("LOG"));
+    new TreeScanner<@Nullable Void, @Nullable Void>() {
+      @Override
+      public @Nullable Void visitVariable(VariableTree variable, @Nullable Void unused) {
+        if (simpleName(variable.getType()).equals("Logger")
+            || isLogger(variable.getInitializer(), Set.of())) {
+          names.add(variable.getName().toString());
+        }
+        return super.visitVariable(variable, null);
+      }
+    }.scan(source.unit(), null);
+    return names;
+  }
+
+  private static boolean isLogger(@Nullable Tree tree, Set<String> loggers) {
+    return tree instanceof MethodInvocationTree call
+        ? simpleName(call.getMethodSelect()).equals("getLogger")
+        : loggers.contains(simpleName(tree));
+  }
+
+  private static String simpleName(@Nullable Tree tree) {
+    return String.valueOf(tree instanceof MemberSelectTree select ? select.getIdentifier() : tree);
   }
 
   /// The text of an expression, with one word for each value in it.

@@ -75,6 +75,24 @@ final class TidyRulesTest {
         .isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "class A { void f() { ACCESS.info(\"request\"); } static Logger ACCESS; }",
+        "class A { org.slf4j.Logger log; void f() { this.log.warn(\"request\"); } }",
+        "class A { void f() { var log = LoggerFactory.getLogger(N); log.info(\"request\"); } }",
+        "class A { void f() { LoggerFactory.getLogger(N).info(\"request\"); } }"
+      })
+  void everyLoggerIsCheckedWhateverItsName(String sample) {
+    assertThat(found(new LogRule(), MAIN, sample)).hasSize(1);
+  }
+
+  @Test
+  void whatIsNotALoggerIsNotChecked() {
+    String sample = "class A { Programs programs; void f() { programs.info(name); } }";
+    assertThat(found(new LogRule(), MAIN, sample)).isEmpty();
+  }
+
   @Test
   void longParameterListsAreFoundExceptOfRecords() {
     String eight = "int a, int b, int c, int d, int e, int f, int g, int h";
