@@ -13,10 +13,10 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Has the commands of this process executed by a master, each once: it gives them ids, and sends a
-/// command whose answer was lost again under the same one. Thread-safe.
+/// Sends this process's catalog commands to a master, so that each is executed only once. Every
+/// command gets an id. If its answer is lost, it is sent again with the same id. Thread-safe.
 ///
-/// The first command begins a session; one that the catalog has forgotten is replaced by another.
+/// The first command begins a session. If the catalog has forgotten the session, a new one begins.
 public final class CommandSender {
   /// For a command with all its attempts.
   static final Duration BUDGET = Duration.ofSeconds(15);

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One volume on one disk: its index, and what is done with it.
+/// One volume on one disk. Other classes of this package, such as [Compaction], do parts of its
+/// work. They take its `lock` too, because they use its index and its segments in one step.
 ///
 /// Life of a record: *reserved* (its extent is taken, under the lock) → *written* (no lock) →
 /// *durable* (the shared sync) → *published* (in the index, under the lock). Until it is published
@@ -35,8 +36,7 @@ import org.slf4j.LoggerFactory;
 /// 2. every dead record whose header is still in a segment has a tombstone that kills it and names
 ///    that segment. So a tombstone may go once its target segment is gone.
 ///
-/// Anything but a full disk that goes wrong with a write makes the volume read-only until it is
-/// opened again.
+/// A failed write makes the volume read-only until it is opened again, unless the disk was full.
 final class DiskVolume {
   private static final Logger LOG = LoggerFactory.getLogger(DiskVolume.class);
 

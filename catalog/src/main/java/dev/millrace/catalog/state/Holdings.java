@@ -3,14 +3,14 @@ package dev.millrace.catalog.state;
 import dev.millrace.model.Content;
 import dev.millrace.model.StoredVersion;
 
-/// How much of users' buckets is in the catalog alone, where no chunk has it, and how many jobs.
+/// Counts of the data that exists only in the catalog, and so can't be rebuilt from the chunks.
 ///
-/// @param smallVersions versions of up to 4 KiB, whose bytes lie in the catalog
-/// @param deleteMarkers of all versions
-/// @param withMetadata versions, not counted yet, that have users' metadata
+/// @param smallVersions versions of up to 4 KiB, whose bytes are stored in the catalog
+/// @param deleteMarkers versions that are delete markers
+/// @param withMetadata other versions that have user metadata
 /// @param jobs records of jobs
 public record Holdings(long smallVersions, long deleteMarkers, long withMetadata, long jobs) {
-  /// Counts them: reads all versions.
+  /// Reads every version in the users' buckets, and every job, to count them.
   public static Holdings count(CatalogView view) {
     long[] counts = new long[3];
     UsersVersions.forEach(

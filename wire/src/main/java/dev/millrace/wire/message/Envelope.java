@@ -3,11 +3,11 @@ package dev.millrace.wire.message;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.NodeId;
 
-/// What the frames of a message turned out to be.
+/// The result of decoding the frames of a message.
 public sealed interface Envelope {
-  /// Says where it belongs.
+  /// A message whose sender and call could be read.
   sealed interface Addressed extends Envelope {
-    /// Whom it says that it comes from.
+    /// The sender that the message names.
     NodeId sender();
 
     Call call();
@@ -15,9 +15,9 @@ public sealed interface Envelope {
 
   record Whole(NodeId sender, Call call, Message message) implements Addressed {}
 
-  /// It can't be used, and its sender is told why.
+  /// A message that can't be used. Its sender is told the reason.
   record Refused(NodeId sender, Call call, MillraceException reason) implements Addressed {}
 
-  /// No one can be told.
+  /// A message whose sender or call can't be read, so no error can be sent back.
   record Unreadable(String reason) implements Envelope {}
 }
