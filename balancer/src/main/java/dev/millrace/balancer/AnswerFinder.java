@@ -69,7 +69,7 @@ final class AnswerFinder {
         ErrorCode.INVALID_ARGUMENT,
         "answer of job "
             + job.id()
-            + ": it is files, not one stream: read them from mr://"
+            + ": it consists of files, not of one stream: read them from mr://"
             + job.spec().outputBucket()
             + "/"
             + job.spec().outputKey()

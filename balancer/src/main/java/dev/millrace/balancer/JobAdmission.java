@@ -192,7 +192,7 @@ final class JobAdmission {
               + job.id()
               + ": '"
               + Text.printable(spec.program().displayName())
-              + "' is another version now than when it began: run it again");
+              + "' has changed since the job started: run the job again");
     }
     return admitted(spec, prepared.call(), digest, new FoundInputs());
   }
@@ -260,7 +260,7 @@ final class JobAdmission {
       throw invalid(
           "prefixes",
           request.prefixes().size() + " are more than the " + PREFIXES + " a job may have",
-          "make several jobs of it");
+          "split the inputs among several jobs");
     }
     checkMost(request.inputs().size(), request.program(), call);
     if (request.labels().size() != request.inputs().size()) {
@@ -293,7 +293,7 @@ final class JobAdmission {
               + " that '"
               + Text.printable(program.displayName())
               + "' takes",
-          "make several jobs of it");
+          "split the inputs among several jobs");
     }
   }
 
@@ -315,7 +315,7 @@ final class JobAdmission {
       throw invalid(
           "inputs",
           inputs.size() + " are more than the " + INPUTS + " a job may have",
-          "make several jobs of it");
+          "split the inputs among several jobs");
     }
     long textBytes = 0;
     for (int i = 0; i < labels.size(); i++) {
@@ -329,7 +329,7 @@ final class JobAdmission {
               + " bytes, more than the "
               + TEXT_BYTES
               + " a job may have",
-          "make several jobs of it");
+          "split the inputs among several jobs");
     }
   }
 

@@ -120,7 +120,8 @@ final class JobViews {
         + task
         + ": "
         + deaths
-        + " workers ended while they ran it: look in their logs whether the program did that";
+        + " workers stopped while running it: check their logs to see whether the program"
+        + " crashed them";
   }
 
   static String notRepeatable(TaskId task) {

@@ -58,9 +58,9 @@ final class Prefixes {
         throw new MillraceException(
             ErrorCode.INVALID_ARGUMENT,
             name(prefix)
-                + ": more than the "
+                + ": it matches more than the "
                 + mostInputs
-                + " inputs a job may have are there: make several jobs of it");
+                + " inputs a job may have: split the inputs among several jobs");
       }
       next = page.next().map(request::from);
     }

@@ -197,7 +197,7 @@ final class FilesJobsTest {
           .hasMessageContaining(
               "answer of job "
                   + id
-                  + ": it is files, not one stream: read them from mr://files/parts/");
+                  + ": it consists of files, not of one stream: read them from mr://files/parts/");
       house.awaitEnd(id);
       house.restart();
     }

@@ -240,7 +240,7 @@ final class PluginLiesTest extends AbstractPluginTest {
           return FakePlugin.NOTHING;
         };
     house.restart();
-    assertItsFault(failure(), "it made null to keep");
+    assertItsFault(failure(), "its supplier for kept(");
   }
 
   @Test

@@ -260,7 +260,7 @@ final class ReuseTest {
     assertThat(house.jobs().resumeAll()).isZero();
     JobProgress ended = house.jobs().progress(id);
     assertThat(ended.job().state()).isEqualTo(JobState.FAILED);
-    assertThat(ended.job().failure().orElseThrow()).contains("another version now");
+    assertThat(ended.job().failure().orElseThrow()).contains("has changed since the job started");
   }
 
   @Test

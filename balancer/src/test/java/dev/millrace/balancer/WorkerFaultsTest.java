@@ -149,7 +149,7 @@ final class WorkerFaultsTest {
         .singleElement()
         .extracting(TaskFailure::message)
         .asString()
-        .startsWith("task 12: 2 workers ended while they ran it");
+        .startsWith("task 12: 2 workers stopped while running it");
     assertThat(job.recorded).hasSize(job.live.run.stage().tasks() - 1);
   }
 

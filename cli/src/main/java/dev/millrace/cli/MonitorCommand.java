@@ -21,7 +21,7 @@ final class MonitorCommand implements Command {
   /// The options that `local` has, too.
   static Syntax defineShared(Syntax syntax) {
     return syntax
-        .value("WHEN", "Start again what has ended: always (the default) or never", "--restart")
+        .value("WHEN", "Restart processes that exit: always (the default) or never", "--restart")
         .values("KEY=VALUE", "Override a setting of millrace.toml in each process", "--set");
   }
 

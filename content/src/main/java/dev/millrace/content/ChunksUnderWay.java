@@ -158,7 +158,9 @@ final class ChunksUnderWay {
     lock.lock();
     try {
       if (failure == null) {
-        failure = new MillraceException(ErrorCode.CANCELLED, "write: given up: begin another");
+        failure =
+            new MillraceException(
+                ErrorCode.CANCELLED, "write: it was abandoned: start a new write");
       }
       while (underWay > 0) {
         changed.awaitUninterruptibly();

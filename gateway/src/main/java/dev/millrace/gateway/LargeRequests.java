@@ -68,6 +68,6 @@ final class LargeRequests {
           ErrorCode.INTERRUPTED, "request: waiting was interrupted: try again", e);
     }
     throw new MillraceException(
-        ErrorCode.BUSY, "node: as many large requests as it takes are running: try again soon");
+        ErrorCode.BUSY, "node: too many large requests are in progress: try again soon");
   }
 }

@@ -230,7 +230,7 @@ final class SharedTransfer {
       }
       telling.tell(new TransferLine.Read(readBytes));
       if (exchange.body().read() >= 0) {
-        throw new IOException("bytes came beside the file");
+        throw new IOException("a request that names a shared file must have an empty body");
       }
       ended = true;
       return -1;

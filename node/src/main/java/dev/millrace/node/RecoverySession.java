@@ -126,8 +126,9 @@ final class RecoverySession implements AutoCloseable {
       notes.add(
           "the clock was wrong for a while: "
               + restored.disagreeing()
-              + " changes have a time on the other side of that moment; 'millrace versions'"
-              + " shows the result, and another --to may give a better one");
+              + " changes have timestamps that are out of order around the requested time;"
+              + " 'millrace versions' shows what was restored, and a different --to may give a"
+              + " better result");
     }
     restored.passedOver().forEach(why -> notes.add("not needed: " + why));
     return notes;

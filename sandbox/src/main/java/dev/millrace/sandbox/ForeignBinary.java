@@ -35,12 +35,12 @@ final class ForeignBinary {
     String magic = HexFormat.of().formatHex(head, 0, CLASS);
     if (magic.equals("7f454c46")) {
       return head.length < HEAD_BYTES
-          ? Optional.of("no machine: it is incomplete")
+          ? Optional.of("an unknown machine (its ELF header is truncated)")
           : elf(head, here);
     }
     return switch (magic) {
       case "cffaedfe", "cefaedfe", "feedface", "feedfacf", "cafebabe" ->
-          Optional.of("macOS, or is Java's byte code");
+          Optional.of("macOS or the Java virtual machine");
       case "0061736d" -> Optional.of("WebAssembly: run it as a WebAssembly module");
       default -> magic.startsWith("4d5a") ? Optional.of("Windows") : Optional.empty();
     };

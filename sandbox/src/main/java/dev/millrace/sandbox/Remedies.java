@@ -8,7 +8,8 @@ final class Remedies {
       "apt install util-linux (elsewhere: the package that has setpriv)";
   static final String REPORT =
       "update bubblewrap and the kernel; if the problem stays, report it with both versions";
-  static final String BUSY = "the machine was too busy for the test: test again when it is less so";
+  static final String BUSY =
+      "the machine was too busy for the test: test again when its load is lower";
 
   private static final String APPARMOR_SETTING = "kernel/apparmor_restrict_unprivileged_userns";
   private static final String CLONE_SETTING = "kernel/unprivileged_userns_clone";

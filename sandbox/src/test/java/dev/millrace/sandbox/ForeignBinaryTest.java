@@ -21,9 +21,9 @@ final class ForeignBinaryTest {
     "7f454c4601010100000000000000000002002800, AARCH64, 32-bit ARM",
     "7f454c460202010000000000000000000002002b, X86_64, processor number 43",
     "7f454c4602020100000000000000000000020015, X86_64, PowerPC",
-    "7f454c46020101, X86_64, no machine: it is incomplete",
+    "7f454c46020101, X86_64, an unknown machine (its ELF header is truncated)",
     "4d5a9000030000000400000000000000b8000000, X86_64, Windows",
-    "cffaedfe0c000001000000000200000010000000, AARCH64, 'macOS, or is Java''s byte code'",
+    "cffaedfe0c000001000000000200000010000000, AARCH64, macOS or the Java virtual machine",
     "0061736d01000000010000000000000000000000, X86_64, WebAssembly: run it as a WebAssembly module"
   })
   void programsOfOtherMachinesAreTold(String hex, Architecture here, String platform) {

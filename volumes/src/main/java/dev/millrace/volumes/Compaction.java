@@ -245,7 +245,7 @@ final class Compaction {
     try {
       if (segment.liveBytes() != 0) {
         throw new MillraceException(
-            ErrorCode.BUSY, segment.path + ": holds a chunk still: try again");
+            ErrorCode.BUSY, segment.path + ": the segment still holds a live chunk: try again");
       }
       long garbage = segment.usedBytes();
       volume.segments.drop(segment);

@@ -84,7 +84,7 @@ record VolumeFacts(Volume row, Optional<Count> count, Demand demand) {
   /// What it lacks of the copies of a policy. As for a write, a member that is away does not count.
   Optional<Shortfall> shortfall(StoragePolicy wanted, Sites sites) {
     List<Site> good = new ArrayList<>();
-    String reason = "its source has no more, and repair adds the others";
+    String reason = "the source has only these copies, and repair will add the rest";
     for (Site member : sites.members(row)) {
       if (member.lost() || member.presence() == Site.Presence.AWAY) {
         reason = member.obstacle();

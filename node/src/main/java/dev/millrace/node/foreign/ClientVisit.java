@@ -96,7 +96,7 @@ final class ClientVisit implements Clients.Visit {
     } catch (IOException e) {
       throw new MillraceException(
           ErrorCode.IO_ERROR,
-          "file: its end was not taken (" + e.getMessage() + "): fetch it again",
+          "file: its last pieces could not be delivered (" + e.getMessage() + "): fetch it again",
           e);
     }
   }

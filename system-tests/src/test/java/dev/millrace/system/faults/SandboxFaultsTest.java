@@ -74,7 +74,7 @@ final class SandboxFaultsTest extends AbstractRunsTest {
   @Test
   void aLinkIsNoFileOfTheAnswer() throws Exception {
     String open = runs.file("open", SECRET).toString();
-    String remedy = "leave plain files there, and folders with such";
+    String remedy = "write only regular files and folders there";
     for (String mode : List.of("--fresh", "--unsandboxed")) {
       runs.fails(
           "it left 'leak', a symbolic link, in its output folder",

@@ -252,7 +252,7 @@ record AnswerForm<R>(
     throw NounCodec.corrupt(
         "an answer has a "
             + version.getClass().getSimpleName()
-            + " in place of a "
+            + " instead of a "
             + type.getSimpleName(),
         null);
   }
@@ -270,7 +270,7 @@ record AnswerForm<R>(
       throw NounCodec.newer("an answer");
     }
     if (is != kind && is != Answer.KindCase.ABSENT) {
-      throw NounCodec.corrupt("an answer is " + is + " in place of " + kind, null);
+      throw NounCodec.corrupt("an answer is " + is + " instead of " + kind, null);
     }
     return reader.apply(answer);
   }

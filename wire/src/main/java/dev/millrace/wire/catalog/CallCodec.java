@@ -186,7 +186,7 @@ public final class CallCodec {
     try {
       return parser.parseFrom(bytes, CRC_BYTES, size);
     } catch (InvalidProtocolBufferException e) {
-      throw NounCodec.corrupt("no such message", e);
+      throw NounCodec.corrupt("the bytes are not a valid message", e);
     }
   }
 

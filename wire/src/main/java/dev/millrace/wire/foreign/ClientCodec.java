@@ -91,7 +91,8 @@ public final class ClientCodec {
             length(output.hasLength(), output.getLength()),
             credit);
       }
-      case WHAT_NOT_SET -> throw invalid("file_request: it lacks fetch, store, input or output");
+      case WHAT_NOT_SET ->
+          throw invalid("file_request: one of fetch, store, input and output must be set");
     };
   }
 
@@ -103,7 +104,9 @@ public final class ClientCodec {
       case FINISHED ->
           new ClientRequest.Finished(attempt, count("output_length", body.getOutputLength()));
       case FAILED -> new ClientRequest.Failed(attempt, body.getMessage());
-      default -> throw invalid("state " + header.state() + ": not from " + IDLE + " to " + FAILED);
+      default ->
+          throw invalid(
+              "state " + header.state() + ": outside the range " + IDLE + " to " + FAILED);
     };
   }
 
@@ -154,7 +157,7 @@ public final class ClientCodec {
 
   private static long within(String field, long value, long least, long most) {
     if (value < least || value > most) {
-      throw invalid(field + " " + value + ": not from " + least + " to " + most);
+      throw invalid(field + " " + value + ": outside the range " + least + " to " + most);
     }
     return value;
   }

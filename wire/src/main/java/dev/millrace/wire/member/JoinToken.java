@@ -69,7 +69,7 @@ public record JoinToken(
   private static MillraceException damaged(@Nullable Exception cause) {
     return new MillraceException(
         ErrorCode.INVALID_ARGUMENT,
-        "join token: it is damaged or incomplete: copy all that 'millrace token' printed",
+        "join token: it is damaged or incomplete: copy everything that 'millrace token' printed",
         cause);
   }
 

@@ -84,7 +84,7 @@ public final class MessageCodec {
           new MillraceException(
               ErrorCode.UNSUPPORTED,
               ("message of type %d in version %d of the protocol: unknown to this node: update the"
-                      + " older one")
+                      + " older node")
                   .formatted(number, version)));
     }
     String damage = damage(type, header, frames);
@@ -104,7 +104,7 @@ public final class MessageCodec {
     if (header.capacity() != type.headerBytes()) {
       return "a header of " + header.capacity() + " bytes, not " + type.headerBytes();
     } else if (header.getLong(LENGTH_OFFSET) != header.capacity()) {
-      return "says that its header has "
+      return "it declares a header of "
           + Long.toUnsignedString(header.getLong(LENGTH_OFFSET))
           + " bytes, not "
           + header.capacity();

@@ -62,7 +62,9 @@ public final class Codec<T> {
   private static MillraceException damaged(Exception cause) {
     return new MillraceException(
         ErrorCode.INVALID_ARGUMENT,
-        "message: damaged (" + cause.getMessage() + "): compare the versions of the two nodes",
+        "message: damaged ("
+            + cause.getMessage()
+            + "): check that both nodes run the same version of Millrace",
         cause);
   }
 }

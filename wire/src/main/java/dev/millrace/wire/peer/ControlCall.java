@@ -28,7 +28,8 @@ public record ControlCall(String path, Bytes request) {
     int start = body.length == 0 ? 1 : 1 + Byte.toUnsignedInt(body[0]);
     if (start > body.length) {
       throw new MillraceException(
-          ErrorCode.INVALID_ARGUMENT, "call: it ends within its path: see docs/protocol.md");
+          ErrorCode.INVALID_ARGUMENT,
+          "call: it is truncated in the middle of its path: see docs/protocol.md");
     }
     return new ControlCall(
         new String(body, 1, start - 1, US_ASCII), Bytes.copyOf(body, start, body.length - start));

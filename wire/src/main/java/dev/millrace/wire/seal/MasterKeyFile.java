@@ -77,7 +77,8 @@ final class MasterKeyFile {
     Path folder = absolute.getParent();
     if (folder == null) {
       throw new MillraceException(
-          ErrorCode.CONFIGURATION, "master key file " + file + ": not a file: name another");
+          ErrorCode.CONFIGURATION,
+          "master key file " + file + ": not a file: give the path of a key file");
     }
     try {
       Path fresh =

@@ -175,7 +175,8 @@ public final class MasterKeys {
           ErrorCode.KEY_WRONG,
           "master key "
               + newer.lastKey()
-              + ": it does not follow the cluster's: copy the key file of a master to this home");
+              + ": it does not follow the current key (keys between them are missing):"
+              + " copy the key file of a master to this home");
     }
     adopt(exportedInUse);
   }

@@ -166,12 +166,14 @@ final class RequestCodec {
 
   private static TaskOrder read(TaskProto.Order message, JobProgram job) {
     Check.that(
-        message.getInputOffset() >= 0 && message.getInputBytes() >= 0, "a piece out of range");
-    Check.that(message.getTried() > 0 && message.getLimitFactor() > 0, "a try out of range");
+        message.getInputOffset() >= 0 && message.getInputBytes() >= 0,
+        "the offset or the size of a piece is negative");
+    Check.that(
+        message.getTried() > 0 && message.getLimitFactor() > 0,
+        "the attempt count or the limit factor is not positive");
     List<InputPart> parts = message.getPartsList().stream().map(RequestCodec::read).toList();
     Check.that(
-        parts.stream().allMatch(part -> part.input() < job.inputs()),
-        "an input that the job lacks");
+        parts.stream().allMatch(part -> part.input() < job.inputs()), "the job has no such input");
     Optional<ReductionInput> reduction =
         message.hasReduction()
             ? Optional.of(ProgramCodecs.REDUCTION.read(message.getReduction().toByteArray()))

@@ -86,7 +86,7 @@ public record DiskIdentity(DiskId disk, NodeId node) {
         where
             + ": disk format version "
             + version
-            + ", this program knows "
+            + ", this program reads "
             + VERSION
             + ": use the Millrace version that wrote it");
   }

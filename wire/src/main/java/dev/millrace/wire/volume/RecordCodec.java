@@ -213,7 +213,7 @@ public final class RecordCodec {
     if (index >= 0 && firstWrongField(trial, site) == null) {
       String what =
           index == CRC_OFFSET
-              ? "header checksum: %08x for contents of %08x".formatted(stored, computed)
+              ? "header checksum: stored %08x, computed %08x".formatted(stored, computed)
               : "%s: byte %d is %02x, was %02x"
                   .formatted(Field.nameAt(LAYOUT, index), index, header[index], trial[index]);
       return new Decoded.Damaged<>(what, parse(trial));
@@ -222,7 +222,7 @@ public final class RecordCodec {
     return new Decoded.Damaged<>(
         wrong != null
             ? wrong
-            : "header checksum: %08x for contents of %08x".formatted(stored, computed),
+            : "header checksum: stored %08x, computed %08x".formatted(stored, computed),
         null);
   }
 
@@ -254,7 +254,7 @@ public final class RecordCodec {
           + ", the file has "
           + Text.hex(site.segmentNonce());
     } else if (offset != site.offset()) {
-      return "offset: " + offset + ", it lies at " + site.offset();
+      return "offset: " + offset + ", but the record is at " + site.offset();
     } else if (volume != site.volumeNumber()) {
       return "volume number: " + Text.hex(volume) + ", not " + Text.hex(site.volumeNumber());
     } else if (!blank(header, 104, 12)) {

@@ -102,7 +102,7 @@ final class ClientCodecTest {
       assertRefused(
           file, "{'credit': " + credit + ", 'fetch': {'bucket': 'lab', 'key': 'a'}}", credit);
     }
-    assertRefused(file, "{'credit': 1}", "lacks");
+    assertRefused(file, "{'credit': 1}", "must be set");
     assertRefused(file, "{'credit': 1, 'store': {'bucket': 'lab', 'key': 'a'}}", "length: missing");
     assertRefused(file, "{'credit': 1, 'output': {'length': -1}}", "length -1");
     assertRefused(file, "{'credit': 1, 'input': {'index': -1}}", "index -1");

@@ -39,7 +39,8 @@ final class JoinTokenTest {
       for (String bad : List.of(shorter, changed)) {
         assertThatThrownBy(() -> JoinToken.parse(bad))
             .hasMessage(
-                "join token: it is damaged or incomplete: copy all that 'millrace token' printed");
+                "join token: it is damaged or incomplete: copy everything that 'millrace token'"
+                    + " printed");
       }
     }
   }

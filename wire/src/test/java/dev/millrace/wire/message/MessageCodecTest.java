@@ -104,8 +104,8 @@ final class MessageCodecTest {
 
   @Test
   void aHeaderOfAnotherLengthIsRefused() {
-    assertThat(refused(0, frame -> frame[24] = 32)).hasMessageContaining("says that its header");
-    assertThat(refused(0, frame -> frame[31] = -1)).hasMessageContaining("says that its header");
+    assertThat(refused(0, frame -> frame[24] = 32)).hasMessageContaining("declares a header of");
+    assertThat(refused(0, frame -> frame[31] = -1)).hasMessageContaining("declares a header of");
     for (int length : new int[] {32, 47, 49, 64}) {
       List<byte[]> frames = frames();
       frames.set(0, Arrays.copyOf(frames.get(0), length));

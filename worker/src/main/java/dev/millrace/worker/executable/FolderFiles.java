@@ -139,7 +139,7 @@ final class FolderFiles implements ProgramRun.Sink {
   private MillraceException notAFile(String name, String kind) {
     return failed(
         "it left '" + Text.printable(name) + "', " + kind + ", in its output folder",
-        "leave plain files there, and folders with such");
+        "write only regular files and folders there");
   }
 
   private MillraceException failed(String why, String remedy) {

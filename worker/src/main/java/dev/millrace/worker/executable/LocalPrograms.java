@@ -174,13 +174,13 @@ public final class LocalPrograms implements Programs {
       throw invalid("header", "not a number of lines from 0 to " + MOST_HEADER_LINES);
     }
     if (cut.headerLines() > 0 && !headed) {
-      throw invalid("header", "it goes with lines and records only");
+      throw invalid("header", "only allowed when the input is split into lines or records");
     }
     if (cut.recordEnd().isEmpty() == (cut.unit() == Cut.Unit.RECORDS)
         || cut.recordEnd().indexOf('\n') >= 0) {
       throw invalid(
           "record end",
-          "records, and nothing else, need the text with which the last line of each begins");
+          "must be one line of text when the input is split into records, and empty otherwise");
     }
   }
 

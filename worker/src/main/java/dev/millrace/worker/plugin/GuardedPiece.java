@@ -53,7 +53,7 @@ final class GuardedPiece implements Piece {
   @Override
   public void check() {
     if (call.isOwnThread() && clock.nanoTime() - checkedNanos >= CHECK_NANOS) {
-      call.ask("it checked", context::check);
+      call.ask("it called check()", context::check);
       checkedNanos = clock.nanoTime();
     }
     call.check();
@@ -67,10 +67,10 @@ final class GuardedPiece implements Piece {
 
   @Override
   public <T extends AutoCloseable> T kept(Class<T> type, Supplier<T> make) {
-    call.requireOwnThread("it took what is kept");
+    call.requireOwnThread("it called kept()");
     T thing = kept.get(type, make);
     if (thing == null) {
-      throw call.failure("it made null to keep for " + type.getName());
+      throw call.failure("its supplier for kept(" + type.getName() + ") returned null");
     }
     return thing;
   }

@@ -343,10 +343,10 @@ final class ExecutableTest {
 
   @Test
   void whatCannotBeRunIsRefusedBeforeAnythingRuns() {
-    assertInvalid(new Cut(Cut.Unit.BYTES, 1, ""), "header: it goes with lines and records only");
+    assertInvalid(new Cut(Cut.Unit.BYTES, 1, ""), "header: only allowed when the input is split");
     assertInvalid(new Cut(Cut.Unit.LINES, -1, ""), "header: not a number of lines");
-    assertInvalid(new Cut(Cut.Unit.RECORDS, 0, ""), "record end: records, and nothing else");
-    assertInvalid(new Cut(Cut.Unit.LINES, 0, "x"), "record end: records, and nothing else");
+    assertInvalid(new Cut(Cut.Unit.RECORDS, 0, ""), "record end: must be one line of text");
+    assertInvalid(new Cut(Cut.Unit.LINES, 0, "x"), "record end: must be one line of text");
     assertThatThrownBy(() -> call("  ", Cut.LINES)).hasMessageStartingWith("command: empty");
     ObjectRef nowhere = ObjectRef.current(BucketName.PROGRAMS, new ObjectKey("0123"));
     for (String name : List.of("", ".", "..", "a/b", "a\nb")) {

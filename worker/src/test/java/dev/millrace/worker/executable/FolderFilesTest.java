@@ -117,7 +117,7 @@ final class FolderFilesTest {
 
   @Test
   void whatIsNoPlainFileFailsAndIsNamed() {
-    String where = ", in its output folder: leave plain files there";
+    String where = ", in its output folder: write only regular files and folders there";
     assertFails(
         "mkdir d; ln -s /etc/passwd d/link",
         ErrorCode.PROGRAM_FAILED,
