@@ -176,7 +176,7 @@ final class AdmissionTest {
   }
 
   @Test
-  void aJobOfWhichNobodyHeardIsCancelled() {
+  void aJobOfWhichNoOneHeardIsCancelled() {
     house.catalog.loseReplies(1);
     JobRequest request = request("count", List.of(input), List.of("in"), "files");
     assertThatThrownBy(() -> house.jobs().submit(request)).isInstanceOf(MillraceException.class);

@@ -168,7 +168,7 @@ final class BalancerTest {
   }
 
   @Test
-  void anAnswerThatNobodyTakesFailsWithItsCause() {
+  void anAnswerThatNoOneTakesFailsWithItsCause() {
     house.copy.letAll();
     JobId id = house.submit("copy", house.put("in", TEXT));
     OutputStream broken =

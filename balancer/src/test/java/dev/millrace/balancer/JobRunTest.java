@@ -98,7 +98,7 @@ final class JobRunTest {
       return stages.size() == 1
           ? new Combine.ConcatenateInOrder()
           : new Combine.Stages((_, _) -> {
-            throw new IllegalStateException("nobody asks here");
+            throw new IllegalStateException("not called in this test");
           });
     }
 

@@ -79,7 +79,7 @@ final class PluginThrowsTest extends AbstractPluginTest {
           throw new MillraceException(ErrorCode.BUG, "not to be said by a plug-in");
         },
         () -> {
-          throw new MillraceException(ErrorCode.CANCELLED, "nobody cancelled it");
+          throw new MillraceException(ErrorCode.CANCELLED, "no one cancelled it");
         });
   }
 
@@ -222,7 +222,7 @@ final class PluginThrowsTest extends AbstractPluginTest {
   }
 
   @Test
-  void anInterruptOfItsOwnHarmsNobody() {
+  void anInterruptOfItsOwnHarmsNoOne() {
     plugin.split = Split.WholeFile::new;
     plugin.run =
         (piece, output) -> {

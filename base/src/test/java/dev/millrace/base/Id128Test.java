@@ -36,7 +36,7 @@ final class Id128Test {
   }
 
   @Test
-  void laterIdsSortBehindEarlierOnes() {
+  void laterIdsSortAfterEarlierOnes() {
     AtomicLong now = new AtomicLong(1_800_000_000_000L);
     IdSource ids = new IdSource(clock(now), new Random(2));
     Id128 earlier = ids.timeOrdered();

@@ -63,9 +63,9 @@ final class GetTest {
     assertThat(shell.run("get", "box/a", "--range", "7-").out()).isEqualTo("789");
     assertThat(shell.run("get", "box/a", "--range", "-2").out()).isEqualTo("89");
     assertThat(shell.run("get", "box/a", "--range=8-100").out()).isEqualTo("89");
-    Outcome behind = shell.run("get", "box/a", "--range", "10-");
-    assertThat(behind.status()).isEqualTo(1);
-    assertThat(behind.err())
+    Outcome pastEnd = shell.run("get", "box/a", "--range", "10-");
+    assertThat(pastEnd.status()).isEqualTo(1);
+    assertThat(pastEnd.err())
         .isEqualTo("millrace: range from 10: the object has 10 bytes: ask for a range inside it\n");
     assertThat(shell.run("get", "box/a", "--range", "4-2").status()).isEqualTo(2);
     assertThat(shell.run("get", "box/a", "--range", "x").err())

@@ -60,7 +60,7 @@ final class ProgramWordsTest {
   }
 
   @Test
-  void whatIsBehindTwoHyphensIsNoOption() {
+  void whatIsAfterTwoHyphensIsNotAnOption() {
     RunWords words = sort(GREP, "-F", "--", "-x", "-f");
     assertThat(words.arguments()).containsExactly("-F", "--", "-x");
     assertThat(words.inputs()).containsExactly("-f");

@@ -95,7 +95,7 @@ final class ProvenanceTest {
   }
 
   @Test
-  void whatNoJobMadeOrNobodyRemembersIsSaidSo() {
+  void whatNoJobMadeOrNoOneRemembersIsSaidSo() {
     for (String command : new String[] {"explain", "verify"}) {
       Outcome stored = shell.run(command, "box/in/10");
       assertThat(stored.status()).isEqualTo(1);

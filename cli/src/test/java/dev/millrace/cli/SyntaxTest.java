@@ -55,7 +55,7 @@ final class SyntaxTest {
   }
 
   @Test
-  void wordsMayLookLikeOptionsBehindTwoHyphensAndStandAlone() {
+  void wordsMayLookLikeOptionsAfterTwoHyphensAndStandAlone() {
     assertThat(parse("-", "--", "-x", "--all").words()).containsExactly("-", "-x", "--all");
     assertThat(parse("--", "-a").flag("-a")).isFalse();
     assertThat(parse("", "ü").words()).containsExactly("", "ü");
@@ -75,7 +75,7 @@ final class SyntaxTest {
   }
 
   @Test
-  void behindTheFirstWordEverythingIsVerbatimUnlessAnOptionIsGiven() {
+  void afterTheFirstWordEverythingIsVerbatimUnlessAnOptionIsGiven() {
     Syntax run = syntax().words("WORD…", 0, Syntax.ANY, "").verbatimAfterFirstWordUnless("--ship");
     Arguments verbatim = run.parse(List.of("--all", "grep", "-i", "--", "--all", "-o"));
     assertThat(verbatim.words()).containsExactly("grep", "-i", "--", "--all", "-o");

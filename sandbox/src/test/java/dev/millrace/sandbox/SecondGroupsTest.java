@@ -237,7 +237,7 @@ final class SecondGroupsTest {
   }
 
   @Test
-  void atTheRootOfTheMachineNobodyIsMoved() throws IOException {
+  void atTheRootOfTheMachineNoOneIsMoved() throws IOException {
     folder(tree.resolve(NAME), "cpu memory pids");
     folder(tree, "cpu memory pids");
     Files.delete(tree.resolve("cgroup.type"));

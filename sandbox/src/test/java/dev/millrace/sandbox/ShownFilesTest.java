@@ -82,7 +82,7 @@ final class ShownFilesTest {
   }
 
   @Test
-  void copiesThatNobodyUsesAreBounded() throws IOException {
+  void copiesThatNoOneUsesAreBounded() throws IOException {
     List<Path> copies = new ArrayList<>();
     for (int i = 0; i < ShownFiles.MOST_IDLE + 3; i++) {
       copies.add(shown.show(file("tool" + i, "rwx------")));

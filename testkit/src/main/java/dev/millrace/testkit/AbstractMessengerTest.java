@@ -182,7 +182,7 @@ public abstract class AbstractMessengerTest {
 
   @Test
   void aNodeThatIsNotThereGetsNothing() {
-    Identity nobody =
+    Identity unknown =
         new Identity(
             CLUSTER,
             new NodeId(new Id128(0, 99)),
@@ -190,7 +190,7 @@ public abstract class AbstractMessengerTest {
     assertFails(
         ErrorCode.UNAVAILABLE,
         "not connected",
-        () -> first.messenger().ask(nobody, message("hello"), LONG));
+        () -> first.messenger().ask(unknown, message("hello"), LONG));
   }
 
   @Test

@@ -114,7 +114,7 @@ final class PieceCutterTest {
   }
 
   @Test
-  void goesOnBehindAnySetOfFinishedPieces() {
+  void goesOnAfterAnySetOfFinishedPieces() {
     SplittableRandom random = new SplittableRandom(Seeds.seed("PieceCutterTest.rest"));
     for (int round = Seeds.rounds(1000); round > 0; round--) {
       InputLayout layout = randomLayout(random);

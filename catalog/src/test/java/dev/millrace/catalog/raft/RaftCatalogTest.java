@@ -316,7 +316,7 @@ final class RaftCatalogTest {
                 new Precondition.None()));
       }
       catalog.checkpoint();
-      catalog.execute(commit("behind", 7));
+      catalog.execute(commit("later", 7));
       assertThat(catalog.entriesSince(-1, 1)).isInstanceOf(CatalogBackup.Since.Gone.class);
       rows = CatalogFolders.dump(catalog);
     }

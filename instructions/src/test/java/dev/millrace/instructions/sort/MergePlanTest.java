@@ -109,9 +109,9 @@ final class MergePlanTest {
     LinePrefix unknown = new LinePrefix(new long[] {5}, false);
     SortedPart before =
         new SortedPart(SortedPart.ALONE, 9, 9, List.of(new Sample(0, prefix(1))), unknown);
-    SortedPart behind =
+    SortedPart after =
         new SortedPart(SortedPart.ALONE, 9, 9, List.of(new Sample(0, unknown)), prefix(7));
-    List<TaskResult> results = List.of(result(0, before, behind));
+    List<TaskResult> results = List.of(result(0, before, after));
     assertThat(runsOfGroups(stage(results))).containsExactly(2);
   }
 

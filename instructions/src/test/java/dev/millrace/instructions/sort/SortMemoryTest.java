@@ -81,7 +81,7 @@ final class SortMemoryTest {
 
   /// A check waits as long as other tasks have the slot, and they may need the memory.
   @Test
-  void aTaskThatWaitsForItsSlotHoldsUpNobody() throws Exception {
+  void aTaskThatWaitsForItsSlotHoldsUpNoOne() throws Exception {
     SortMemory.Taken all = take(1_000, 0);
     Context context = new Context();
     context.pausing = true;
@@ -91,14 +91,14 @@ final class SortMemoryTest {
     all.close(); // what the other waits for is kept for it
     SortMemory.Taken rest = take(400, 0);
     Context third = new Context();
-    CompletableFuture<SortMemory.Taken> behind = new CompletableFuture<>();
-    Thread.startVirtualThread(() -> behind.complete(memory.take(1, 0, third)));
+    CompletableFuture<SortMemory.Taken> last = new CompletableFuture<>();
+    Thread.startVirtualThread(() -> last.complete(memory.take(1, 0, third)));
     third.waiting.await();
     assertThat(next).isNotDone();
     context.slot.countDown();
     assertThat(next.get().bytes()).hasSize(600);
     rest.close();
-    assertThat(behind.get().bytes()).hasSize(1);
+    assertThat(last.get().bytes()).hasSize(1);
     assertThat(memory.mostTakenBytes()).isEqualTo(1_000);
   }
 

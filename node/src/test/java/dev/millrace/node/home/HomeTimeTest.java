@@ -54,7 +54,7 @@ final class HomeTimeTest {
   }
 
   @Test
-  void aHomeThatNobodyOpenedForLongFollowsADayLater() {
+  void aHomeThatNoOneOpenedForLongFollowsADayLater() {
     time.currentMillis();
     clock.advanceMillis(30 * DAY);
     open();

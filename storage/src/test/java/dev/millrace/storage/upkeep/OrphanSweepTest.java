@@ -48,7 +48,7 @@ final class OrphanSweepTest {
   }
 
   @Test
-  void whatNobodyNamesIsDeletedAfterADay() {
+  void whatNoOneNamesIsDeletedAfterADay() {
     try (DiskSite site = new DiskSite(folder)) {
       site.files.createBucket(BUCKET, Optional.empty());
       site.files.put(PutRequest.of(BUCKET, KEY), new ByteArrayInputStream(new byte[10_000]));

@@ -98,7 +98,7 @@ final class SliceGateTest {
   }
 
   @Test
-  void yieldingDoesNothingWhileNobodyWaits() {
+  void yieldingDoesNothingWhileNoOneWaits() {
     Pipeline only = enteredLarge(1);
     clock.advanceMillis(1_000_000);
     only.yieldIfDue();

@@ -72,7 +72,7 @@ final class SliceQueueTest {
   }
 
   @Test
-  void nobodyIsDisturbedWhileNobodyWaits() {
+  void noOneIsDisturbedWhileNoOneWaits() {
     slots(2);
     Entry first = add(1);
     Entry second = add(2);
@@ -291,7 +291,7 @@ final class SliceQueueTest {
   }
 
   @Test
-  void whatNobodyElseWantedIsNotHeldAgainstAJob() {
+  void whatNoOneElseWantedIsNotHeldAgainstAJob() {
     slots(2);
     Entry old = used(1, 400 * SECOND);
     Entry other = used(2, 400 * SECOND);
