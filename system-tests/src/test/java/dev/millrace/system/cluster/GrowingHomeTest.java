@@ -64,8 +64,7 @@ final class GrowingHomeTest {
       Cli second = machines.all().get(1).cli();
       assertThat(Cluster.ends(second, 1, "remove", id, "--lost")).contains("--force");
       assertThat(Cluster.ends(second, 0, "remove", id, "--force")).contains("key rotate");
-      assertThat(first.cli().run("ls", "lab/").status()).isNotZero();
-      first.kill();
+      first.node().awaitOutput("it was removed from the cluster");
       assertThat(Cluster.ends(second, 0, "key", "rotate"))
           .contains("waiting until", "the API has a new token");
       Cluster.assertStored(second, "lab/", files);
