@@ -60,8 +60,12 @@ final class GrowingHomeTest {
 
       // A thief starts it again.
       first.start();
-      cluster.awaitState(first.id(), Liveness.OPEN);
       Cli second = machines.all().get(1).cli();
+      String large = files.resolve("large").toString();
+      Await.until(
+          "it holds copies again",
+          () -> second.run("put", "--require-full", large, "lab/large").status(),
+          status -> status == 0);
       assertThat(Cluster.ends(second, 1, "remove", id, "--lost")).contains("--force");
       assertThat(Cluster.ends(second, 0, "remove", id, "--force")).contains("key rotate");
       first.node().awaitOutput("it was removed from the cluster");
