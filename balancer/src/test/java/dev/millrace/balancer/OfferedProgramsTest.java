@@ -226,7 +226,7 @@ final class OfferedProgramsTest extends AbstractPluginTest {
     if (same) {
       assertThat(answer(id)).isEmpty();
     } else {
-      assertThat(jobs.progress(id).job().failure().orElseThrow()).contains("another version");
+      assertThat(jobs.progress(id).job().failure().orElseThrow()).contains("has changed since");
     }
   }
 
