@@ -413,6 +413,19 @@ public abstract class AbstractCatalogTest {
   }
 
   @Test
+  void aJobThatPublishedFilesDoesNotAnswerWithAnotherVersionOfItsKey() {
+    Job job = accepted(List.of());
+    catalog.execute(
+        new CatalogCommand.PublishFiles(job.id(), List.of(), List.of(), JobHistory.NONE));
+    Stored unrelated = committed(job.spec().outputKey(), inline()).stored();
+    assertFails(
+        ErrorCode.PRECONDITION_FAILED,
+        () ->
+            catalog.execute(
+                new CatalogCommand.PublishJob(job.id(), new VersionId(newId()), unrelated)));
+  }
+
+  @Test
   void aJobHasItsInputsAndListsHaveNone() {
     ObjectRef input = ObjectRef.of(committed(KEY, chunks(1)));
     Job older = accepted(List.of(input));

@@ -124,6 +124,10 @@ final class MemoryJobs {
     Row row = row(command.id());
     Job job = row.job();
     if (job.state() == JobState.SUCCEEDED) {
+      if (job.output().isEmpty()) {
+        throw MemoryObjects.failure(
+            ErrorCode.PRECONDITION_FAILED, "job " + job.id() + ": its answer is files");
+      }
       return (StoredVersion)
           objects.version(
               new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output()));

@@ -143,6 +143,11 @@ final class JobDecider {
     Job job = rows.requireJob(publish.id());
     Bucket bucket = rows.requireBucket(job.spec().outputBucket());
     if (job.state() == JobState.SUCCEEDED) {
+      if (job.output().isEmpty()) {
+        throw new MillraceException(
+            ErrorCode.PRECONDITION_FAILED,
+            "job " + job.id() + ": its answer was published as files: get those");
+      }
       return versions.source(
           new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output()));
     }

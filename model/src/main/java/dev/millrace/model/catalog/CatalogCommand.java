@@ -242,9 +242,10 @@ public sealed interface CatalogCommand<R> {
 
   /// Publishes a job's answer as a version and ends the job as SUCCEEDED, in one step. The task
   /// results are deleted, and their chunks become garbage unless the answer names them.
-  /// NO_SUCH_JOB; CANCELLED when the job has ended in another way. When the command is executed
-  /// again, it returns the same version. If the job was accepted with the key of a result, the
-  /// answer is recorded under this key for [ReuseResult].
+  /// NO_SUCH_JOB; CANCELLED when the job has ended without an answer; PRECONDITION_FAILED after
+  /// [PublishFiles]. When the command is executed again, it returns the same version. If the job
+  /// was accepted with the key of a result, the answer is recorded under this key for
+  /// [ReuseResult].
   ///
   /// @param nodes the nodes that computed the answer
   /// @param parts the parts that later jobs can reuse; only those of the newest [#KEPT_KIN] jobs of
