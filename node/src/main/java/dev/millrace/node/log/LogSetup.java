@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 /// home is open. Then lines go to its `logs/millrace.log`, and four older files are kept. `up` also
 /// shows the lines on standard error.
 ///
-/// Ratis logs hundreds of lines about every start and election, so only its errors are kept.
+/// Ratis logs hundreds of lines about every start and election, so only its errors are kept. HTTP
+/// requests are logged only when the variable `MILLRACE_ACCESS_LOG` is set.
 public final class LogSetup extends ContextAwareBase implements Configurator {
   private static final String PATTERN =
       "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %msg%n%ex";
@@ -36,7 +37,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
     context.getLogger("dev.millrace").setLevel(Level.INFO);
     context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
-
+    if (System.getenv("MILLRACE_ACCESS_LOG") != null) {
+      context.getLogger("millrace.access").setLevel(Level.INFO);
+    }
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
