@@ -5,6 +5,7 @@ import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.wire.SealedChunk;
+import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -19,6 +20,8 @@ import java.util.concurrent.locks.ReentrantLock;
 /// one while nine tenths are not: streams that come when many are at work get smaller buffers, and
 /// go on with those, instead of waiting for the slowest. A caller must not wait in [#acquire] while
 /// it holds a buffer that only it can give back: so every caller that waits gets one in the end.
+///
+/// Idle buffers are kept for reuse, until the JVM needs their memory for something else.
 public final class BufferPool {
   /// Sizes of buffers, by the sealed frames that fit.
   public enum Size {
@@ -89,13 +92,13 @@ public final class BufferPool {
   private final Condition freed = lock.newCondition();
 
   @GuardedBy("lock")
-  private final Deque<byte[]> idleSmall = new ArrayDeque<>();
+  private final Deque<SoftReference<byte[]>> idleSmall = new ArrayDeque<>();
 
   @GuardedBy("lock")
-  private final Deque<byte[]> idleMedium = new ArrayDeque<>();
+  private final Deque<SoftReference<byte[]>> idleMedium = new ArrayDeque<>();
 
   @GuardedBy("lock")
-  private final Deque<byte[]> idleLarge = new ArrayDeque<>();
+  private final Deque<SoftReference<byte[]>> idleLarge = new ArrayDeque<>();
 
   @GuardedBy("lock")
   private long lentBytes;
@@ -112,7 +115,7 @@ public final class BufferPool {
   }
 
   @GuardedBy("lock")
-  private Deque<byte[]> idle(Size size) {
+  private Deque<SoftReference<byte[]>> idle(Size size) {
     return switch (size) {
       case SMALL -> idleSmall;
       case MEDIUM -> idleMedium;
@@ -178,10 +181,12 @@ public final class BufferPool {
     }
     lentBytes += size.bytes();
     mostLentBytes = Math.max(mostLentBytes, lentBytes);
-    byte[] ready = idle(size).poll();
-    if (ready != null) {
+    while (!idle(size).isEmpty()) {
       idleBytes -= size.bytes();
-      return Optional.of(ready);
+      byte[] ready = idle(size).pop().get();
+      if (ready != null) {
+        return Optional.of(ready);
+      }
     }
     // Idle buffers of other sizes make room, the largest first.
     for (Size other = Size.LARGE; lentBytes + idleBytes > budgetBytes; ) {
@@ -201,7 +206,7 @@ public final class BufferPool {
     try {
       lentBytes -= size.bytes();
       idleBytes += size.bytes();
-      idle(size).push(buffer);
+      idle(size).push(new SoftReference<>(buffer));
       freed.signalAll();
     } finally {
       lock.unlock();

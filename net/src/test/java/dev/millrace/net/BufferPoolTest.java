@@ -29,6 +29,20 @@ final class BufferPoolTest {
   }
 
   @Test
+  void idleBuffersGiveWayWhenTheHeapIsFull() {
+    long heapBytes = Runtime.getRuntime().maxMemory();
+    List<BufferPool> pools = List.of(new BufferPool(heapBytes), new BufferPool(heapBytes));
+    for (BufferPool turn : List.of(pools.getFirst(), pools.getLast(), pools.getFirst())) {
+      List<byte[]> lent = new ArrayList<>();
+      while (turn.lentBytes() <= heapBytes / 2) {
+        lent.add(turn.acquire(Size.LARGE.frames()));
+      }
+      lent.forEach(turn::release);
+      assertThat(turn.lentBytes()).isZero();
+    }
+  }
+
+  @Test
   void buffersAreUsedAgain() {
     byte[] first = pool.acquire(64);
     pool.release(first);
