@@ -8,13 +8,15 @@ import dev.millrace.system.process.LoopDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// A command that runs until it is ended: `millrace up` or `millrace local`. Its output stays in
-/// `target/cluster-logs`, for the person who reads a failure.
+/// `target/cluster-logs`, for the person who reads a failure. So do the logs of the nodes of
+/// `local`.
 final class Server implements AutoCloseable {
   /// Short enough for a test, and long enough for a busy machine.
   private static final List<String> SETTINGS =
@@ -26,6 +28,7 @@ final class Server implements AutoCloseable {
   private static final int STOP_SECONDS = 90;
 
   private final Process process;
+  private final Path localHomes;
   private final Path log;
   private final int logOffset;
 
@@ -34,6 +37,7 @@ final class Server implements AutoCloseable {
     SETTINGS.forEach(setting -> words.addAll(List.of("--set", setting)));
     Path logs = Path.of("target", "cluster-logs", Long.toString(ProcessHandle.current().pid()));
     log = Files.createDirectories(logs).resolve(name + ".log").toAbsolutePath();
+    localHomes = cli.home().resolve("local");
     logOffset = Files.exists(log) ? Math.toIntExact(Files.size(log)) : 0;
     ProcessBuilder builder = cli.builder(cli.words(words.toArray(String[]::new)));
     builder.environment().putIfAbsent("MILLRACE_JAVA_OPTS", "-Xmx192m");
@@ -97,5 +101,18 @@ final class Server implements AutoCloseable {
     process.destroyForcibly();
     children.forEach(ProcessHandle::destroyForcibly);
     process.onExit().join();
+    keepLogsOfNodes();
+  }
+
+  /// The homes are deleted after the test. `output.log` also has the last words of the JVM.
+  private void keepLogsOfNodes() {
+    for (int number = 1; Files.isDirectory(localHomes.resolve("" + number)); number++) {
+      Path output = localHomes.resolve(number + "/logs/output.log");
+      try {
+        Files.copy(output, Path.of(log + "." + number), StandardCopyOption.REPLACE_EXISTING);
+      } catch (IOException e) {
+        System.out.println("not kept: " + e);
+      }
+    }
   }
 }
