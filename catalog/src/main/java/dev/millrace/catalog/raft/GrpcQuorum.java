@@ -15,7 +15,6 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.ExitUtils;
@@ -36,12 +35,13 @@ final class GrpcQuorum implements Quorum {
   private static final int JOINER_GAP_ENTRIES = 100;
 
   private static final long MESSAGE_BYTES = 32 * ByteUnits.MIB;
-  private static final long CHECKPOINT_PIECE_BYTES = ByteUnits.MIB;
-  private static final int CHECKPOINT_PIECES_IN_FLIGHT = 4;
   private static final Duration CHECKPOINT_PIECE_TIME = Duration.ofSeconds(1);
 
   /// Each may be as large as the largest entry, and the follower holds them in memory.
   private static final int APPENDS_IN_FLIGHT = 2;
+
+  /// Otherwise each append to a follower that catches up is as large as the largest entry.
+  private static final int APPEND_ENTRIES = 64;
 
   /// Pauses and their counts after failed appends. With Ratis' own, up to 5 s, a master that is
   /// back would wait that long for its leader.
@@ -112,7 +112,7 @@ final class GrpcQuorum implements Quorum {
     }
     elections(properties);
     transfers(properties);
-    RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
+    RaftConfigKeys.Rpc.setType(properties, new BoundedGrpcType());
     GrpcConfigKeys.Server.setHost(properties, replication.bindHost());
     GrpcConfigKeys.Server.setPort(properties, self.raft().port());
     Parameters parameters = new Parameters();
@@ -151,13 +151,14 @@ final class GrpcQuorum implements Quorum {
     // Otherwise one dead master fills the disks of the others.
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, APPEND_RETRIES);
+    RaftServerConfigKeys.Log.Appender.setBufferElementLimit(properties, APPEND_ENTRIES);
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
-        properties, SizeInBytes.valueOf(CHECKPOINT_PIECE_BYTES));
+        properties, SizeInBytes.valueOf(CheckpointPieces.PIECE_BYTES));
     GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf(MESSAGE_BYTES));
     GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, APPENDS_IN_FLIGHT);
     GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(
-        properties, CHECKPOINT_PIECES_IN_FLIGHT);
+        properties, CheckpointPieces.IN_FLIGHT);
     GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, time(CHECKPOINT_PIECE_TIME));
   }
 
