@@ -30,10 +30,10 @@ final class SealedContentReader implements ContentReader {
   private static final long SLOW_NANOS = 1_000_000;
 
   /// The runs that are held at once: from a disk of this node, and from other nodes. The latter
-  /// gives each of three members two requests while one run is written.
+  /// gives each of three members four requests while one run is written.
   private static final int DISK_WINDOW = 2;
 
-  private static final int NETWORK_WINDOW = 7;
+  private static final int NETWORK_WINDOW = 13;
 
   private final ReadTally tally = new ReadTally();
   private final ChunkReads reads;
