@@ -9,7 +9,7 @@ const BYTES = { "Content-Type": "application/offset+octet-stream" };
 /** A file of up to this size is sent in the request that creates its upload. */
 const SMALL_BYTES = 8 * 2 ** 20;
 
-/** The connection is idle between two requests, so they are large. */
+/** The size of the requests that follow a failure. The first attempt sends the whole file. */
 const REQUEST_BYTES = 256 * 2 ** 20;
 
 /** The size after a failure. A browser may miss a refusal that comes while it still sends. */
@@ -26,7 +26,7 @@ export class Transfer {
   trouble = "";
   /** The address of the upload, once it has one. */
   #url = "";
-  #requestBytes = REQUEST_BYTES;
+  #requestBytes = Infinity;
 
   /**
    * @param {File} file
@@ -66,11 +66,13 @@ export class Transfer {
       let offset = (await this.#offset(signal)) ?? (await this.#create(signal, progress));
       while (offset < this.file.size) {
         const start = offset;
+        // Chromium sends a file with less work than a slice of it.
+        const whole = start === 0 && this.file.size <= this.#requestBytes;
         const answer = await request({
           method: "PATCH",
           url: this.#url,
           headers: { ...TUS, ...BYTES, "Upload-Offset": String(start) },
-          body: this.file.slice(start, start + this.#requestBytes),
+          body: whole ? this.file : this.file.slice(start, Math.min(start + this.#requestBytes, this.file.size)),
           onSent: (bytes) => progress(start + bytes),
         }, signal);
         offset = Number(answer.getResponseHeader("Upload-Offset"));

@@ -8,7 +8,7 @@ import { Transfer } from "./tus.js";
 /** A browser opens six connections to a host. The others are for pages and events. */
 const CONCURRENT_UPLOADS = 4;
 const NAMES_PER_CHECK = 100;
-const DRAW_MILLIS = 200;
+const DRAW_MILLIS = 500;
 
 /**
  * @typedef {object} Chosen
