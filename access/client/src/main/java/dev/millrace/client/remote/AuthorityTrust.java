@@ -3,6 +3,7 @@ package dev.millrace.client.remote;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.api.ApiNames;
@@ -141,7 +142,7 @@ public final class AuthorityTrust implements TlsChoice {
     Consumer<ServerTrust.Shown> judge =
         shown ->
             shown
-                .problemUnder(authority)
+                .problemUnder(authority, Clock.system())
                 .ifPresent(problem -> {
                   throw new MillraceException(
                       ErrorCode.UNAUTHENTICATED,

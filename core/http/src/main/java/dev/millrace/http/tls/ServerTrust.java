@@ -1,5 +1,6 @@
 package dev.millrace.http.tls;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -10,9 +11,13 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.PKIXParameters;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -72,13 +77,21 @@ public final class ServerTrust extends X509ExtendedTrustManager {
       }
     }
 
-    /// Why it is neither this authority's own certificate nor a valid one below it, if so.
-    public Optional<String> problemUnder(X509Certificate authority) {
+    /// Why it is neither this authority's own certificate nor a valid one below it, if so. A
+    /// certificate that begins in the future is valid: that only shows that one clock is wrong.
+    public Optional<String> problemUnder(X509Certificate authority, Clock clock) {
       List<X509Certificate> below =
           chain.stream().takeWhile(certificate -> !certificate.equals(authority)).toList();
       try {
         PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(authority, null)));
         parameters.setRevocationEnabled(false);
+        parameters.setDate(
+            Date.from(
+                below.stream()
+                    .map(certificate -> certificate.getNotBefore().toInstant())
+                    .reduce(
+                        Instant.ofEpochMilli(clock.currentMillis()),
+                        BinaryOperator.maxBy(Comparator.naturalOrder()))));
         CertPathValidator.getInstance("PKIX")
             .validate(CertificateFactory.getInstance("X.509").generateCertPath(below), parameters);
         return Optional.empty();

@@ -7,6 +7,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
+import dev.millrace.http.tls.ServerTrust;
 import dev.millrace.model.ClusterId;
 import dev.millrace.model.NodeId;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.Test;
 
 /// Real handshakes over loopback.
@@ -78,6 +80,18 @@ final class TrustTest {
     assertRefused(other.newCredential(node(1)), trustingRoot());
     assertRefused(root.credential(), trustingRoot());
     assertRefused(root.newCredential(node(3)), trusting(root, node -> !node.equals(node(3))));
+  }
+
+  @Test
+  void aCommandWithALateClockAcceptsAGatewayButNoneAcceptsAnExpiredOne() throws IOException {
+    try (var socket = (SSLSocket) SSLSocketFactory.getDefault().createSocket()) {
+      X509Certificate authority = root.credential().certificate();
+      aheadMillis = Duration.ofDays(30).toMillis();
+      var shown = new ServerTrust.Shown(masters.newCredential(node(1)).chain(), "EC", socket);
+      assertThat(shown.problemUnder(authority, Clock.system())).isEmpty();
+      aheadMillis += 2 * Authority.NODE_LIFE.toMillis();
+      assertThat(shown.problemUnder(authority, clock)).isPresent();
+    }
   }
 
   /// A node's key signs no further certificates.
