@@ -10,17 +10,39 @@ public sealed interface Program {
   /// The program as a person would type it, in one line.
   String displayName();
 
+  ProgramSettings settings();
+
+  /// The same program with other settings.
+  Program with(ProgramSettings other);
+
+  /// Whether it uses anything that release 0.1 lacks. Such a program is sent and stored in a form
+  /// that this release refuses, because it would ignore a field that it does not know.
+  default boolean extended() {
+    return !settings().equals(ProgramSettings.NONE);
+  }
+
   /// A program built into Millrace.
   ///
   /// @param arguments as typed; the instruction has checked them
-  record Instruction(String name, List<String> arguments) implements Program {
+  record Instruction(String name, List<String> arguments, ProgramSettings settings)
+      implements Program {
     public Instruction {
       arguments = List.copyOf(arguments);
     }
 
+    /// Without settings.
+    public Instruction(String name, List<String> arguments) {
+      this(name, arguments, ProgramSettings.NONE);
+    }
+
+    @Override
+    public Instruction with(ProgramSettings other) {
+      return new Instruction(name, arguments, other);
+    }
+
     @Override
     public String displayName() {
-      return arguments.isEmpty() ? name : name + " " + String.join(" ", arguments);
+      return name + spaced(arguments) + spaced(settings.words());
     }
   }
 
@@ -33,12 +55,38 @@ public sealed interface Program {
   ///   standard output
   /// @param shipped files that the command can use
   record Executable(
-      String command, Cut cut, Optional<String> reduce, boolean files, List<Shipped> shipped)
+      String command,
+      Cut cut,
+      Optional<String> reduce,
+      boolean files,
+      List<Shipped> shipped,
+      ProgramSettings settings)
       implements Program {
     public Executable {
       shipped = List.copyOf(shipped);
       check("command", command);
       reduce.ifPresent(text -> check("reduce command", text));
+    }
+
+    /// Without settings.
+    public Executable(
+        String command, Cut cut, Optional<String> reduce, boolean files, List<Shipped> shipped) {
+      this(command, cut, reduce, files, shipped, ProgramSettings.NONE);
+    }
+
+    @Override
+    public Executable with(ProgramSettings other) {
+      return new Executable(command, cut, reduce, files, shipped, other);
+    }
+
+    /// The same command with other shipped files.
+    public Executable withShipped(List<Shipped> others) {
+      return new Executable(command, cut, reduce, files, others, settings);
+    }
+
+    @Override
+    public boolean extended() {
+      return Program.super.extended();
     }
 
     private static void check(String what, String text) {
@@ -58,7 +106,8 @@ public sealed interface Program {
           + command
           + "'"
           + reduce.map(text -> " --reduce '" + text + "'").orElse("")
-          + (files ? " --files" : "");
+          + (files ? " --files" : "")
+          + spaced(settings.words());
     }
   }
 
@@ -84,4 +133,8 @@ public sealed interface Program {
   /// @param name of the file for the program, without a folder
   /// @param content where it is stored, under its digest
   record Shipped(String name, ObjectRef content) {}
+
+  private static String spaced(List<String> words) {
+    return words.isEmpty() ? "" : " " + String.join(" ", words);
+  }
 }

@@ -66,6 +66,11 @@ final class ProgramText {
   }
 
   static long bytes(Program program) {
+    return ownBytes(program)
+        + program.settings().words().stream().mapToLong(ProgramText::each).sum();
+  }
+
+  private static long ownBytes(Program program) {
     return switch (program) {
       case Program.Instruction instruction ->
           utf8(instruction.name())

@@ -26,6 +26,10 @@ import java.util.Set;
 
 /// Jobs as JSON.
 public final class JobJson {
+  /// Marks a request whose program is extended. Release 0.1 refuses this field and prints its name,
+  /// but it would ignore unknown fields of the program.
+  private static final String NEWER = "needsRelease0.2";
+
   private static final Set<String> REQUEST_FIELDS =
       Set.of(
           "program",
@@ -36,15 +40,19 @@ public final class JobJson {
           "options",
           "reuse",
           "prefixes",
-          "owner");
+          "owner",
+          NEWER);
 
   private static final Set<String> ONLY_FIELDS = Set.of("name", "wildcards", "include", "exclude");
 
   private JobJson() {}
 
   public static JsonObject of(JobRequest request) {
-    return owned(request.owner())
-        .with("program", ProgramJson.of(request.program()))
+    JsonObject json = owned(request.owner());
+    if (request.program().extended()) {
+      json.with(NEWER, true);
+    }
+    return json.with("program", ProgramJson.of(request.program()))
         .withObjects("inputs", request.inputs(), VersionJson::ref)
         .withTexts("labels", request.labels())
         .withOptional("outputBucket", request.outputBucket())

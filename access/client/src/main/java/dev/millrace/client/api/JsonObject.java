@@ -181,6 +181,10 @@ public final class JsonObject {
     return put(name, List.copyOf(values));
   }
 
+  public JsonObject withIntegers(String name, List<Integer> values) {
+    return put(name, values.stream().map(Integer::longValue).toList());
+  }
+
   /// Each object is made when it is written, and not kept: there may be a hundred thousand.
   public <T> JsonObject withObjects(
       String name, List<T> values, Function<? super T, JsonObject> write) {
@@ -232,7 +236,10 @@ public final class JsonObject {
 
   /// A number that fits an `int`.
   public int integer(String name) {
-    long value = number(name);
+    return fitting(name, number(name));
+  }
+
+  private static int fitting(String name, long value) {
     if (value != (int) value) {
       throw wrong(name, "out of range");
     }
@@ -274,6 +281,11 @@ public final class JsonObject {
 
   public List<String> texts(String name) {
     return list(name, String.class, "a list of texts", text -> text);
+  }
+
+  /// Numbers that fit an `int`.
+  public List<Integer> integers(String name) {
+    return list(name, Long.class, "a list of whole numbers", value -> fitting(name, value));
   }
 
   public <T> List<T> objects(String name, Function<JsonObject, T> read) {

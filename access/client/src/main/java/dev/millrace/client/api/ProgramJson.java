@@ -11,17 +11,41 @@ import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
 import dev.millrace.model.Program.Cut;
 import dev.millrace.model.Program.Shipped;
+import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskLimits;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /// Programs, their limits and their failures as JSON.
 final class ProgramJson {
   private ProgramJson() {}
 
   static JsonObject of(Program program) {
+    JsonObject json = plain(program);
+    ProgramSettings settings = program.settings();
+    if (settings.each()) {
+      json.with("each", true);
+    }
+    if (!settings.environment().isEmpty()) {
+      json.withTextMap("environment", settings.environment());
+    }
+    if (!settings.okStatuses().isEmpty()) {
+      json.withIntegers("okStatuses", settings.okStatuses());
+    }
+    return json;
+  }
+
+  private static ProgramSettings settings(JsonObject json) {
+    return ProgramSettings.NONE
+        .withEach(json.has("each") && json.flag("each"))
+        .withEnvironment(json.has("environment") ? json.textMap("environment") : Map.of())
+        .withOkStatuses(json.has("okStatuses") ? json.integers("okStatuses") : List.of());
+  }
+
+  private static JsonObject plain(Program program) {
     return switch (program) {
       case Program.Instruction instruction ->
           new JsonObject()
@@ -38,6 +62,10 @@ final class ProgramJson {
   }
 
   static Program program(JsonObject json) {
+    return plain(json).with(settings(json));
+  }
+
+  private static Program plain(JsonObject json) {
     if (json.has("command")) {
       return new Program.Executable(
           json.text("command"),

@@ -70,11 +70,7 @@ final class UserJobs implements Jobs {
               "shell command: your account may not run commands: ask an administrator, or choose a"
                   + " program that 'millrace run' lists");
         }
-        yield new Program.Executable(
-            command.command(),
-            command.cut(),
-            command.reduce(),
-            command.files(),
+        yield command.withShipped(
             command.shipped().stream()
                 .map(file ->
                     new Program.Shipped(file.name(), rights.require(Right.READ, file.content())))

@@ -8,6 +8,7 @@ import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
 import dev.millrace.model.Program.Cut;
 import dev.millrace.model.Program.Shipped;
+import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskLimits;
@@ -19,6 +20,8 @@ import dev.millrace.wire.proto.JobOwnerRow;
 import dev.millrace.wire.proto.LimitsRow;
 import dev.millrace.wire.proto.PriorityRow;
 import dev.millrace.wire.proto.ProgramRow;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /// Converts programs, their limits and their failures to messages, and back. Reading throws the
@@ -27,6 +30,45 @@ public final class ProgramCodec {
   private ProgramCodec() {}
 
   public static ProgramRow write(Program program) {
+    ProgramRow plain = plain(program);
+    if (!program.extended()) {
+      return plain;
+    }
+    ProgramRow.Extended.Builder row =
+        ProgramRow.Extended.newBuilder().setSettings(message(program.settings()));
+    if (plain.hasInstruction()) {
+      row.setInstruction(plain.getInstruction());
+    } else {
+      row.setExecutable(plain.getExecutable());
+    }
+    return ProgramRow.newBuilder().setExtended(row).build();
+  }
+
+  private static ProgramRow.Settings message(ProgramSettings settings) {
+    ProgramRow.Settings.Builder row =
+        ProgramRow.Settings.newBuilder()
+            .setEach(settings.each())
+            .addAllOkStatuses(settings.okStatuses());
+    settings.environment().forEach((name, value) -> row.addEnvironment(name + "=" + value));
+    return row.build();
+  }
+
+  private static ProgramSettings noun(ProgramRow.Settings row) {
+    if (!row.getUnknownFields().asMap().isEmpty()) {
+      throw NounCodec.newer("an option of a job's program");
+    }
+    Map<String, String> environment = new HashMap<>();
+    for (String variable : row.getEnvironmentList()) {
+      String[] parts = variable.split("=", 2);
+      environment.put(parts[0], parts.length == 2 ? parts[1] : "");
+    }
+    return ProgramSettings.NONE
+        .withEach(row.getEach())
+        .withEnvironment(environment)
+        .withOkStatuses(row.getOkStatusesList());
+  }
+
+  private static ProgramRow plain(Program program) {
     return switch (program) {
       case Program.Instruction instruction ->
           ProgramRow.newBuilder()
@@ -66,12 +108,25 @@ public final class ProgramCodec {
 
   public static Program read(ProgramRow row) {
     return switch (row.getKindCase()) {
-      case INSTRUCTION ->
-          new Program.Instruction(
-              row.getInstruction().getName(), row.getInstruction().getArgumentsList());
+      case INSTRUCTION -> noun(row.getInstruction());
       case EXECUTABLE -> noun(row.getExecutable());
+      case EXTENDED -> noun(row.getExtended());
       case KIND_NOT_SET -> throw NounCodec.newer("a job's program");
     };
+  }
+
+  private static Program noun(ProgramRow.Extended row) {
+    Program plain =
+        switch (row.getKindCase()) {
+          case INSTRUCTION -> noun(row.getInstruction());
+          case EXECUTABLE -> noun(row.getExecutable());
+          case KIND_NOT_SET -> throw NounCodec.newer("a job's program");
+        };
+    return plain.with(noun(row.getSettings()));
+  }
+
+  private static Program.Instruction noun(ProgramRow.Instruction row) {
+    return new Program.Instruction(row.getName(), row.getArgumentsList());
   }
 
   private static Program.Executable noun(ProgramRow.Executable row) {

@@ -34,8 +34,9 @@ import java.util.function.ToLongFunction;
 /// owned     SHA-256( "millrace owned v1"   result or kin  id of the job's owner )
 /// ```
 ///
-/// A text is preceded by its length. Numbers have eight bytes. The place of the answer, the
-/// priority and the limits of its job make no difference. Labels do, because answers print them.
+/// The settings of a program follow its arguments, if it has any. A text is preceded by its length.
+/// Numbers have eight bytes. The place of the answer, the priority and the limits of its job make
+/// no difference. Labels do, because answers print them.
 public final class ResultKey {
   private static final int EXACT = 1;
   private static final int PREFIX = 2;
@@ -210,6 +211,11 @@ public final class ResultKey {
       List<String> arguments = arguments(program);
       number(arguments.size());
       arguments.forEach(this::text);
+      if (program.extended()) {
+        List<String> settings = program.settings().words();
+        number(settings.size());
+        settings.forEach(this::text);
+      }
     }
 
     void digest(Sha256 value) {

@@ -99,8 +99,7 @@ public final class LocalPrograms implements Programs {
         given.shipped().stream()
             .map(file -> new Shipped(file.name(), files.fetch(file.content(), data)))
             .toList();
-    return new Program.Executable(
-        given.command(), given.cut(), given.reduce(), given.files(), here);
+    return given.withShipped(here);
   }
 
   /// What [#call] made last of the same program, while a job has it; else as that.

@@ -41,7 +41,6 @@ public final class EntryCodec {
           CatalogCommand.ForgetChunks _,
           CatalogCommand.CondemnChunks _,
           CatalogCommand.RewrapKeys _,
-          CatalogCommand.AcceptJob _,
           CatalogCommand.ReuseResult _,
           CatalogCommand.RecordTasks _,
           CatalogCommand.PublishJob _,
@@ -52,6 +51,8 @@ public final class EntryCodec {
           CatalogCommand.ImportVersion _,
           CatalogCommand.Touch _ ->
           FeatureFormat.IDS;
+      case CatalogCommand.AcceptJob accept ->
+          accept.spec().program().extended() ? FeatureFormat.RECORDS : FeatureFormat.IDS;
       case CatalogCommand.SetLease _,
           CatalogCommand.SetBucketPolicy _,
           CatalogCommand.ChangeVolume _,

@@ -1,0 +1,94 @@
+package dev.millrace.model;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// The options of a program that are not its own arguments. They change its answer, so they are a
+/// part of a job's identity. Release 0.1 has none of them.
+///
+/// @param each whether each input gets an output of its own, below the job's output
+/// @param environment variables of a command
+/// @param okStatuses the exit statuses with which a command has succeeded; empty for 0 alone
+public record ProgramSettings(
+    boolean each, Map<String, String> environment, List<Integer> okStatuses) {
+  public static final ProgramSettings NONE = new ProgramSettings(false, Map.of(), List.of());
+
+  private static final int MOST_STATUS = 255;
+
+  /// @throws MillraceException INVALID_ARGUMENT
+  public ProgramSettings {
+    environment = Collections.unmodifiableMap(new TreeMap<>(environment));
+    environment.forEach(ProgramSettings::checkVariable);
+    okStatuses = okStatuses.stream().sorted().distinct().toList();
+    okStatuses.forEach(ProgramSettings::checkStatus);
+  }
+
+  private static void checkVariable(String name, String value) {
+    String what = "variable '" + Text.printable(name) + "'";
+    if (!name.matches("[A-Za-z_][A-Za-z0-9_]*")) {
+      throw invalid(what + ": not a name: use letters, digits and _, and begin with no digit");
+    }
+    if (name.startsWith("MILLRACE_")) {
+      throw invalid(what + ": Millrace sets the names that begin with MILLRACE_: choose another");
+    }
+    if (value.indexOf('\0') >= 0) {
+      throw invalid(what + ": its value has a NUL character: remove it");
+    }
+  }
+
+  private static void checkStatus(int status) {
+    if (status < 0 || status > MOST_STATUS) {
+      throw invalid("exit status " + status + ": no command ends with it: name one from 0 to 255");
+    }
+  }
+
+  private static MillraceException invalid(String message) {
+    return new MillraceException(ErrorCode.INVALID_ARGUMENT, message);
+  }
+
+  public ProgramSettings withEach(boolean other) {
+    return new ProgramSettings(other, environment, okStatuses);
+  }
+
+  public ProgramSettings withEnvironment(Map<String, String> other) {
+    return new ProgramSettings(each, other, okStatuses);
+  }
+
+  public ProgramSettings withOkStatuses(List<Integer> other) {
+    return new ProgramSettings(each, environment, other);
+  }
+
+  /// Whether a command that ends with this status has succeeded.
+  public boolean accepts(int status) {
+    return okStatuses.isEmpty() ? status == 0 : okStatuses.contains(status);
+  }
+
+  /// The settings as options of `run`. Different settings have different words, and [#NONE] has
+  /// none. Recorded results are found by them, so the words of a setting never change.
+  public List<String> words() {
+    List<String> words = new ArrayList<>();
+    if (each) {
+      words.add("--each");
+    }
+    environment.forEach((name, value) -> words.add("--env=" + name + "=" + value));
+    if (!okStatuses.isEmpty()) {
+      words.add(
+          okStatuses.stream()
+              .map(String::valueOf)
+              .collect(Collectors.joining(",", "--ok-status=", "")));
+    }
+    return words;
+  }
+
+  @Override
+  public String toString() {
+    return words().toString();
+  }
+}

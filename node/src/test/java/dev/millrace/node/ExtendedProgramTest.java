@@ -1,0 +1,84 @@
+package dev.millrace.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.catalog.state.EntryCodec;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.client.api.JobJson;
+import dev.millrace.client.api.JsonObject;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.Program;
+import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.testkit.RandomNouns;
+import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.catalog.ProgramCodec;
+import dev.millrace.wire.proto.ProgramRow;
+import dev.millrace.wire.task.ResultKey;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// A program with settings keeps them on every way, and release 0.1 can't take it for a plain one.
+final class ExtendedProgramTest {
+  private static final Program COMMAND =
+      new Program.Executable("grep x", Program.Cut.LINES, Optional.empty(), false, List.of());
+  private static final Program COUNT = new Program.Instruction("count", List.of("-l"));
+  private static final List<Program> EXTENDED =
+      List.of(
+          COUNT.with(ProgramSettings.NONE.withEach(true)),
+          COMMAND.with(ProgramSettings.NONE.withEach(true)),
+          COMMAND.with(ProgramSettings.NONE.withEnvironment(Map.of("A", "b=c", "D", ""))),
+          COMMAND.with(ProgramSettings.NONE.withEnvironment(Map.of("A", "b"))),
+          COMMAND.with(ProgramSettings.NONE.withOkStatuses(List.of(1, 0))));
+
+  private static JobRequest request(Program program) {
+    return new JobRequest(program, List.of(), List.of(), Optional.empty(), Optional.empty());
+  }
+
+  @Test
+  void itsRowHasNoCaseThatTheOldReleaseKnows() {
+    for (Program program : EXTENDED) {
+      ProgramRow row = ProgramCodec.write(program);
+
+      assertThat(row.getKindCase()).isEqualTo(ProgramRow.KindCase.EXTENDED);
+      assertThat(ProgramCodec.read(row)).isEqualTo(program);
+    }
+    assertThat(ProgramCodec.write(COMMAND).hasExecutable()).isTrue();
+  }
+
+  @Test
+  void itsRequestHasAFieldThatTheOldReleaseRefuses() {
+    for (Program program : EXTENDED) {
+      JsonObject json = JsonObject.parse(JobJson.of(request(program)).bytes());
+
+      assertThat(json.has("needsRelease0.2")).isTrue();
+      assertThat(JobJson.request(json).program()).isEqualTo(program);
+    }
+    assertThat(JobJson.of(request(COMMAND)).has("needsRelease0.2")).isFalse();
+  }
+
+  @Test
+  void eachSettingChangesTheKeyOfTheAnswer() {
+    assertThat(
+            Stream.concat(Stream.of(COUNT, COMMAND), EXTENDED.stream())
+                .map(program -> ResultKey.kin(program, ResultKey.program(program, _ -> 1), false)))
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aClusterAcceptsItOnlyAfterItsUpgradeIsFinished() {
+    RandomNouns nouns = new RandomNouns(new SplittableRandom(1), 1);
+    for (Program program : EXTENDED) {
+      JobSpec spec = new JobSpec(program, List.of(), List.of(), nouns.bucketName(), nouns.key());
+      var accept =
+          new CatalogCommand.AcceptJob(
+              nouns.jobId(), spec, nouns.wrappedKey(), Optional.empty(), Optional.empty());
+
+      assertThat(EntryCodec.formatOf(accept)).isEqualTo(FeatureFormat.RECORDS);
+    }
+  }
+}
