@@ -14,6 +14,7 @@ import dev.millrace.model.cluster.ClientUsage;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Periodic;
+import dev.millrace.net.member.ConnectionChecks;
 import dev.millrace.net.member.MemberSettings;
 import dev.millrace.net.member.Membership;
 import dev.millrace.net.member.NodeFacts;
@@ -26,6 +27,7 @@ import dev.millrace.node.home.GatewayList;
 import dev.millrace.service.Service.Parts;
 import dev.millrace.service.guard.ClientFiles;
 import dev.millrace.service.retention.Requests;
+import dev.millrace.wire.member.Symptoms;
 import dev.millrace.wire.peer.Service;
 import java.net.URI;
 import java.nio.file.Path;
@@ -78,6 +80,7 @@ final class ClusterNode implements AutoCloseable {
             basis.home().node(), storage.diskSet(), storage.disks(), tasks, compute.slots());
     this.peerApi = new PeerApi(admin);
     network.port().serveApi(peerApi);
+    ConnectionChecks connections = closing.add(new ConnectionChecks(network.membership()));
     network
         .membership()
         .start(
@@ -85,7 +88,8 @@ final class ClusterNode implements AutoCloseable {
             new NodeFacts(
                 () -> storage.usage(compute.slots()).with(clients.get()),
                 compute.equipment(),
-                () -> storage.routes().busy() + workers.busy()),
+                () -> storage.routes().busy() + workers.busy(),
+                () -> new Symptoms(connections.unreachable(), storage.disks().slowDisks())),
             refused);
   }
 

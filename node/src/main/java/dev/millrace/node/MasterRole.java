@@ -155,7 +155,9 @@ final class MasterRole implements AutoCloseable {
             clock));
     MonitorDesk monitors = duties.add(new MonitorDesk(term, membership, procedures, clock));
     BalancerDesk balancers =
-        duties.add(new BalancerDesk(term, raft.voters()::format, membership, procedures, clock));
+        duties.add(
+            new BalancerDesk(
+                term, raft.voters()::format, membership, nodes::partitions, procedures, clock));
     duties.add(holder.keyDesk(term, balancers::requirePrimary));
     return new LeaderAdmin(
         term,

@@ -38,7 +38,7 @@ record StorageRole(
     ClusterView view = network.membership();
     DiskSet diskSet = new DiskSet(home, basis.config(), basis.ids(), basis.clock());
     Disks disks = closing.add(diskSet.open(network.membership().isFirstStart()));
-    ChunkService own = new StorageNode(home.node(), disks);
+    ChunkService own = StorageNode.inCluster(home.node(), disks);
     var pool = ChunkRoutes.defaultPool();
     ClusterStorageNodes nodes =
         closing.add(

@@ -10,6 +10,7 @@ import dev.millrace.cli.Terminal;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.cluster.Partitions;
 import dev.millrace.cluster.lease.BalancerDesk;
 import dev.millrace.cluster.lease.MonitorDesk;
 import dev.millrace.gateway.ApiConfig;
@@ -87,7 +88,12 @@ final class ClusterCommandsTest {
     BalancerDesk balancers =
         closing.add(
             new BalancerDesk(
-                term, FeatureFormat::newest, first.view(), first.procedures(), Clock.system()));
+                term,
+                FeatureFormat::newest,
+                first.view(),
+                () -> Partitions.NONE,
+                first.procedures(),
+                Clock.system()));
     leader =
         new LeaderAdmin(
             term,

@@ -11,6 +11,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Jobs;
+import dev.millrace.cluster.Partitions;
 import dev.millrace.cluster.lease.BalancerDesk;
 import dev.millrace.cluster.lease.Tenure;
 import dev.millrace.gateway.PeerApi;
@@ -104,6 +105,7 @@ final class TakeoverTest {
             new MemoryTerm(catalog),
             FeatureFormat::newest,
             leader.view(),
+            () -> Partitions.NONE,
             leader.procedures(),
             clock);
     jobs =

@@ -2,9 +2,11 @@ package dev.millrace.cli;
 
 import dev.millrace.base.Text;
 import dev.millrace.client.ClusterAdmin.Removal;
+import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
 import java.util.Map;
+import java.util.Optional;
 
 /// Takes a node out of its cluster.
 final class RemoveNodeCommand implements Command {
@@ -27,6 +29,9 @@ final class RemoveNodeCommand implements Command {
     Member member = session.clusterStatus().named(name);
     Removal unforced = arguments.flag("--lost") ? Removal.LOST : Removal.DRAINED;
     Removal removal = arguments.flag("--force") ? Removal.FORCED : unforced;
+    if (removal == Removal.LOST) {
+      awaitVerdict(member, session);
+    }
     session.cluster().remove(member.id(), removal);
     session.answer(
         Map.of("removed", member.id().toString()), "removed node " + member.id().brief());
@@ -36,5 +41,15 @@ final class RemoveNodeCommand implements Command {
               + member.id().brief()
               + ": it has the master key: if it was stolen, run 'millrace key rotate'");
     }
+  }
+
+  /// A node that has just fallen silent is lost in a few seconds, or is heard again.
+  private static void awaitVerdict(Member member, Session session) {
+    ClusterWait.until(
+        session,
+        status ->
+            status.named(member.id().toString()).liveness() == Liveness.SUSPECT
+                ? Optional.of("node " + member.id().brief() + " to count as lost")
+                : Optional.empty());
   }
 }

@@ -5,6 +5,7 @@ import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.Admin.NodeScrub;
 import dev.millrace.model.ScrubSummary;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +40,23 @@ final class ScrubCommand implements Command {
               .map(why -> "not scrubbed: " + Printable.of(why))
               .orElseGet(() -> text(node.summary()));
       session.out().line(name + result);
-      node.summary().damaged().forEach(line -> session.out().line(Printable.of(line)));
+      byFile(node.summary().damaged()).forEach(line -> session.out().line(Printable.of(line)));
     }
+  }
+
+  /// The first damage of each file, with the number of the others.
+  private static List<String> byFile(List<String> damaged) {
+    Map<String, List<String>> files = new LinkedHashMap<>();
+    for (String line : damaged) {
+      files
+          .computeIfAbsent(line.replaceFirst(" at offset \\d+: .*", ""), _ -> new ArrayList<>())
+          .add(line);
+    }
+    return files.values().stream()
+        .map(lines ->
+            lines.getFirst()
+                + (lines.size() > 1 ? " (and " + (lines.size() - 1) + " more in this file)" : ""))
+        .toList();
   }
 
   private static String text(ScrubSummary report) {

@@ -2,6 +2,7 @@ package dev.millrace.net;
 
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
+import java.util.Set;
 
 /// What this node knows of its cluster. It may be out of date. Thread-safe; no call blocks.
 public interface ClusterView {
@@ -12,6 +13,11 @@ public interface ClusterView {
 
   /// The newest map that this node has. After a start, that is the one that it kept in its home.
   ClusterMap map();
+
+  /// The members that the map has as open, and to which this node gets no connection.
+  default Set<NodeId> unreachable() {
+    return Set.of();
+  }
 
   /// The leading master's time since 1970, from its last echo and this node's monotonic clock.
   long leaderMillis();

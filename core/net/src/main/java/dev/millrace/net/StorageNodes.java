@@ -20,7 +20,8 @@ public interface StorageNodes {
     OWN_DISKS,
     SAME_MACHINE,
     NETWORK,
-    /// The leading master does not hear it. It may still answer.
+    /// The leading master does not hear it, or this node gets no connection to it. It may still
+    /// answer.
     SILENT
   }
 

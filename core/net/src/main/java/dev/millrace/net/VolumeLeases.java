@@ -22,6 +22,11 @@ public interface VolumeLeases {
   ///   be made; UNAVAILABLE
   VolumeLease open(StoragePolicy policy, Set<NodeId> avoid);
 
+  /// As [#open], without the nodes that this writer can't reach, even where a copy is missing then.
+  default VolumeLease openFor(NodeId writer, StoragePolicy policy, Set<NodeId> avoid) {
+    return open(policy, avoid);
+  }
+
   /// Tells that a member did not take a chunk. What becomes of the volume is the leading master's
   /// decision; the caller asks for another lease. Does not fail.
   ///

@@ -189,7 +189,8 @@ public final class LeaderAdmin implements ClusterAdmin {
   public void remove(NodeId node, Removal removal) {
     change(() -> {
       Member member = member(node);
-      if (member.has(Role.MASTER)) {
+      boolean gone = removal != Removal.DRAINED && member.liveness() == Liveness.LOST;
+      if (member.has(Role.MASTER) && !gone) {
         throw refusal(
             node, "it is a master", "run 'millrace masters remove " + node.brief() + "' first");
       }
@@ -199,6 +200,9 @@ public final class LeaderAdmin implements ClusterAdmin {
       }
       if (removal != Removal.FORCED) {
         copies.checkRemoval(node, removal == Removal.LOST);
+      }
+      if (member.has(Role.MASTER)) {
+        voters.remove(node);
       }
       roster.remove(node);
     });

@@ -3,6 +3,7 @@ package dev.millrace.node.cluster;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.http.Hosts;
 import dev.millrace.model.Endpoint;
 import dev.millrace.model.cluster.Addresses;
 import dev.millrace.node.config.ClusterConfig.Listen;
@@ -70,6 +71,15 @@ public record Listeners(String bind, String apiBind, Addresses addresses) {
       throw wrong(
           host,
           "other machines can't reach a node by it: name an address of this machine with --listen, or set cluster.advertise");
+    }
+    if (Hosts.literal(host).isEmpty()
+        && resolve(host).isLoopbackAddress()
+        && master.filter(other -> !resolve(other).isLoopbackAddress()).isPresent()) {
+      throw wrong(
+          host,
+          "on this machine it stands for "
+              + resolve(host).getHostAddress()
+              + " (see /etc/hosts), where other machines can't reach a node: name this machine's address in the network with --listen, or give --listen auto");
     }
     if (!isFree(bind, 0)) {
       throw wrong(

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -162,7 +163,7 @@ final class LocalCluster {
           throw e;
         }
         if (polls % POLLS_BETWEEN_REMARKS == 0) {
-          told.accept("waiting: " + e.getMessage());
+          told.accept("waiting: " + whyNoMasterRuns().orElse(e.getMessage()));
         }
       }
       if (ending.within(POLL)) {
@@ -171,6 +172,17 @@ final class LocalCluster {
             "interrupted: the cluster was not ready yet: run the command again to continue");
       }
     }
+  }
+
+  /// What the first master says, when most of them could not open its catalog.
+  private Optional<String> whyNoMasterRuns() {
+    List<String> reasons =
+        nodes.keySet().stream()
+            .flatMap(home -> new Output(home).lastReason("master-down").stream())
+            .toList();
+    return 2 * reasons.size() > request.masters()
+        ? Optional.of(reasons.getFirst())
+        : Optional.empty();
   }
 
   /// The cluster starts without an old member that fails, for example one that was removed.

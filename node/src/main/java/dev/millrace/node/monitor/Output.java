@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// The file `logs/output.log` of a folder, to which a process writes. With a pipe, the process
 /// would lose its output when the monitor dies.
@@ -58,14 +60,27 @@ record Output(Path folder) {
 
   /// The last line that is not blank; `(none)` without one.
   String lastLine() {
+    String tail = tail();
+    return tail.isEmpty()
+        ? "(none)"
+        : Text.printable(tail.substring(tail.lastIndexOf('\n') + 1), LINE_CHARS);
+  }
+
+  /// The reason in the last line of the log with this event.
+  Optional<String> lastReason(String event) {
+    return Pattern.compile("event=" + event + " reason=\"(.*)\"")
+        .matcher(tail())
+        .results()
+        .map(found -> Text.printable(found.group(1), LINE_CHARS))
+        .reduce((_, later) -> later);
+  }
+
+  private String tail() {
     try (InputStream in = Files.newInputStream(file())) {
       in.skipNBytes(Math.max(0, Files.size(file()) - TAIL_BYTES));
-      String tail = new String(in.readNBytes(TAIL_BYTES), UTF_8).strip();
-      return tail.isEmpty()
-          ? "(none)"
-          : Text.printable(tail.substring(tail.lastIndexOf('\n') + 1), LINE_CHARS);
-    } catch (IOException e) {
-      return "(none)";
+      return new String(in.readNBytes(TAIL_BYTES), UTF_8).strip();
+    } catch (IOException _) {
+      return "";
     }
   }
 }

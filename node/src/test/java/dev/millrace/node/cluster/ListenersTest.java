@@ -75,6 +75,19 @@ final class ListenersTest {
   }
 
   @Test
+  void aNameOfLoopbackIsRefusedWhenTheMastersAreElsewhere() {
+    OptionalInt any = OptionalInt.of(0);
+    Listen listen =
+        new Listen(
+            Optional.of("localhost"), Optional.empty(), Optional.empty(), any, any, any, any);
+    assertThatThrownBy(
+            () -> Listeners.choose(temp.resolve("listen"), listen, Optional.of("203.0.113.9"), 1))
+        .hasMessageContainingAll("stands for 127.0.0.1", "/etc/hosts");
+    assertThat(temp).isEmptyDirectory();
+    assertThat(choose(Optional.of("localhost"), any).addresses().host()).isEqualTo("localhost");
+  }
+
+  @Test
   void aDamagedFileIsNamed() throws IOException {
     Files.writeString(temp.resolve("listen"), "auto auto 1 2\n");
     assertThatThrownBy(() -> choose(Optional.empty(), OptionalInt.empty()))

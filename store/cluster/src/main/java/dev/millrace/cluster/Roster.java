@@ -18,6 +18,11 @@ public interface Roster {
   /// fault of the network, and no repair starts.
   boolean networkFault();
 
+  /// Does not block.
+  default Partitions partitions() {
+    return Partitions.NONE;
+  }
+
   void setStanding(NodeId node, Standing standing);
 
   void setRoles(NodeId node, Set<Role> roles);

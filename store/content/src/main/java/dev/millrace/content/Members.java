@@ -1,15 +1,19 @@
 package dev.millrace.content;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.RecentMaximum;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Volume;
-import dev.millrace.net.ChunkContext;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.StorageNodes.Reach;
 import dev.millrace.wire.SealedChunk;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -22,7 +26,15 @@ final class Members {
 
   private static final long DELETE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /// A member gets so many times as long as its slowest recent put took, when that is more than the
+  /// caller allows. So a busy cluster becomes slower, and does not fail.
+  private static final int SLOWDOWN = 3;
+
+  private static final Duration RECENT = Duration.ofSeconds(30);
+  private static final long LONGEST_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   private final StorageNodes nodes;
+  private final Map<NodeId, RecentMaximum> slowest = new ConcurrentHashMap<>();
 
   Members(StorageNodes nodes) {
     this.nodes = nodes;
@@ -35,8 +47,7 @@ final class Members {
   List<MemberFailure> put(Volume volume, SealedChunk chunk, long patienceNanos) {
     List<FutureTask<Boolean>> puts = new ArrayList<>();
     for (NodeId member : volume.members()) {
-      ChunkContext context = nodes.context(member, volume.epoch(), patienceNanos);
-      puts.add(new FutureTask<>(() -> nodes.chunks(member).put(context, chunk), true));
+      puts.add(new FutureTask<>(() -> put(member, volume, chunk, patienceNanos), true));
     }
     for (Runnable put : puts.subList(1, puts.size())) {
       Thread.ofVirtual().name("millrace-put").start(put);
@@ -52,6 +63,18 @@ final class Members {
                       member, nodes.reach(member) != Reach.SELF, MemberFailure.reason(thrown))));
     }
     return failures;
+  }
+
+  private void put(NodeId member, Volume volume, SealedChunk chunk, long leastNanos) {
+    long startNanos = Clock.system().nanoTime();
+    RecentMaximum recent =
+        slowest.computeIfAbsent(member, _ -> new RecentMaximum(RECENT, startNanos));
+    long observedNanos = Math.min(SLOWDOWN * recent.nanos(startNanos), LONGEST_PATIENCE_NANOS);
+    nodes
+        .chunks(member)
+        .put(nodes.context(member, volume.epoch(), Math.max(leastNanos, observedNanos)), chunk);
+    long endNanos = Clock.system().nanoTime();
+    recent.add(endNanos, endNanos - startNanos);
   }
 
   /// Frees chunks of any volumes that no one names.

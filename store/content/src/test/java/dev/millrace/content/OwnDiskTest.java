@@ -74,6 +74,16 @@ final class OwnDiskTest {
   }
 
   @Test
+  void aMemberThatWasSlowGetsMoreTime() {
+    Members members = new Members(nodes);
+    Volume volume = volumeAt(disk.node());
+    disk.beforePut(_ -> Waits.pause("slow disk", Duration.ofSeconds(1)));
+    assertThat(members.put(volume, chunk, TimeUnit.MINUTES.toNanos(1))).isEmpty();
+    disk.beforePut(_ -> {});
+    assertThat(members.put(volume, chunk, 0)).isEmpty();
+  }
+
+  @Test
   void aWriteThatWasGivenUpKeepsItsOwnBytesUntilItEnds() {
     byte[] sealed = Arrays.copyOf(chunk.buffer(), chunk.sealedBytes());
     Thread caller = Thread.currentThread();

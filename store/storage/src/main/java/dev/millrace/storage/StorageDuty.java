@@ -30,6 +30,7 @@ public final class StorageDuty implements Registration {
   /// Short, because the copies of a node that was off for long count only after a scrub.
   private static final Duration SCRUB_PAUSE = Duration.ofSeconds(5);
 
+  private static final Duration CHECK_PAUSE = Duration.ofSeconds(1);
   private static final Duration LEADER_PATIENCE = Duration.ofSeconds(5);
 
   /// How the node scrubs.
@@ -65,7 +66,8 @@ public final class StorageDuty implements Registration {
         Registration.of(
             new VolumeOrders(volumes, disks, view, procedures),
             Periodic.atDisks("compact", Upkeep.COMPACT_PAUSE, disks::compact),
-            Periodic.atDisks("scrub", SCRUB_PAUSE, scrubber::round));
+            Periodic.atDisks("scrub", SCRUB_PAUSE, scrubber::round),
+            Periodic.atDisks("check", CHECK_PAUSE, () -> scrubber.check(disks.takeSuspect())));
   }
 
   /// On a virtual thread, because only there an interrupt ends a call to another node. Otherwise a

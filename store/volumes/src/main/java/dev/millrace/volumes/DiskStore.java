@@ -44,6 +44,8 @@ import org.slf4j.LoggerFactory;
 public final class DiskStore implements ChunkStore {
   private static final Logger LOG = LoggerFactory.getLogger(DiskStore.class);
 
+  final CallTimes reads;
+  final CallTimes writes;
   private final DiskFolder folder;
   private final VolumeContext context;
   private final ExecutorService syncs;
@@ -65,6 +67,8 @@ public final class DiskStore implements ChunkStore {
       AutoCloseable folderLock) {
     this.folder = folder;
     this.folderLock = folderLock;
+    this.reads = new CallTimes(Clock.system());
+    this.writes = new CallTimes(Clock.system());
     this.syncs =
         // house: reused between syncs; at most one thread a segment, and they have names
         Executors.newCachedThreadPool(
@@ -231,12 +235,13 @@ public final class DiskStore implements ChunkStore {
   public void enter(VolumeId id, VolumeEpoch epoch) {
     checkOpen();
     DiskVolume volume = volumes.get(id);
-    (volume == null ? create(id) : volume).admission().enter(epoch);
+    writes.run(() -> (volume == null ? create(id) : volume).admission().enter(epoch));
   }
 
   @Override
   public void append(SealedChunk chunk, long epoch) {
-    receiver(chunk).append(chunk, epoch, volumeBytes());
+    DiskVolume volume = receiver(chunk);
+    writes.run(() -> volume.append(chunk, epoch, volumeBytes()));
   }
 
   void restore(SealedChunk copy, long epoch) {
@@ -320,7 +325,8 @@ public final class DiskStore implements ChunkStore {
 
   @Override
   public int read(ChunkId id, int firstFrame, int frameCount, byte[] target) {
-    return find(id).reader().read(id, firstFrame, frameCount, target);
+    VolumeReader reader = find(id).reader();
+    return reads.measure(() -> reader.read(id, firstFrame, frameCount, target));
   }
 
   private DiskVolume find(ChunkId id) {

@@ -10,20 +10,30 @@ import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.VolumeEpoch;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// All disks of a node, of any sizes, added while they are in use. A volume lies on one disk whole;
 /// a new one goes to the writable disk with room for most volumes. What goes wrong with one disk
 /// stays with its volumes.
 public final class Disks implements ChunkStore {
+  /// A disk is slow when a call takes longer.
+  private static final Duration SLOW = Duration.ofSeconds(10);
+
   private final CopyOnWriteArrayList<DiskStore> disks = new CopyOnWriteArrayList<>();
   private final ReentrantLock placing = new ReentrantLock();
+  private final Set<VolumeId> suspect = ConcurrentHashMap.newKeySet();
 
   /// Takes over `first`, in this order. Closes them when it is closed.
   public Disks(List<DiskStore> first) {
@@ -69,6 +79,42 @@ public final class Disks implements ChunkStore {
   /// The disks in use.
   public List<DiskStore> disks() {
     return List.copyOf(disks);
+  }
+
+  /// The slow disks by their paths, with the time that a call takes. Does not block.
+  public Map<String, Duration> slowDisks() {
+    Map<String, Duration> slow = new HashMap<>();
+    for (DiskStore disk : disks) {
+      Stream.of(disk.reads.delay(), disk.writes.delay())
+          .filter(Disks::isSlow)
+          .max(Comparator.naturalOrder())
+          .ifPresent(delay -> slow.put(disk.path().toString(), delay));
+    }
+    return slow;
+  }
+
+  private static boolean isSlow(Duration delay) {
+    return delay.compareTo(SLOW) > 0;
+  }
+
+  /// Refuses a call that would only join others that hang. Does not block.
+  ///
+  /// @throws MillraceException UNAVAILABLE
+  public void requireAnswering(VolumeId volume, boolean write) {
+    DiskStore disk = holding(volume);
+    if (disk == null) {
+      return;
+    }
+    Duration waited = (write ? disk.writes : disk.reads).oldest();
+    if (isSlow(waited)) {
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE,
+          "disk "
+              + disk.path()
+              + ": a call has waited for it for "
+              + waited.toSeconds()
+              + " s: check the disk");
+    }
   }
 
   private @Nullable DiskStore holding(VolumeId volume) {
@@ -177,7 +223,8 @@ public final class Disks implements ChunkStore {
     return disks.stream()
         .filter(disk -> !but.contains(disk) && disk.info().writable())
         .max(
-            Comparator.comparingLong(Disks::furtherVolumes)
+            Comparator.comparing((DiskStore disk) -> !isSlow(disk.writes.delay()))
+                .thenComparingLong(Disks::furtherVolumes)
                 .thenComparing(disk -> disk.volumes().size(), Comparator.reverseOrder()))
         .orElse(null);
   }
@@ -204,7 +251,19 @@ public final class Disks implements ChunkStore {
 
   @Override
   public int read(ChunkId id, int firstFrame, int frameCount, byte[] target) {
-    return find(id).read(id, firstFrame, frameCount, target);
+    try {
+      return find(id).read(id, firstFrame, frameCount, target);
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.CORRUPT_DATA) {
+        suspect.add(id.volume());
+      }
+      throw e;
+    }
+  }
+
+  /// The volumes in which reads have met damage since the last call.
+  public List<VolumeId> takeSuspect() {
+    return List.copyOf(suspect).stream().filter(suspect::remove).toList();
   }
 
   @Override

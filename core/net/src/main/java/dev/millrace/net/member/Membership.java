@@ -28,6 +28,7 @@ import dev.millrace.wire.member.NodeStart;
 import dev.millrace.wire.member.Probe;
 import dev.millrace.wire.member.Ready;
 import dev.millrace.wire.member.SignedMap;
+import dev.millrace.wire.member.Symptoms;
 import dev.millrace.wire.message.Beat;
 import dev.millrace.wire.message.Condition;
 import dev.millrace.wire.message.Message;
@@ -37,6 +38,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -73,6 +75,7 @@ public final class Membership implements ClusterView, AutoCloseable {
   private volatile @Nullable Running running;
   private volatile @Nullable LeaderTime leaderTime;
   private volatile NodeUsage usage = NodeUsage.UNKNOWN;
+  private volatile Supplier<Symptoms> symptoms = () -> Symptoms.NONE;
 
   private Membership(MemberSettings settings, Supplier<MasterKeys> masterKeys, Clock clock) {
     this.settings = settings;
@@ -112,7 +115,9 @@ public final class Membership implements ClusterView, AutoCloseable {
   public void start(Procedures procedures, NodeFacts facts, Consumer<MillraceException> refused) {
     Check.that(running == null, "started twice");
     usage = facts.usage().get();
-    NodeFacts measured = new NodeFacts(() -> usage, facts.equipment(), facts.busy());
+    NodeFacts measured =
+        new NodeFacts(() -> usage, facts.equipment(), facts.busy(), facts.symptoms());
+    symptoms = facts.symptoms();
     Incoming incoming = new Incoming(procedures, facts.busy());
     ControlPort port = new ControlPort(settings, papers, incoming, incoming, incoming, clock);
     Attendance attendance =
@@ -302,6 +307,11 @@ public final class Membership implements ClusterView, AutoCloseable {
   }
 
   @Override
+  public Set<NodeId> unreachable() {
+    return symptoms.get().unreachable();
+  }
+
+  @Override
   public long leaderMillis() {
     LeaderTime last = leaderTime;
     return last == null
@@ -372,7 +382,8 @@ public final class Membership implements ClusterView, AutoCloseable {
     private Probe.Report report(NodeId sender, Probe probe) {
       map().member(sender).ifPresent(member -> running().attendance().probed(member, probe));
       noteTime(sender, probe.clockMillis());
-      return new Probe.Report(generation(), clock.currentMillis(), busy.getAsInt(), usage);
+      return new Probe.Report(
+          generation(), clock.currentMillis(), busy.getAsInt(), usage, symptoms.get());
     }
 
     private void noteTime(NodeId sender, long millis) {

@@ -6,6 +6,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.CatalogMaster;
@@ -59,13 +60,15 @@ public final class LeaderSearch {
     boolean inDoubt = false;
     while (clock.nanoTime() - endNanos < 0) {
       ClusterMap map = view.map();
+      Optional<Member> cutOffFrom = cutOffFrom(map);
       for (NodeId master : inOrder(map)) {
         long startNanos = clock.nanoTime();
         long leftNanos = endNanos - startNanos;
         if (leftNanos <= 0) {
           break;
         }
-        if (startNanos - passedOverUntilNanos.getOrDefault(master, startNanos) < 0) {
+        if (startNanos - passedOverUntilNanos.getOrDefault(master, startNanos) < 0
+            || cutOffFrom.filter(leader -> leader.id().equals(master)).isPresent()) {
           continue;
         }
         try {
@@ -91,10 +94,34 @@ public final class LeaderSearch {
           failures.merge(master, e, (before, last) -> cutShort ? before : last);
         }
       }
+      if (cutOffFrom.isPresent()) {
+        throw new MillraceException(
+            inDoubt ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE,
+            "node "
+                + view.self().brief()
+                + ": it can't reach the leading master "
+                + describe(cutOffFrom.get())
+                + ", which other nodes reach: use another gateway, and check the network between these two");
+      }
       Waits.pause("cluster", PAUSE);
     }
     throw new MillraceException(
         inDoubt ? ErrorCode.TIMEOUT : ErrorCode.UNAVAILABLE, explain(failures));
+  }
+
+  /// The leader, when it works and only this node can't reach it. No election will end that, so a
+  /// call does not wait. The map shows it: only a leader that runs can have noticed this node's
+  /// silence.
+  private Optional<Member> cutOffFrom(ClusterMap map) {
+    return map.member(view.self())
+        .filter(own -> own.liveness() != Liveness.OPEN && own.generation() == view.generation())
+        .flatMap(_ -> map.leader())
+        .filter(leader -> view.unreachable().contains(leader))
+        .flatMap(map::member);
+  }
+
+  private static String describe(Member master) {
+    return master.id().brief() + " at " + master.addresses().host();
   }
 
   /// Only a refusal of the request itself also holds for an earlier attempt whose answer was lost.
@@ -110,14 +137,18 @@ public final class LeaderSearch {
     String said = "cluster: the masters have not elected a leader yet: try again in a moment";
     for (Member master : masters) {
       MillraceException failure = failures.get(master.id());
-      if (failure == null || failure.getCause() instanceof IOException) {
-        missing.add(master.id().brief() + " at " + master.addresses().host());
-      } else if (failure.code() != ErrorCode.NOT_LEADER) {
+      if (failure == null
+          ? view.unreachable().contains(master.id())
+          : failure.getCause() instanceof IOException) {
+        missing.add(describe(master));
+      } else if (failure != null && failure.code() != ErrorCode.NOT_LEADER) {
         said = String.valueOf(failure.getMessage());
       }
     }
     if (2 * missing.size() < masters.size()) {
-      return said;
+      return missing.isEmpty()
+          ? said
+          : said + " (this node does not reach " + String.join(", ", missing) + ")";
     }
     return "cluster: no majority of its masters answers (missing: "
         + String.join(", ", missing)

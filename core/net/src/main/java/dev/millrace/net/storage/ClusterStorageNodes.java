@@ -93,7 +93,7 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
     ClusterMap map = view.map();
     Optional<String> machine =
         map.member(node).filter(member -> member.liveness() == Liveness.OPEN).map(Member::machine);
-    if (machine.isEmpty()) {
+    if (machine.isEmpty() || view.unreachable().contains(node)) {
       return Reach.SILENT;
     }
     return machine.equals(map.member(view.self()).map(Member::machine))

@@ -62,7 +62,7 @@ public final class LeaseDuty implements Registration {
         List.of(
             procedures.serve(TransferCalls.GRANTS, this::grants),
             procedures.serve(TransferCalls.KEY, this::key),
-            procedures.serve(TransferCalls.LEASE, (_, request) -> lease(request)),
+            procedures.serve(TransferCalls.LEASE, this::lease),
             procedures.serve(TransferCalls.WRITE_FAILED, (_, failure) -> report(failure)),
             procedures.serve(
                 TransferCalls.SHORTFALL,
@@ -102,9 +102,9 @@ public final class LeaseDuty implements Registration {
     return current.mint(lineage, clock).key(caller, name.number()).value();
   }
 
-  private LeaseAnswer lease(TransferCalls.LeaseRequest request) {
+  private LeaseAnswer lease(NodeId caller, TransferCalls.LeaseRequest request) {
     try {
-      VolumeLease lease = leases.open(request.policy(), request.avoid());
+      VolumeLease lease = leases.openFor(caller, request.policy(), request.avoid());
       return new LeaseAnswer(
           Optional.of(lease.volume()),
           Duration.ofNanos(lease.untilNanos() - clock.nanoTime()),

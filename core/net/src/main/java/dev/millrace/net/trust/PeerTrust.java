@@ -70,10 +70,19 @@ public final class PeerTrust extends X509ExtendedTrustManager {
 
   /// Also refuses a certificate whose key is not the one that the map has for its node. So the
   /// thief of a master, who has the authorities, can't pass as another member.
+  ///
+  /// The dates of a certificate with a pinned key do not matter, because the map withdraws it. So a
+  /// wrong clock cuts no node off.
   public PeerTrust pinnedBy(Supplier<ClusterMap> map) {
     return new PeerTrust(
         authority,
-        moment,
+        certificate ->
+            map.get()
+                    .member(Identity.of(certificate).node())
+                    .filter(member -> member.tlsKey().length() > 0)
+                    .isPresent()
+                ? certificate.getNotAfter()
+                : moment.apply(certificate),
         admitted,
         (node, key) ->
             map.get()

@@ -20,6 +20,7 @@ import dev.millrace.wire.member.Hello;
 import dev.millrace.wire.member.Probe;
 import dev.millrace.wire.member.Ready;
 import dev.millrace.wire.member.SignedMap;
+import dev.millrace.wire.member.Symptoms;
 import dev.millrace.wire.message.Beat;
 import dev.millrace.wire.message.Condition;
 import dev.millrace.wire.message.Message;
@@ -77,7 +78,8 @@ final class AttendanceTest implements Clock, Members, Receiver, Watcher {
     maps.offer(authorities.sign(new SignedMap.Notice(led, 1, 0)));
 
     port = new ControlPort(settings(folder, 0), papers, this, this, this, Clock.system());
-    var facts = new NodeFacts(() -> NodeUsage.UNKNOWN, () -> equipment, () -> 0);
+    var facts =
+        new NodeFacts(() -> NodeUsage.UNKNOWN, () -> equipment, () -> 0, () -> Symptoms.NONE);
     attendance = new Attendance(settings(folder, 7300), papers, maps, port, facts, _ -> {}, this);
   }
 

@@ -20,9 +20,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -87,6 +89,23 @@ final class MemberNouns {
         .setStoredBytes(usage.storedBytes())
         .setDamagedChunks(usage.damagedChunks())
         .build();
+  }
+
+  static MemberProto.Symptoms write(Symptoms symptoms) {
+    var message = MemberProto.Symptoms.newBuilder();
+    symptoms.unreachable().forEach(node -> message.addUnreachable(NounCodec.write(node.value())));
+    symptoms.slowDisks().forEach((path, delay) -> message.putSlowDisks(path, delay.toMillis()));
+    return message.build();
+  }
+
+  static Symptoms read(MemberProto.Symptoms message) {
+    return new Symptoms(
+        message.getUnreachableList().stream()
+            .map(id -> new NodeId(NounCodec.read(id)))
+            .collect(Collectors.toSet()),
+        message.getSlowDisksMap().entrySet().stream()
+            .collect(
+                Collectors.toMap(Map.Entry::getKey, disk -> Duration.ofMillis(disk.getValue()))));
   }
 
   static Member read(MemberProto.Member message) {

@@ -38,17 +38,20 @@ public record Probe(MapVersion map, long clockMillis, boolean inSession, int pub
                       .setClockMillis(report.clockMillis())
                       .setBusy(report.busy())
                       .setUsage(MemberNouns.write(report.usage()))
+                      .setSymptoms(MemberNouns.write(report.symptoms()))
                       .build(),
               message ->
                   new Report(
                       message.getGeneration(),
                       message.getClockMillis(),
                       message.getBusy(),
-                      MemberNouns.read(message.getUsage()))));
+                      MemberNouns.read(message.getUsage()),
+                      MemberNouns.read(message.getSymptoms()))));
 
   /// The answer.
   ///
   /// @param generation of the process that answers; 0 while its start is not granted
   /// @param busy requests under way
-  public record Report(int generation, long clockMillis, int busy, NodeUsage usage) {}
+  public record Report(
+      int generation, long clockMillis, int busy, NodeUsage usage, Symptoms symptoms) {}
 }

@@ -40,6 +40,8 @@ final class Seats implements Voters {
   /// A master that was removed gets no seat for so long, unless it has lost its role meanwhile.
   private static final Duration REMOVED_FOR = Duration.ofSeconds(30);
 
+  private static final Duration JOINING_TAKES = Duration.ofSeconds(30);
+
   private final LeaderTerm term;
   private final Replica replica;
   private final Colleagues colleagues;
@@ -53,6 +55,9 @@ final class Seats implements Voters {
   private final AtomicBoolean renewedTwice = new AtomicBoolean();
   private volatile @Nullable String damage;
   private final AtomicBoolean changing = new AtomicBoolean();
+  private volatile CompletableFuture<Boolean> lastChangeEnded =
+      CompletableFuture.completedFuture(true);
+  private final Map<NodeId, Long> waitingSinceNanos = new ConcurrentHashMap<>();
   private final Map<NodeId, Long> removedNanos = new ConcurrentHashMap<>();
 
   Seats(LeaderTerm term, Colleagues colleagues) {
@@ -156,6 +161,8 @@ final class Seats implements Voters {
 
   @Override
   public void remove(NodeId node) {
+    // The node that replaces this one may be getting its vote.
+    Colleagues.await("the change of voters", lastChangeEnded, replica.patience());
     term.confirm();
     Electorate voters = replica.electorate();
     if (voters.of(node).isEmpty()) {
@@ -193,6 +200,7 @@ final class Seats implements Voters {
             .thenRun(() ->
                 LOG.info(
                     "event=masters-changed voters=\"{}\"", next.stream().map(Master::id).toList()));
+    lastChangeEnded = change.handle((_, _) -> true);
     Colleagues.await("the change of voters", change, replica.patience());
   }
 
@@ -289,6 +297,9 @@ final class Seats implements Voters {
                 .toList());
     List<Problem> problems = new ArrayList<>();
     for (Member master : masters) {
+      if (master.liveness() != Liveness.OPEN || isJoining(master, voters)) {
+        continue; // The roster reports a node that is off.
+      }
       problem(
               master.id(),
               voters.stream().filter(voter -> node(voter).equals(master.id())).findFirst(),
@@ -296,7 +307,7 @@ final class Seats implements Voters {
           .ifPresent(problems::add);
     }
     states.values().forEach(state -> problems.addAll(state.losses()));
-    if (voters.size() == 2) {
+    if (voters.size() == 2 && masters.size() <= 2) {
       problems.add(
           new Problem(
               "two masters are worse than one: the cluster stops when either fails",
@@ -304,6 +315,14 @@ final class Seats implements Voters {
               false));
     }
     return problems;
+  }
+
+  /// Whether a new node is still in the time that it needs to get its first vote.
+  private boolean isJoining(Member master, List<MasterStatus> voters) {
+    long now = clock.nanoTime();
+    return master.generation() == 1
+        && voters.stream().noneMatch(voter -> node(voter).equals(master.id()))
+        && now - waitingSinceNanos.computeIfAbsent(master.id(), _ -> now) < JOINING_TAKES.toNanos();
   }
 
   private static Optional<Problem> problem(

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.cluster.Partitions;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.cluster.BalancerStatus;
@@ -27,11 +28,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /// Grants and renews the lease of the primary balancer during one term. Thread-safe.
 ///
 /// The holder keeps its epoch until the lease goes to another candidate. That happens when the
-/// lease has lapsed, or when the holder has no job and the auxiliary is in a better place.
+/// lease has lapsed, when the holder has no job and the auxiliary is in a better place, or when the
+/// holder can't reach all nodes and the auxiliary can.
 public final class BalancerDesk implements Registration {
   static final Duration LEASE = Duration.ofMillis(1500);
 
@@ -98,14 +101,19 @@ public final class BalancerDesk implements Registration {
   ///
   /// @param format the feature format in force
   public BalancerDesk(
-      Term term, IntSupplier format, ClusterView view, Procedures procedures, Clock clock) {
+      Term term,
+      IntSupplier format,
+      ClusterView view,
+      Supplier<Partitions> partitions,
+      Procedures procedures,
+      Clock clock) {
     this.term = term;
     this.format = format;
     this.view = view;
     this.clock = clock;
     this.epochFloor = Math.max(0, term.lineage() - 1) * EPOCHS_PER_LINEAGE;
     this.leases = new Leases(term.catalog(), clock);
-    this.succession = new Succession(view.self());
+    this.succession = new Succession(view.self(), partitions);
     this.served =
         Registration.of(
             procedures.serve(BalancerCalls.BID, this::answer),
@@ -124,7 +132,9 @@ public final class BalancerDesk implements Registration {
     succession.heard(caller, bid, clock.nanoTime());
     Optional<Member> next = auxiliary();
     if (hasLease(caller, bid)) {
-      if (bid.idle() && next.isPresent() && succession.outranks(next.get(), caller, view.map())) {
+      if (next.isPresent()
+          && (succession.displaces(next.get(), caller)
+              || (bid.idle() && succession.outranks(next.get(), caller, view.map())))) {
 
         return new Verdict(0, false);
       }

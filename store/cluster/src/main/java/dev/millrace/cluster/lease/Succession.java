@@ -1,5 +1,6 @@
 package dev.millrace.cluster.lease;
 
+import dev.millrace.cluster.Partitions;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Liveness;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 
 /// The nodes that ask for the balancer's lease, and the order in which they get it. Pure; not
 /// thread-safe.
@@ -23,12 +25,14 @@ final class Succession {
   private record Heard(Bid bid, long atNanos) {}
 
   private final NodeId leader;
+  private final Supplier<Partitions> partitions;
 
   /// In the order of their first bids, which decides between equals.
   private final Map<NodeId, Heard> candidates = new LinkedHashMap<>();
 
-  Succession(NodeId leader) {
+  Succession(NodeId leader, Supplier<Partitions> partitions) {
     this.leader = leader;
+    this.partitions = partitions;
   }
 
   void heard(NodeId node, Bid bid, long nowNanos) {
@@ -58,9 +62,20 @@ final class Succession {
             .isPresent();
   }
 
+  /// Whether the holder must give way although it has jobs: some gateways or workers can't reach
+  /// it.
+  boolean displaces(Member candidate, NodeId holder) {
+    Partitions cuts = partitions.get();
+    return candidate.liveness() == Liveness.OPEN
+        && cuts.affects(holder)
+        && !cuts.affects(candidate.id());
+  }
+
   private Comparator<Member> preference(ClusterMap map) {
+    Partitions cuts = partitions.get();
     String leadersDomain = map.member(leader).map(Member::domain).orElse("");
-    return Comparator.comparing((Member member) -> member.standing() != Standing.SERVING)
+    return Comparator.comparing((Member member) -> cuts.affects(member.id()))
+        .thenComparing(member -> member.standing() != Standing.SERVING)
         .thenComparing(member -> member.domain().equals(leadersDomain))
         .thenComparing(member -> !member.has(Role.BALANCER))
         .thenComparing(member -> member.id().equals(leader));

@@ -9,6 +9,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.cluster.Credentials;
 import dev.millrace.cluster.KeyRegister;
+import dev.millrace.cluster.Partitions;
 import dev.millrace.cluster.Roster;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.catalog.CatalogCommand;
@@ -193,6 +194,11 @@ public final class NodeKeeper implements Roster, Credentials, KeyRegister, Regis
   }
 
   @Override
+  public Partitions partitions() {
+    return watch.partitions();
+  }
+
+  @Override
   public void setStanding(NodeId node, Standing standing) {
     change(old -> RosterRules.change(old, node, member -> member.with(standing)));
     LOG.info("event=node-standing node={} standing={}", node, standing);
@@ -231,9 +237,12 @@ public final class NodeKeeper implements Roster, Credentials, KeyRegister, Regis
       problems.add(NodeProblems.NETWORK_FAULT);
     }
     for (NodeStatus node : nodes()) {
-      problems.addAll(NodeProblems.of(node, watch.clockAhead(node.member().id())));
+      problems.addAll(NodeProblems.of(node, watch.slowDisks(node.member().id())));
       watch.map().sharedMachine(node.member()).ifPresent(problems::add);
     }
+    problems.addAll(NodeProblems.of(partitions(), watch.map().members()));
+    problems.addAll(
+        ClockProblems.of(watch.clocksAhead(), clock.currentMillis(), term.appliedMillis()));
     return List.copyOf(problems);
   }
 

@@ -1,11 +1,15 @@
 package dev.millrace.cluster.member;
 
+import dev.millrace.cluster.Partitions;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.cluster.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// What a person should know about the members.
 final class NodeProblems {
@@ -20,17 +24,24 @@ final class NodeProblems {
 
   private NodeProblems() {}
 
-  /// @param clockAhead of the leader's
-  static List<Problem> of(NodeStatus status, Duration clockAhead) {
+  static List<Problem> of(NodeStatus status, Map<String, Duration> slowDisks) {
     Member member = status.member();
-    String node = "node " + member.id().brief() + " at " + member.addresses().control();
+    String node = describe(member);
     String startOrRemove =
         "start it or check the network; if it is gone for good, run 'millrace remove "
             + member.id().brief()
             + " --lost'";
     List<Problem> problems = new ArrayList<>();
     switch (member.liveness()) {
-      case LOST -> problems.add(new Problem(node + " is lost", startOrRemove, false));
+      case LOST ->
+          problems.add(
+              new Problem(
+                  node + " is lost",
+                  startOrRemove
+                      + (member.has(Role.STORAGE)
+                          ? "; after cluster.repair-after, other machines make its copies again if they can"
+                          : ""),
+                  false));
       case SUSPECT ->
           problems.add(
               new Problem(
@@ -51,19 +62,48 @@ final class NodeProblems {
                   "let UDP pass between the nodes",
                   true));
         }
-        if (clockAhead.abs().compareTo(Admission.CLOCKS_DIFFER) > 0) {
+        new TreeMap<>(slowDisks)
+            .forEach((path, delay) ->
+                problems.add(
+                    new Problem(
+                        "disk "
+                            + path
+                            + " of "
+                            + node
+                            + " takes "
+                            + delay.toSeconds()
+                            + " s or more for one read or write",
+                        "check that disk, its cable and the kernel's log; if it stays slow, run 'millrace drain "
+                            + member.id().brief()
+                            + "'",
+                        false)));
+      }
+    }
+    return problems;
+  }
+
+  /// One problem for each pair.
+  static List<Problem> of(Partitions partitions, List<Member> members) {
+    List<Problem> problems = new ArrayList<>();
+    for (Member from : members) {
+      for (Member to : members) {
+        boolean bothWays = partitions.of(to.id()).contains(from.id());
+        if (partitions.of(from.id()).contains(to.id())
+            && !(bothWays && from.id().compareTo(to.id()) > 0)) {
           problems.add(
               new Problem(
-                  "the clock of "
-                      + node
-                      + " differs from the leading master's by "
-                      + clockAhead.abs().toSeconds()
-                      + " s",
-                  "set the clocks, best by NTP, or its next start is refused",
+                  bothWays
+                      ? describe(from) + " and " + describe(to) + " can't reach each other"
+                      : describe(from) + " can't reach " + describe(to),
+                  "check the network and the firewalls between these two machines; until then, files that are stored through them may get fewer copies",
                   false));
         }
       }
     }
     return problems;
+  }
+
+  static String describe(Member member) {
+    return "node " + member.id().brief() + " at " + member.addresses().control();
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.cluster.member;
 
+import dev.millrace.base.RecentMaximum;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Liveness;
 import java.time.Duration;
@@ -25,6 +26,9 @@ import java.util.stream.IntStream;
 /// A node is heard by its pulses (UDP) and by its answers (ZeroMQ). Answers alone keep it open.
 /// Pulses alone do so for [#PULSE_CREDIT] more, because a node that takes no orders is of no use.
 ///
+/// A node that recently came back from a long silence is only busy. It gets twice that time before
+/// it is suspect again, and at most half of `lost-after`.
+///
 /// The table has a time of its own, which stands still while it is not stepped. So a leader that
 /// was paused does not blame the others for its own deafness.
 final class NodeTable {
@@ -39,8 +43,14 @@ final class NodeTable {
   /// Two pulses are missing.
   private static final long PULSE_OVERDUE_NANOS = Duration.ofMillis(500).toNanos();
 
+  private static final Duration RECENT = Duration.ofSeconds(30);
+
   private static final class Entry {
+    final RecentMaximum silences;
     Liveness liveness;
+
+    /// At the last step; 0 while it is not present.
+    long silenceNanos;
 
     /// Whether its present generation has been in session since it was last lost.
     boolean present;
@@ -50,6 +60,7 @@ final class NodeTable {
     long lostNanos;
 
     Entry(Liveness liveness, long now) {
+      this.silences = new RecentMaximum(RECENT, now);
       this.liveness = liveness;
       this.present = liveness == Liveness.OPEN;
       this.pulseNanos = now;
@@ -83,6 +94,7 @@ final class NodeTable {
         node,
         entry -> {
           entry.present = false;
+          entry.silenceNanos = 0;
           entry.liveness = entry.liveness == Liveness.OPEN ? Liveness.SUSPECT : entry.liveness;
         });
   }
@@ -123,6 +135,7 @@ final class NodeTable {
         changes.put(node, next);
         if (next == Liveness.LOST) {
           entry.present = false;
+          entry.silenceNanos = 0;
           entry.lostNanos = time;
         }
       }
@@ -141,7 +154,14 @@ final class NodeTable {
     if (silence >= lostAfterNanos) {
       return Liveness.LOST;
     }
-    return entry.present && silence < SUSPECT_AFTER.toNanos() ? Liveness.OPEN : Liveness.SUSPECT;
+    if (silence < entry.silenceNanos) {
+      entry.silences.add(time, entry.silenceNanos);
+    }
+    entry.silenceNanos = entry.present ? silence : 0;
+    long usual = Math.min(2 * entry.silences.nanos(time), lostAfterNanos / 2);
+    return entry.present && silence < Math.max(SUSPECT_AFTER.toNanos(), usual)
+        ? Liveness.OPEN
+        : Liveness.SUSPECT;
   }
 
   /// An unknown node is lost.

@@ -3,6 +3,7 @@ package dev.millrace.cluster.member;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
+import dev.millrace.cluster.Partitions;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Equipment;
@@ -21,10 +22,14 @@ import dev.millrace.wire.member.Probe;
 import dev.millrace.wire.member.Ready;
 import dev.millrace.wire.member.Registry;
 import dev.millrace.wire.member.SignedMap;
+import dev.millrace.wire.member.Symptoms;
 import dev.millrace.wire.message.Beat;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,6 +57,7 @@ final class NodeWatch implements Registration {
     volatile NodeUsage usage = NodeUsage.UNKNOWN;
     volatile Duration roundTrip = Duration.ZERO;
     volatile Duration clockAhead = Duration.ZERO;
+    volatile Symptoms symptoms = Symptoms.NONE;
     volatile int busy;
     volatile long mapEpoch;
 
@@ -201,6 +207,7 @@ final class NodeWatch implements Registration {
     }
     if (report.generation() == member.generation() && reception.session(member).isPresent()) {
       node.usage = report.usage();
+      node.symptoms = report.symptoms();
       node.busy = report.busy();
       node.clockAhead = Duration.ofMillis(report.clockMillis()).minusMillis(clock.currentMillis());
       synchronized (this) {
@@ -224,6 +231,7 @@ final class NodeWatch implements Registration {
 
   synchronized void opened(NodeId node, Ready ready) {
     of(node).said(ready);
+    of(node).symptoms = Symptoms.NONE;
     table.answered(node);
     table.pulsed(node); // Its first pulse is not overdue yet.
   }
@@ -258,9 +266,30 @@ final class NodeWatch implements Registration {
             ready.equipment());
   }
 
-  /// How far the clock of a node was ahead of this one at its last answer.
-  Duration clockAhead(NodeId node) {
-    return of(node).clockAhead;
+  /// How far the clocks of the open nodes were ahead of this one at their last answers.
+  Map<Member, Duration> clocksAhead() {
+    Map<Member, Duration> clocks = new LinkedHashMap<>();
+    open().forEach(member -> clocks.put(member, of(member.id()).clockAhead));
+    return clocks;
+  }
+
+  private List<Member> open() {
+    return map().members().stream().filter(member -> member.liveness() == Liveness.OPEN).toList();
+  }
+
+  Map<String, Duration> slowDisks(NodeId node) {
+    return of(node).symptoms.slowDisks();
+  }
+
+  Partitions partitions() {
+    List<NodeId> open = open().stream().map(Member::id).toList();
+    Map<NodeId, Set<NodeId>> cuts = new HashMap<>();
+    for (NodeId node : open) {
+      of(node).symptoms.unreachable().stream()
+          .filter(open::contains)
+          .forEach(other -> cuts.computeIfAbsent(node, _ -> new HashSet<>()).add(other));
+    }
+    return new Partitions(cuts);
   }
 
   synchronized boolean networkFault() {

@@ -5,6 +5,7 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.cluster.Role;
 import dev.millrace.wire.volume.Inventory;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Tells a person what the ledger's figures call for.
 final class Advice {
@@ -37,7 +39,11 @@ final class Advice {
               false));
     }
     long chunked = figures.belowTarget() - figures.inlineShort();
-    if (chunked > 0 && !repairing && !reading.counting()) {
+    // A node that is off or cut off is a problem already, and the missing copies follow from it.
+    boolean explained =
+        sites.partitions().any()
+            || !sites.where(site -> site.member().liveness() == Liveness.LOST).isEmpty();
+    if (chunked > 0 && !repairing && !reading.counting() && !explained) {
       problems.add(
           new Problem(
               "copies of " + versions(chunked) + " are missing, and no repair runs now",
@@ -46,7 +52,7 @@ final class Advice {
                   : "start the lost nodes; otherwise their copies are made again after cluster.repair-after, if other machines have the space",
               false));
     }
-    if (figures.inlineShort() > 0) {
+    if (figures.inlineShort() > 0 && !hasEnoughMasters(sites, masters)) {
       problems.add(
           new Problem(
               "the catalog has too few copies, and it holds the bytes of "
@@ -77,6 +83,14 @@ final class Advice {
             true));
   }
 
+  /// Whether enough nodes have the role. One that is off or has no vote yet is reported by itself.
+  private static boolean hasEnoughMasters(Sites sites, List<Member> masters) {
+    Stream<Member> appointed =
+        sites.where(site -> site.member().has(Role.MASTER)).stream().map(Site::member);
+    return Stream.concat(masters.stream(), appointed).map(Member::domain).distinct().count()
+        >= WANTED_MASTERS;
+  }
+
   private static String moreMasters(Sites sites, List<Member> masters) {
     Set<String> domains =
         masters.stream().map(Member::domain).collect(Collectors.toCollection(HashSet::new));
@@ -89,9 +103,7 @@ final class Advice {
     if (domains.size() < WANTED_MASTERS) {
       return "have nodes on three machines running, then make them masters with 'millrace masters add'";
     }
-    return added.isEmpty()
-        ? "start the lost masters, or replace them: see 'millrace masters'"
-        : "millrace masters add " + String.join(" ", added);
+    return "millrace masters add " + String.join(" ", added);
   }
 
   private static Optional<Problem> ofNode(Site site) {

@@ -65,7 +65,7 @@ final class Fleet {
             .filter(
                 member -> member.liveness() != Liveness.JOINING || !book.of(member.id()).isEmpty())
             .toList();
-    return table.step(clock.nanoTime(), members);
+    return table.step(clock.nanoTime(), members).with(roster.partitions());
   }
 
   VolumeService at(NodeId node) {

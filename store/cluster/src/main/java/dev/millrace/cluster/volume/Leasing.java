@@ -77,13 +77,22 @@ final class Leasing implements VolumeLeases {
 
   @Override
   public VolumeLease open(StoragePolicy policy, Set<NodeId> avoid) {
+    return open(() -> Need.of(policy, avoid, fleet.sites()));
+  }
+
+  @Override
+  public VolumeLease openFor(NodeId writer, StoragePolicy policy, Set<NodeId> avoid) {
+    return open(() -> Need.of(policy, avoid, fleet.sites().seenBy(writer)));
+  }
+
+  private VolumeLease open(Supplier<Need> needs) {
     book.load();
-    Need need = Need.of(policy, avoid, fleet.sites());
+    Need need = needs.get();
     List<Volume> offered = offered(need);
     if (offered.isEmpty()) {
       opening.lock();
       try {
-        need = Need.of(policy, avoid, fleet.sites());
+        need = needs.get();
         offered = offered(need);
         offered = offered.isEmpty() ? List.of(another(need, need.nodes())) : offered;
       } finally {
@@ -121,7 +130,8 @@ final class Leasing implements VolumeLeases {
   /// Opens a volume on at least one of the idle nodes: an old one if possible, or else a new one.
   @GuardedBy("opening")
   private Volume another(Need need, List<Site> idle) {
-    Sites sites = need.sites();
+    // Not as the writer sees them: an old volume keeps the members that only this writer misses.
+    Sites sites = need.sites().asLeaderSees();
     for (VolumeFacts facts : book.all()) {
       List<Site> members = VolumeLife.reopening(facts, sites);
       Volume next = facts.row().next(Volume.State.OPEN, Sites.ids(members));

@@ -117,6 +117,7 @@ final class RepairPlanner {
     List<Site> members = sites.members(facts.row());
     List<Site> sources = sources(facts);
     if (sources.isEmpty()
+        || servesPartition(facts, members)
         || !members.stream()
             .allMatch(site -> site.lost() || (site.ready() && facts.copy(site).isPresent()))) {
       return Optional.empty();
@@ -152,6 +153,15 @@ final class RepairPlanner {
     return changes && next.stream().anyMatch(Site::ready) ? Optional.of(move) : Optional.empty();
   }
 
+  /// Whether a volume lacks a member because its writers can't reach all nodes. With that member,
+  /// they would need another volume at once.
+  private boolean servesPartition(VolumeFacts facts, List<Site> members) {
+    return sites.partitions().any()
+        && facts.row().state() == Volume.State.OPEN
+        && members.size() < sites.target(facts.policy(sites))
+        && members.stream().allMatch(Site::takesWrites);
+  }
+
   private Move move(
       VolumeFacts facts, StoragePolicy policy, List<Site> members, List<Site> dropped) {
     List<Site> receivers =
@@ -169,6 +179,7 @@ final class RepairPlanner {
         .filter(site -> site.ready() && facts.copy(site).isPresent())
         .sorted(
             Comparator.comparingInt(facts::lacking)
+                .thenComparing(site -> sites.partitions().affects(site.id()))
                 .thenComparingInt(site -> sending.getOrDefault(site.id(), 0)))
         .toList();
   }

@@ -1,5 +1,6 @@
 package dev.millrace.cluster.volume;
 
+import dev.millrace.cluster.Partitions;
 import dev.millrace.cluster.VolumePlacement;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
@@ -17,16 +18,55 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// All storage nodes at one moment, and what the policies mean among them. Immutable.
 final class Sites {
   private final Map<NodeId, Site> sites = new LinkedHashMap<>();
   private final int domains;
+  private final Partitions partitions;
+  private final @Nullable Sites ofLeader;
 
   Sites(List<Site> all) {
+    this(all, Partitions.NONE, null);
+  }
+
+  private Sites(List<Site> all, Partitions partitions, @Nullable Sites ofLeader) {
+    this.partitions = partitions;
+    this.ofLeader = ofLeader;
     all.forEach(site -> sites.put(site.id(), site));
     this.domains =
         domains(all.stream().filter(site -> site.member().standing() != Standing.DRAINED).toList());
+  }
+
+  Sites with(Partitions cuts) {
+    return cuts.any() ? new Sites(where(_ -> true), cuts, null) : this;
+  }
+
+  Partitions partitions() {
+    return partitions;
+  }
+
+  /// The nodes for one writer: those that it can't reach are away.
+  Sites seenBy(NodeId writer) {
+    Set<NodeId> unreachable = partitions.of(writer);
+    if (unreachable.isEmpty()) {
+      return this;
+    }
+    return new Sites(
+        sites.values().stream()
+            .map(site ->
+                unreachable.contains(site.id()) && !site.lost()
+                    ? new Site(site.member(), Site.Presence.AWAY, site.inventory())
+                    : site)
+            .toList(),
+        partitions,
+        this);
+  }
+
+  /// Undoes [#seenBy].
+  Sites asLeaderSees() {
+    return ofLeader == null ? this : ofLeader;
   }
 
   /// The failure domains that are known. A lost one counts until it is removed or drained, so that

@@ -161,6 +161,11 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
   }
 
   @Override
+  public VolumeLease openFor(NodeId writer, StoragePolicy policy, Set<NodeId> avoid) {
+    return leasing.openFor(writer, policy, avoid);
+  }
+
+  @Override
   public void report(VolumeLease lease, NodeId member, ErrorCode reason) {
     leasing.report(lease, member, reason);
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
+import dev.millrace.cluster.Partitions;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.cluster.BalancerStatus;
@@ -25,7 +26,9 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -45,6 +48,7 @@ final class BalancerElectionTest {
   private final Bidder third = new Bidder(MemoryCluster.member(3, Role.BALANCER));
   private MemoryTerm term = new MemoryTerm(catalog);
   private int format = FeatureFormat.JOBS;
+  private Partitions partitions = Partitions.NONE;
   private BalancerDesk desk = open();
 
   private final class Bidder {
@@ -228,6 +232,18 @@ final class BalancerElectionTest {
   }
 
   @Test
+  void aBusyPrimaryGivesWayToANodeThatReachesAll() {
+    assertThat(second.bid()).isTrue();
+    third.bid();
+    leader.bid();
+    partitions = new Partitions(Map.of(third.member.id(), Set.of(second.member.id())));
+    assertThat(second.bid()).isFalse();
+    assertThat(second.bid()).isFalse();
+    assertThat(third.bid()).isFalse();
+    assertThat(leader.bid()).isTrue();
+  }
+
+  @Test
   void healthSaysWhyNoJobRuns() {
     assertThat(desk.problems())
         .map(Problem::what)
@@ -277,7 +293,8 @@ final class BalancerElectionTest {
   }
 
   private BalancerDesk open() {
-    return new BalancerDesk(term, () -> format, leader.node, leader.node.procedures(), clock);
+    return new BalancerDesk(
+        term, () -> format, leader.node, () -> partitions, leader.node.procedures(), clock);
   }
 
   private void elect() {

@@ -27,6 +27,7 @@ import dev.millrace.testkit.FreePorts;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.TestKeys;
 import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.member.Symptoms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -147,7 +148,9 @@ final class Lab implements AutoCloseable {
       membership = Membership.open(settings(), TestKeys::ring, this);
       procedures = new Procedures(membership);
       membership.start(
-          procedures, new NodeFacts(() -> USAGE, () -> EQUIPMENT, () -> 3), refusals::add);
+          procedures,
+          new NodeFacts(() -> USAGE, () -> EQUIPMENT, () -> 3, () -> Symptoms.NONE),
+          refusals::add);
       return this;
     }
 

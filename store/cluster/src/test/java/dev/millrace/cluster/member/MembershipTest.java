@@ -40,6 +40,7 @@ import dev.millrace.wire.member.NodeStart;
 import dev.millrace.wire.member.Probe;
 import dev.millrace.wire.member.Ready;
 import dev.millrace.wire.member.SignedMap;
+import dev.millrace.wire.member.Symptoms;
 import dev.millrace.wire.message.Call;
 import dev.millrace.wire.message.Message;
 import dev.millrace.wire.message.MessageType;
@@ -85,11 +86,18 @@ final class MembershipTest {
     lab.close();
   }
 
+  /// By the certificate alone, so its dates count.
   private static boolean trusts(Node judge, X509Certificate authority, Node other) {
+    return accepts(trustOf(judge, authority), other);
+  }
+
+  private static PeerTrust trustOf(Node judge, X509Certificate authority) {
+    return new PeerTrust(authority, judge, identity -> identity.isIn(judge.membership().map()));
+  }
+
+  private static boolean accepts(PeerTrust trust, Node other) {
     try {
-      new PeerTrust(authority, judge, identity -> identity.isIn(judge.membership().map()))
-          .pinnedBy(judge.membership()::map)
-          .checkClientTrusted(other.membership().ownKey().getCertificateChain("own"), "EC");
+      trust.checkClientTrusted(other.membership().ownKey().getCertificateChain("own"), "EC");
       return true;
     } catch (CertificateException _) {
       return false;
@@ -326,6 +334,9 @@ final class MembershipTest {
     X509Certificate root = first.stop().membership().root();
     lab.shiftMillis.set(Duration.ofDays(30).toMillis());
     assertThat(trusts(first, root, node)).isFalse();
+    assertThat(accepts(trustOf(first, root).pinnedBy(first.membership()::map), node))
+        .as("with the key of the map")
+        .isTrue();
 
     node.start();
     assertThat(trusts(node, root, first.start())).as("without a leader").isTrue();
@@ -431,7 +442,7 @@ final class MembershipTest {
     @Override
     public Message answer(Identity from, Message request, Duration within) {
       return Probe.DIALOG.answer(
-          request, probe -> new Probe.Report(1, probe.clockMillis(), 0, Lab.USAGE));
+          request, probe -> new Probe.Report(1, probe.clockMillis(), 0, Lab.USAGE, Symptoms.NONE));
     }
 
     @Override

@@ -57,6 +57,16 @@ final class NodeTableTest {
   }
 
   @Test
+  void aNodeThatWasSlowGetsMoreTimeForAWhile() {
+    table.add(NODE, OPEN);
+    run(2, () -> {});
+    run(1, () -> table.answered(NODE));
+    assertThat(run(5, () -> {})).isEqualTo(Map.of(3900, SUSPECT));
+    run(61, () -> table.answered(NODE));
+    assertThat(run(2, () -> {})).isEqualTo(Map.of(900, SUSPECT));
+  }
+
+  @Test
   void answersAloneKeepANodeOpen() {
     table.add(NODE, OPEN);
     assertThat(run(60, () -> table.answered(NODE))).isEmpty();

@@ -4,6 +4,7 @@ import static dev.millrace.cluster.volume.Refusals.assertRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.cluster.Partitions;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Volume;
@@ -12,6 +13,7 @@ import dev.millrace.model.cluster.Redundancy;
 import dev.millrace.net.VolumeLease;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -58,6 +60,28 @@ final class LeasingTest {
     VolumeLease lease = world.keeper.open(StoragePolicy.AUTO, Set.of(World.id(2)));
     assertThat(world.holders(world.write(lease))).containsExactly(3, 4, 5);
     assertThat(lease.shortfall()).isEmpty();
+  }
+
+  @Test
+  void aWriterThatCannotReachANodeDoesWithoutItUntilTheNetworkHeals() {
+    World world = new World("abc", 1);
+    ChunkId before = world.put();
+    world.partitions = new Partitions(Map.of(World.id(2), Set.of(World.id(3))));
+    VolumeLease lease = world.keeper.openFor(World.id(2), StoragePolicy.AUTO, Set.of());
+    ChunkId chunk = world.write(lease);
+    world.commit(chunk);
+    assertThat(lease.shortfall().orElseThrow().reason()).contains(World.id(3).brief());
+    world.run(10);
+    assertThat(world.holders(chunk)).containsExactly(1, 2);
+    assertThat(world.row(before).members()).hasSize(3);
+    assertThat(world.keeper.openFor(World.id(2), StoragePolicy.AUTO, Set.of()).volume())
+        .isEqualTo(lease.volume());
+    assertThat(world.keeper.openFor(World.id(1), StoragePolicy.AUTO, Set.of()).shortfall())
+        .isEmpty();
+
+    world.partitions = Partitions.NONE;
+    world.run(10);
+    assertThat(world.holders(chunk)).containsExactly(1, 2, 3);
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
+import dev.millrace.cluster.Partitions;
 import dev.millrace.cluster.Roster;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
@@ -76,6 +77,7 @@ final class World implements Roster {
   final Set<Integer> masters = new HashSet<>(Set.of(1));
   final SplittableRandom random;
   boolean networkFault;
+  Partitions partitions = Partitions.NONE;
 
   /// Of the next leader.
   long lineage = 1;
@@ -275,6 +277,11 @@ final class World implements Roster {
   @Override
   public boolean networkFault() {
     return networkFault;
+  }
+
+  @Override
+  public Partitions partitions() {
+    return partitions;
   }
 
   @Override

@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +30,9 @@ public final class Scrubber {
   /// @param bytesPerSecond of a scheduled scrub; one that was asked for goes as fast as it can
   public record Schedule(Duration every, long bytesPerSecond) {}
 
+  private static final Duration CHECK_PAUSE = Duration.ofMinutes(10);
+
+  private final Map<VolumeId, Long> checkedNanos = new ConcurrentHashMap<>();
   private final ChunkStore store;
   private final ChunkRepair repair;
   private final Schedule schedule;
@@ -65,6 +70,18 @@ public final class Scrubber {
     }
     saveTimes();
     return scrubbed;
+  }
+
+  /// Scrubs volumes in which reads have met damage, because there is often more of it. Members that
+  /// repair from each other meet each other's damage, so a volume then rests for a while.
+  public void check(List<VolumeId> suspect) {
+    long now = clock.nanoTime();
+    checkedNanos.values().removeIf(checked -> now - checked > CHECK_PAUSE.toNanos());
+    for (VolumeId volume : suspect) {
+      if (checkedNanos.putIfAbsent(volume, now) == null) {
+        scrub(volume, ScrubPace.bytesPerSecond(schedule.bytesPerSecond(), Clock.system()));
+      }
+    }
   }
 
   private void saveTimes() {

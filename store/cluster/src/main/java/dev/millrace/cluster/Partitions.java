@@ -1,0 +1,31 @@
+package dev.millrace.cluster;
+
+import dev.millrace.model.NodeId;
+import java.util.Map;
+import java.util.Set;
+
+/// The open members that can't reach each other, although the leader hears both.
+///
+/// @param unreachable for a node, those to which it gets no connection; never an empty set
+public record Partitions(Map<NodeId, Set<NodeId>> unreachable) {
+  public static final Partitions NONE = new Partitions(Map.of());
+
+  public Partitions {
+    unreachable = Map.copyOf(unreachable);
+  }
+
+  public boolean any() {
+    return !unreachable.isEmpty();
+  }
+
+  /// The nodes that this one can't reach.
+  public Set<NodeId> of(NodeId node) {
+    return unreachable.getOrDefault(node, Set.of());
+  }
+
+  /// Whether a node is at either end of a cut.
+  public boolean affects(NodeId node) {
+    return unreachable.containsKey(node)
+        || unreachable.values().stream().anyMatch(others -> others.contains(node));
+  }
+}

@@ -1,0 +1,63 @@
+package dev.millrace.volumes;
+
+import dev.millrace.base.Clock;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/// How long the calls of one kind to a disk take. Thread-safe; never waits for the disk.
+final class CallTimes {
+  /// A finished call says nothing about the disk after this time.
+  private static final Duration RECENT = Duration.ofMinutes(1);
+
+  private static final class Running {
+    final long startNanos;
+
+    Running(long startNanos) {
+      this.startNanos = startNanos;
+    }
+  }
+
+  private record Finished(long endNanos, long durationNanos) {}
+
+  private final Clock clock;
+  private final Set<Running> running = ConcurrentHashMap.newKeySet();
+  private volatile Finished last = new Finished(0, 0);
+
+  CallTimes(Clock clock) {
+    this.clock = clock;
+  }
+
+  <T> T measure(Supplier<T> call) {
+    Running one = new Running(clock.nanoTime());
+    running.add(one);
+    try {
+      return call.get();
+    } finally {
+      long now = clock.nanoTime();
+      last = new Finished(now, now - one.startNanos);
+      running.remove(one);
+    }
+  }
+
+  void run(Runnable call) {
+    measure(() -> {
+      call.run();
+      return true;
+    });
+  }
+
+  /// For how long the oldest unfinished call has run.
+  Duration oldest() {
+    return Duration.ofNanos(
+        running.stream().mapToLong(one -> clock.nanoTime() - one.startNanos).max().orElse(0));
+  }
+
+  /// The longer of [#oldest] and the duration of the last call.
+  Duration delay() {
+    Finished known = last;
+    boolean recent = clock.nanoTime() - known.endNanos() < RECENT.toNanos();
+    return Duration.ofNanos(Math.max(oldest().toNanos(), recent ? known.durationNanos() : 0));
+  }
+}
