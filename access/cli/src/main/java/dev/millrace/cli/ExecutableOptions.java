@@ -9,6 +9,7 @@ import dev.millrace.model.Priority;
 import dev.millrace.model.Program.Cut;
 import dev.millrace.model.Program.Executable;
 import dev.millrace.model.Program.Shipped;
+import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskLimits;
 import java.util.List;
 import java.util.Locale;
@@ -129,7 +130,8 @@ final class ExecutableOptions {
   Executable program(List<Shipped> shipped) {
     String command = arguments.value(EXEC).orElseThrow();
     Cut cut = cut();
-    return typed(() -> new Executable(command, cut, arguments.value("--reduce"), files(), shipped));
+    return typed(() ->
+        new Executable(command, cut, arguments.value("--reduce"), files(), shipped, settings()));
   }
 
   /// Calls `noun`, and reports a value that it refuses as wrong usage.
@@ -145,7 +147,23 @@ final class ExecutableOptions {
     return arguments.values("--ship");
   }
 
+  private ProgramSettings settings() {
+    return ProgramSettings.NONE.withEach(arguments.flag(RunWords.EACH));
+  }
+
+  private static Cut whole(Arguments arguments) {
+    for (String option : List.of("--split", "--record-end", "--header")) {
+      if (arguments.value(option).filter(value -> !value.equals("whole")).isPresent()) {
+        throw new UsageException(option + ": with --each an input is not cut: leave one out");
+      }
+    }
+    return new Cut(Cut.Unit.WHOLE, 0, "");
+  }
+
   private Cut cut() {
+    if (arguments.flag(RunWords.EACH)) {
+      return whole(arguments);
+    }
     Optional<String> end = arguments.value("--record-end");
     String how = arguments.value("--split").orElse(end.isPresent() ? "records" : "lines");
     Cut.Unit unit;

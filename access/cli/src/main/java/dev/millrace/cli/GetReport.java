@@ -46,10 +46,19 @@ final class GetReport implements AutoCloseable {
 
   /// @param dryRun whether the command only shows what it would do
   GetReport(Session session, String command, boolean dryRun) {
+    this(session, command, dryRun, session.json());
+  }
+
+  /// For a command whose standard output has another use.
+  static GetReport ofFailures(Session session) {
+    return new GetReport(session, "get", false, false);
+  }
+
+  private GetReport(Session session, String command, boolean dryRun, boolean asJson) {
     this.session = session;
     this.dryRun = dryRun;
     this.progress = session.progress(command, false);
-    this.json = session.json() ? JsonOut.array(session.out()) : null;
+    this.json = asJson ? JsonOut.array(session.out()) : null;
   }
 
   synchronized void read(ObjectInfo version, long bytes, Path target) {

@@ -21,6 +21,7 @@ import dev.millrace.model.KeySelection;
 import dev.millrace.model.KeySelection.Reach;
 import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
+import dev.millrace.model.ProgramSettings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -39,11 +40,15 @@ final class RunCommand implements Command {
     syntax.value(
         "OUT",
         "Where to write the answer: a local file or mr://BUCKET/KEY (default: standard"
-            + " output). An answer that consists of files needs mr://BUCKET/PREFIX/",
+            + " output). An answer that consists of files needs mr://BUCKET/PREFIX/, or with --each a local folder",
         "-o",
         "--output");
     ExecutableOptions.define(syntax);
     SelectionOptions.defineFilter(syntax)
+        .flag(
+            "Give each input an output of its own, with its relative path, in the folder OUT."
+                + " Outputs that are up to date are not computed again",
+            RunWords.EACH)
         .flag("Compute the answer again, even if a result is recorded", "--fresh")
         .flag("Print the id of the job and leave it running; needs a running node", RunWords.DETACH)
         .value("low|normal|high", "How urgent the job is (default: normal)", "--priority")
@@ -51,12 +56,13 @@ final class RunCommand implements Command {
             "[PROGRAM [ARGS]] INPUT…",
             0,
             Syntax.ANY,
-            "The program, its own arguments, and inputs: local files, - for standard input,"
+            "The program, its own arguments, and inputs: local files and folders, - for standard input,"
                 + " mr://BUCKET/KEY, mr://BUCKET/PREFIX/ for everything under it, or"
                 + " 'mr://BUCKET/*.log' with wildcards. Without arguments, run lists the programs;"
                 + " 'millrace run PROGRAM --help' explains one")
         .example("millrace run compress big.log -o big.log.zst")
         .example("millrace run count mr://lab/logs/")
+        .example("millrace run --each compress mr://lab/raw/ -o mr://lab/packed/")
         .example("millrace run --exec 'sed -n /error/p' mr://lab/logs/ -o errors.txt")
         .verbatimAfterFirstWordUnless(ExecutableOptions.EXEC);
   }
@@ -78,7 +84,8 @@ final class RunCommand implements Command {
               List.of(),
               fresh(arguments, words),
               filter(arguments, words),
-              arguments.flag(RunWords.DETACH));
+              arguments.flag(RunWords.DETACH),
+              arguments.flag(RunWords.EACH));
       JobOptions options = executable.options().with(priority(arguments, words.priority()));
       executable.program(List.of()); // refuses a wrong program before anything is sent
       run(running, () -> program(executable, session), options, session);
@@ -105,9 +112,12 @@ final class RunCommand implements Command {
             ProgramWords.optionalChoices(instruction),
             fresh(arguments, sorted),
             filter(arguments, sorted),
-            arguments.flag(RunWords.DETACH) || sorted.flags().contains(RunWords.DETACH));
+            arguments.flag(RunWords.DETACH) || sorted.flags().contains(RunWords.DETACH),
+            arguments.flag(RunWords.EACH) || sorted.flags().contains(RunWords.EACH));
     sorted.arguments().forEach(argument -> Syntax.requireText("argument", argument));
-    Program program = new Program.Instruction(instruction.name(), sorted.arguments());
+    Program program =
+        new Program.Instruction(
+            instruction.name(), sorted.arguments(), ProgramSettings.NONE.withEach(running.each()));
     JobOptions options =
         executable.ofInstruction(sorted.mostOutput()).with(priority(arguments, sorted.priority()));
     run(running, () -> program, options, session);
@@ -157,7 +167,7 @@ final class RunCommand implements Command {
 
   /// The arguments other than the program.
   ///
-  /// @param files whether the answer consists of files
+  /// @param files whether the program's own answer consists of files
   /// @param choices arguments of the program that the first input could be a mistyped form of
   private record Running(
       RunWords words,
@@ -167,7 +177,8 @@ final class RunCommand implements Command {
       List<String> choices,
       JobRequest.Reuse reuse,
       KeyFilter filter,
-      boolean detach) {}
+      boolean detach,
+      boolean each) {}
 
   private static KeyFilter filter(Arguments arguments, RunWords words) {
     return KeyFilter.of(
@@ -191,15 +202,22 @@ final class RunCommand implements Command {
   private static void run(
       Running running, Supplier<Program> program, JobOptions options, Session session) {
     RunWords words = running.words();
-    if (running.files()) {
+    Optional<Path> localFolder =
+        running.each() ? EachOutputs.localFolder(running.output(), session) : Optional.empty();
+    if (localFolder.isEmpty() && (running.files() || running.each())) {
       RunOutput.folder(running.output());
     }
     check(running, session);
     Jobs jobs = session.millrace().jobs();
-    RunInputs inputs = new RunInputs(session, Clock.system(), running.filter());
+    RunInputs inputs = new RunInputs(session, Clock.system(), running.filter(), running.each());
     inputs.check(words.inputs(), running.choices());
-    try (RunOutput sink = RunOutput.open(running.output(), running.files(), session)) {
-      Program ready = program.get();
+    Optional<Program> early = localFolder.map(_ -> program.get()); // its outputs are found by it
+    try (RunOutput sink =
+        early.isPresent()
+            ? EachOutputs.open(
+                localFolder.orElseThrow(), early.get(), running.files(), inputs, session)
+            : open(running, inputs, session)) {
+      Program ready = early.orElseGet(program);
       words.inputs().forEach(inputs::add);
       JobRequest request =
           new JobRequest(
@@ -221,6 +239,14 @@ final class RunCommand implements Command {
         session.out().line(begun.job().id().toString());
       }
     }
+  }
+
+  private static RunOutput open(Running running, RunInputs inputs, Session session) {
+    running
+        .output()
+        .filter(word -> !word.equals("-") && !word.startsWith(ObjectName.SCHEME))
+        .ifPresent(word -> inputs.refuseAsOutput(session.path(word)));
+    return RunOutput.open(running.output(), running.files() || running.each(), session);
   }
 
   private static Priority priority(Arguments arguments, Optional<String> after) {
@@ -259,7 +285,10 @@ final class RunCommand implements Command {
     if (words.inputs().stream().filter("-"::equals).count() > 1) {
       throw new UsageException("standard input is given twice: leave one '-' out");
     }
-    if (!toStandardOutput) {
+    if (running.each() && words.inputs().contains("-")) {
+      throw new UsageException("--each: standard input has no name for its output: name a file");
+    }
+    if (!toStandardOutput && !running.each()) { // there the name of each output is checked
       for (String input : words.inputs()) {
         if (same(input, output.get(), running.filter(), session)) {
           throw new UsageException(

@@ -11,10 +11,12 @@ import dev.millrace.base.Text;
 import dev.millrace.cli.local.FileDigest;
 import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.cli.local.LocalFile;
+import dev.millrace.cli.local.LocalTree;
 import dev.millrace.cli.show.Progress;
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs.PrefixInput;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.EachNames;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.KeySelection;
 import dev.millrace.model.KeySelection.Reach;
@@ -28,7 +30,11 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the inputs of a job from the arguments. It looks up objects, passes prefixes on, and
@@ -45,6 +51,9 @@ final class RunInputs {
   private final Files files;
   private final Clock clock;
   private final SelectionOptions options;
+  private final boolean each;
+  private final LocalInputs local;
+  private final List<String> checked = new ArrayList<>();
   private final List<ObjectRef> refs = new ArrayList<>();
   private final List<String> labels = new ArrayList<>();
   private final List<PrefixInput> prefixes = new ArrayList<>();
@@ -55,6 +64,13 @@ final class RunInputs {
 
   /// @param filter selects among the objects under prefixes, and those that match wildcards
   RunInputs(Session session, Clock clock, KeyFilter filter) {
+    this(session, clock, filter, false);
+  }
+
+  /// @param each whether labels are the relative paths that outputs get
+  RunInputs(Session session, Clock clock, KeyFilter filter, boolean each) {
+    this.each = each;
+    this.local = new LocalInputs(session, filter);
     this.session = session;
     this.files = session.millrace().files();
     this.clock = clock;
@@ -77,14 +93,20 @@ final class RunInputs {
   ///
   /// @param choices arguments of the program that the first word could be a mistyped form of
   void check(List<String> words, List<String> choices) {
+    checked.addAll(words);
     for (int i = 0; i < words.size(); i++) {
       String word = words.get(i);
       sends |= !word.startsWith(ObjectName.SCHEME);
       if (!local(word)) {
         continue;
       }
+      if (java.nio.file.Files.isDirectory(session.path(word))) {
+        Syntax.requireText("folder", word);
+        local.addFolder(word);
+        continue;
+      }
       try {
-        look(word);
+        local.addFile(look(word).path());
       } catch (MillraceException e) {
         if (i == 0 && e.code() == ErrorCode.NO_SUCH_FILE && !choices.isEmpty()) {
           throw neither(word, choices, e);
@@ -92,6 +114,40 @@ final class RunInputs {
         throw e;
       }
     }
+  }
+
+  /// As [LocalInputs#refuseAsOutput], for the inputs that were checked.
+  void refuseAsOutput(Path output) {
+    local.refuseAsOutput(output);
+  }
+
+  /// The relative paths of all inputs that were checked. This lists the prefixes.
+  List<String> allLabels() {
+    List<String> all = new ArrayList<>();
+    for (String word : checked) {
+      Optional<Selected> many =
+          Optional.of(word)
+              .filter(_ -> word.startsWith(ObjectName.SCHEME))
+              .map(_ -> Selected.of(files, ObjectName.parse(word), options, false))
+              .filter(selected -> !selected.selection().single());
+      if (many.isPresent()) {
+        KeySelection selection = many.get().selection();
+        StoredListing.all(files, many.get().bucket(), selection.prefix())
+            .forEachRemaining(item -> {
+              if (selection.selects(item.name()) && !item.name().endsWith("/")) {
+                all.add(EachNames.label(selection.prefix(), item.name()));
+              }
+            });
+      } else if (local.under(word).isEmpty()) {
+        all.add(label(word));
+      }
+      local.under(word).forEach(file -> all.add(file.key()));
+    }
+    return all;
+  }
+
+  private String label(String word) {
+    return each ? word.substring(word.lastIndexOf('/') + 1) : word;
   }
 
   private static MillraceException neither(
@@ -146,16 +202,38 @@ final class RunInputs {
       Selected selected = Selected.of(files, name, options, false);
       if (selected.selection().single()) {
         ObjectRef current = name.ref(Optional.empty());
-        take(sends ? files.stat(current).ref() : current, word);
+        take(sends ? files.stat(current).ref() : current, label(word));
       } else {
         prefixes.add(prefix(selected));
       }
       return;
     }
     try (Progress progress = session.progress("store", false)) {
-      ObjectInfo stored = word.equals("-") ? storeInput(progress) : storeFile(word, progress);
-      take(stored.ref(), word);
+      if (local.under(word).isEmpty()) {
+        ObjectInfo stored = word.equals("-") ? storeInput(progress) : storeFile(word, progress);
+        take(stored.ref(), label(word));
+      } else {
+        addFolder(word, progress);
+      }
     }
+  }
+
+  private void addFolder(String word, Progress progress) {
+    List<LocalTree.Found.File> found = local.under(word);
+    Map<String, ObjectRef> stored = new ConcurrentHashMap<>();
+    long total = found.stream().mapToLong(one -> one.file().sizeBytes()).sum();
+    long started = 0;
+    try (Parallel parallel = new Parallel(session.stop())) {
+      for (LocalTree.Found.File one : found) {
+        parallel.start(
+            one.file().sizeBytes(), () -> stored.put(one.key(), store(one.file(), _ -> {}).ref()));
+        progress.at(started, total, "");
+        started += one.file().sizeBytes();
+      }
+      parallel.finish();
+    }
+    String head = each ? "" : word.endsWith("/") ? word : word + "/";
+    found.forEach(one -> take(Objects.requireNonNull(stored.get(one.key())), head + one.key()));
   }
 
   /// Stores a local file, unless it is stored already.
@@ -192,15 +270,18 @@ final class RunInputs {
 
   private ObjectInfo storeFile(String word, Progress progress) {
     LocalFile file = look(word);
+    long total = file.expectedBytes().orElse(-1L);
+    return store(file, bytes -> progress.at(bytes, total, ""));
+  }
+
+  private ObjectInfo store(LocalFile file, LongConsumer sent) {
     ObjectKey key = key(file);
     ObjectInfo known = file.regular() ? known(key) : null;
     if (known != null && known.sizeBytes() == file.sizeBytes()) {
       return known;
     }
-    long total = file.expectedBytes().orElse(-1L);
     Uploads uploads = new Uploads(files, session.stop());
-    return switch (uploads.file(
-        file, BucketName.INPUTS, key, bytes -> progress.at(bytes, total, ""))) {
+    return switch (uploads.file(file, BucketName.INPUTS, key, sent)) {
       case Uploads.Sent.Stored stored -> stored.version();
       case Uploads.Sent.Refused refused -> throw refused.why();
     };

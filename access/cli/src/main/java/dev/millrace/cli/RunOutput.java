@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /// The target of a job's answer.
-sealed interface RunOutput extends AutoCloseable {
+interface RunOutput extends AutoCloseable {
   /// Waits for the job, and writes its answer while it arrives.
   void receive(Jobs jobs, JobId id, Session session);
 

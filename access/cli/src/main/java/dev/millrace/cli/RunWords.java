@@ -18,12 +18,13 @@ record RunWords(
     Map<String, List<String>> values) {
   static final String OUTPUT = "--output";
   static final String DETACH = "--detach";
+  static final String EACH = "--each";
   private static final String PRIORITY = "--priority";
   static final Set<String> ONCE = Set.of(OUTPUT, PRIORITY, ExecutableOptions.MOST_OUTPUT);
   private static final Set<String> OFTEN =
       Set.of(SelectionOptions.INCLUDE, SelectionOptions.EXCLUDE);
   static final Set<String> FLAGS =
-      Set.of("--json", "--progress", "--no-progress", "--fresh", DETACH);
+      Set.of("--json", "--progress", "--no-progress", "--fresh", DETACH, EACH);
 
   RunWords {
     arguments = List.copyOf(arguments);

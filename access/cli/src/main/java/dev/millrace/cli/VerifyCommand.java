@@ -78,7 +78,7 @@ final class VerifyCommand implements Command {
 
   /// The name of the file in its job's answer. Absent when the answer is one object.
   private static Optional<String> file(Answer answer, JobInfo job) {
-    if (job.files().isEmpty()) {
+    if (job.files().isEmpty() && !job.spec().program().settings().each()) {
       return Optional.empty();
     }
     String folder = job.spec().outputKey() + "/";

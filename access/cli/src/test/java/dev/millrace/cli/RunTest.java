@@ -328,7 +328,7 @@ final class RunTest {
             "millrace: box/x: no such file: check the name, or write mr://box/x for a stored"
                 + " object\n");
     assertThat(shell.run("run", "count", "f", "dir").err())
-        .contains("it is a folder, and a file is needed: name the files in it");
+        .contains("dir: no file in this folder is selected");
     assertThat(shell.run("run", "count", "f", "-o", "dir").err())
         .contains("it is a folder, and a file is needed");
     assertThat(shell.run("run", "count", "f", "-o", "none/x").err())

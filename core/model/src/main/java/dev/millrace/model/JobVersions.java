@@ -64,6 +64,11 @@ public final class JobVersions {
         && (answer.value().low() ^ version.value().low()) >>> NUMBER_BITS == 0;
   }
 
+  /// A value that all ids of one job have in common.
+  public static Id128 family(VersionId version) {
+    return new Id128(version.value().high(), version.value().low() >>> NUMBER_BITS);
+  }
+
   /// Whether a task may have written this piece of a version.
   public static boolean mayWrite(JobId job, TaskId task, VersionId version, int piece) {
     if (version.equals(answer(job)) || version.equals(ofStage(job, task.stage()))) {

@@ -58,6 +58,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   private final OfferedPrograms programs;
   private final IdSource ids;
   private final JobAdmission admission;
+  private final EachInputs each;
   private final Reuse reuse;
   private final PartialReuse partial;
   private final Origins origins;
@@ -91,6 +92,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     this.programs = new OfferedPrograms(programs, workers, inCluster);
     this.ids = ids;
     this.admission = new JobAdmission(catalog, this.programs, inCluster);
+    this.each = new EachInputs(catalog, this.programs);
     this.reuse = new Reuse(catalog, content);
     this.partial = new PartialReuse(catalog, content);
     this.origins = new Origins(catalog);
@@ -273,6 +275,14 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     wake();
     live.checkRoom();
     Asked asked = admission.ask(id, request);
+    if (!request.program().settings().each()) {
+      return accept(id, request, asked);
+    }
+    EachInputs.Remaining rest = each.remaining(asked, request.reuse() == JobRequest.Reuse.ALLOWED);
+    return accept(id, request, rest.asked());
+  }
+
+  private JobProgress accept(JobId id, JobRequest request, Asked asked) {
     if (request.reuse() == JobRequest.Reuse.ALLOWED) {
       Optional<JobProgress> reused = reuse.answer(id, asked);
       if (reused.isPresent()) {

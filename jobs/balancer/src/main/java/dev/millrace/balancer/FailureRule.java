@@ -42,6 +42,10 @@ record FailureRule(boolean clustered, int deaths) {
   /// When so many tasks were set aside and none is finished, the program is at fault.
   static final int HOPELESS_TASKS = 3;
 
+  /// The same where each input has an output of its own. A repeated job begins with the inputs that
+  /// failed before, and must get past them.
+  static final int HOPELESS_INPUTS = 100;
+
   /// Tasks that may be set aside before the job ends; beyond them a tenth of all.
   private static final int SET_ASIDE_TASKS = 16;
 
@@ -91,13 +95,16 @@ record FailureRule(boolean clustered, int deaths) {
   /// Whether a job ends when a task has failed for good.
   ///
   /// @param stage with that task among those set aside
-  static boolean endsJob(FailureKind kind, StageRun stage) {
+  /// @param each whether each input has an output of its own
+  static boolean endsJob(FailureKind kind, StageRun stage, boolean each) {
     int aside = stage.setAsideTasks();
     return switch (kind) {
       case LOST, FINAL -> true;
       case PROGRAM, LIMIT ->
-          (stage.finishedTasks() == 0 && aside >= HOPELESS_TASKS)
-              || aside > Math.max(SET_ASIDE_TASKS, stage.tasks() / 10);
+          each
+              ? stage.finishedTasks() == 0 && aside >= HOPELESS_INPUTS
+              : (stage.finishedTasks() == 0 && aside >= HOPELESS_TASKS)
+                  || aside > Math.max(SET_ASIDE_TASKS, stage.tasks() / 10);
     };
   }
 }

@@ -98,6 +98,11 @@ final class JobAdmission {
       ObjectKey key,
       JobOptions options,
       Optional<JobOwner> owner) {
+    Asked with(InputParts others) {
+      return new Asked(
+          program, call, digest, notLimited, others, found, bucket, key, options, owner);
+    }
+
     /// The key of the answer.
     Sha256 result() {
       return ResultKey.owned(ResultKey.result(program, digest, inputs.digest()), owner);
@@ -117,7 +122,9 @@ final class JobAdmission {
     InputParts inputs = parts(request, found);
     BucketName bucket = request.outputBucket().orElse(BucketName.RESULTS);
     if (request.outputBucket().isPresent()) {
-      if (bucket.system()) {
+      // The outputs for a local folder wait among the copies of local files.
+      boolean copies = bucket.equals(BucketName.INPUTS) && request.program().settings().each();
+      if (bucket.system() && !copies) {
         throw new MillraceException(
             ErrorCode.INVALID_BUCKET_NAME,
             "output '" + bucket + "': the bucket belongs to Millrace itself: name one of yours");
@@ -266,7 +273,9 @@ final class JobAdmission {
           request.prefixes().size() + " are more than the " + PREFIXES + " a job may have",
           "split the inputs among several jobs");
     }
-    checkMost(request.inputs().size(), request.program(), call);
+    if (!request.program().settings().each()) { // there only the new ones count
+      checkMost(request.inputs().size(), request.program(), call);
+    }
     if (request.labels().size() != request.inputs().size()) {
       throw invalid(
           "labels",

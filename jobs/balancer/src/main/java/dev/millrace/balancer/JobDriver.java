@@ -15,12 +15,15 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.Pages;
 import dev.millrace.program.Combine;
 import dev.millrace.program.Stage;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +38,9 @@ final class JobDriver implements Runnable {
   /// What a first stage wrote is kept for later jobs when it has at most a quarter of the input's
   /// bytes. More is not worth its space, since it can be computed again.
   private static final int KEPT_SHARE = 4;
+
+  /// Commands that are on their way at the same time, so that they share entries of the log.
+  private static final int COMMITS = 32;
 
   private final LiveJobs jobs;
   private final LiveJob live;
@@ -285,8 +291,40 @@ final class JobDriver implements Runnable {
     }
   }
 
+  /// Stores the outputs of the inputs that succeeded, although their job fails. A file that is
+  /// stored twice, also by a retry of the job, is one version.
+  private void storeFinishedOutputs() {
+    List<TaskResult> finished =
+        Pages.all(catalog, after -> new CatalogQuery.GetTasks(id, after), TaskResult::id);
+    FilesAnswer.of(live.job, finished).stream()
+        .gather(Gatherers.mapConcurrent(COMMITS, this::store))
+        .forEach(_ -> {});
+  }
+
+  private boolean store(CatalogCommand.PublishedFile file) {
+    try {
+      catalog.execute(
+          new CatalogCommand.CommitVersion(
+              live.job.spec().outputBucket(),
+              file.key(),
+              file.versionId(),
+              file.stored(),
+              new Precondition.None()));
+      return true;
+    } catch (MillraceException e) {
+      if (e.code().kind() == ErrorCode.Kind.RETRYABLE) {
+        throw e;
+      }
+      LOG.warn("event=output-not-stored job={} reason=\"{}\"", id, e.getMessage());
+      return false; // the next job computes it again
+    }
+  }
+
   private void end(Duty.End duty) {
     try {
+      if (duty.keepTasks() && live.job.spec().program().settings().each()) {
+        storeFinishedOutputs();
+      }
       Job ended =
           catalog.execute(
               new CatalogCommand.EndJob(

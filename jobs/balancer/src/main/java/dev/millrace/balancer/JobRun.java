@@ -243,7 +243,7 @@ final class JobRun {
       job = job.withFailures(failures);
     }
     stage.setAside();
-    if (FailureRule.endsJob(how.kind(), stage)) {
+    if (FailureRule.endsJob(how.kind(), stage, job.spec().program().settings().each())) {
       stop(Optional.of(how.message()), now);
     } else {
       Phase.Running after =
@@ -391,6 +391,11 @@ final class JobRun {
     String why = failure.get();
     if (!tasksCanRunAgain()) {
       return new Duty.End(JobState.FAILED, why, List.copyOf(failures), false);
+    }
+    if (job.spec().program().settings().each()) {
+      String message = JobViews.inputsFailed(job.id(), stage, why);
+      return new Duty.End(
+          JobState.FAILED, message, List.copyOf(failures), stage.finishedTasks() > 0);
     }
     boolean keep = stage.stage() + stage.finishedTasks() > 0;
     String message =

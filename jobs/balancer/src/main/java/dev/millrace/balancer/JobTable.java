@@ -352,7 +352,7 @@ final class JobTable {
     PieceCutter cutter =
         cutter(
             live.layout,
-            live.call,
+            live.admitted,
             live.cutForSlots,
             live.sizes.probe() ? live.sizes : live.sizes.afterFirst());
     live.run.recut(from -> cutter.tail(from.offset(), from.task()));
@@ -364,17 +364,19 @@ final class JobTable {
   PieceCutter cutter(JobId job, Admitted admitted, InputLayout layout) {
     return cutter(
         layout,
-        admitted.call(),
+        admitted,
         pool.slots(admitted.program(job)),
         sizes(OwnedProgram.of(admitted.spec())));
   }
 
-  private PieceCutter cutter(InputLayout layout, Call call, int slots, PieceSizes sizes) {
+  private PieceCutter cutter(InputLayout layout, Admitted job, int slots, PieceSizes sizes) {
+    Call call = job.call();
     InputLayout cut =
         call.readsInputsTogether()
             ? new InputLayout(List.of(layout.totalBytes()), List.of(""))
             : layout;
-    return new PieceCutter(cut, call.split(), Math.max(1, slots), sizes, pool.size() > 1);
+    return new PieceCutter(
+        cut, call.split(), Math.max(1, slots), sizes, pool.size() > 1, Packing.inputsPerPiece(job));
   }
 
   /// What an instruction's start costs is next to nothing, and noise: left alone, the bytes of

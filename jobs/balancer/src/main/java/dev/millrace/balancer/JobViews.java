@@ -76,6 +76,22 @@ final class JobViews {
         + " --failed', which keeps what is done";
   }
 
+  /// Why a job failed that gives each input an output of its own.
+  static String inputsFailed(JobId id, StageRun stage, String first) {
+    return "job "
+        + id
+        + ": "
+        + stage.setAsideTasks()
+        + " of "
+        + stage.tasks()
+        + " inputs failed, see 'millrace job "
+        + id
+        + "': "
+        + first
+        + ", then run it again"
+        + (stage.finishedTasks() > 0 ? ": the outputs that are finished were stored" : "");
+  }
+
   /// Why a job failed, when nothing of it is kept.
   ///
   /// @param first what its first task failed with

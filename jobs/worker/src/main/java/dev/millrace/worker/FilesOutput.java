@@ -17,6 +17,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
 import dev.millrace.model.task.TaskOrder;
+import dev.millrace.program.FileNames;
 import dev.millrace.wire.task.FileTable;
 import dev.millrace.worker.data.TaskData;
 import java.util.ArrayDeque;

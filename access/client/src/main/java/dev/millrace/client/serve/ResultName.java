@@ -3,6 +3,7 @@ package dev.millrace.client.serve;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.EachNames;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.Program;
@@ -24,10 +25,7 @@ public final class ResultName {
       return stem + ".out";
     }
     return switch (program.name()) {
-      case "compress" ->
-          stem
-              + (program.arguments().stream().anyMatch(it -> it.endsWith("gzip")) ? ".gz" : ".zst");
-      case "decompress" -> stem.replaceFirst("(?<=.)\\.(zst|gz)$", "");
+      case "compress", "decompress" -> EachNames.output(program, stem);
       default -> stem + "." + program.name() + ".txt";
     };
   }

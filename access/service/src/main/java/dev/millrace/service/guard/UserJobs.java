@@ -93,10 +93,11 @@ final class UserJobs implements Jobs {
     boolean folder =
         !rights.may(Right.WRITE, bucket, key.value())
             && rights.may(Right.WRITE, bucket, key + "/")
-            && switch (program) {
-              case Program.Instruction named -> jobs.instruction(named.name()).files();
-              case Program.Executable command -> command.files();
-            };
+            && (program.settings().each()
+                || switch (program) {
+                  case Program.Instruction named -> jobs.instruction(named.name()).files();
+                  case Program.Executable command -> command.files();
+                });
     return rights.require(Right.WRITE, bucket, folder ? new ObjectKey(key + "/") : key);
   }
 

@@ -3,6 +3,7 @@ package dev.millrace.net.peer;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.JobVersions;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
@@ -42,7 +43,8 @@ final class BalancerRights {
           CatalogCommand.EndJob _,
           CatalogCommand.RetryJob _ ->
           true;
-      case CatalogCommand.CommitVersion commit -> commit.bucket().equals(BucketName.PIECES);
+      case CatalogCommand.CommitVersion commit ->
+          commit.bucket().equals(BucketName.PIECES) || isOutput(commit);
       case CatalogCommand.ChangeRecords change -> ofJobs(change.changes());
       case CatalogCommand.WithRecords<?> with ->
           ofJobs(with.changes()) && changesJob(with.command());
@@ -67,6 +69,16 @@ final class BalancerRights {
           CatalogCommand.Touch _ ->
           false;
     };
+  }
+
+  /// A finished output of a job that fails, which the balancer could also publish with the job.
+  private static boolean isOutput(CatalogCommand.CommitVersion commit) {
+    return !commit.bucket().equals(BucketName.CATALOG)
+        && commit
+            .stored()
+            .producer()
+            .filter(job -> JobVersions.isDerived(JobVersions.answer(job), commit.id()))
+            .isPresent();
   }
 
   private static boolean ofJobs(List<RecordChange> changes) {

@@ -35,7 +35,7 @@ public final class PieceCutter {
   public static final long LEAST_BYTES = ByteUnits.MIB;
 
   /// Inputs that are packed into one piece, empty ones not counted. Bounds a piece's state.
-  static final int PACKED_INPUTS = 1000;
+  public static final int PACKED_INPUTS = 1000;
 
   /// How far beyond the last finished task a begun piece is believed. Workers report such pieces,
   /// and each task number before one costs memory.
@@ -55,18 +55,26 @@ public final class PieceCutter {
   private final long firstBytes;
   private final int firstPieces;
   private final boolean withinRuns;
+  private final int packedInputs;
 
   /// Cuts for one worker.
   public PieceCutter(InputLayout layout, Split split, int slots, PieceSizes sizes) {
-    this(layout, split, slots, sizes, false);
+    this(layout, split, slots, sizes, false, PACKED_INPUTS);
   }
 
   /// @param slots how many tasks can run at once
   /// @param sizes raised to what the split needs at least
   /// @param withinRuns whether a piece that begins in a run must end in it, so that one node holds
   ///   all of it. This is ignored when only larger pieces are efficient.
+  /// @param packedInputs the most inputs with bytes in one piece
   public PieceCutter(
-      InputLayout layout, Split split, int slots, PieceSizes sizes, boolean withinRuns) {
+      InputLayout layout,
+      Split split,
+      int slots,
+      PieceSizes sizes,
+      boolean withinRuns,
+      int packedInputs) {
+    this.packedInputs = packedInputs;
     Check.that(slots > 0, "%d slots", slots);
     this.layout = layout;
     this.slots = slots;
@@ -253,7 +261,7 @@ public final class PieceCutter {
   private long packInputs(long at, long wanted) {
     int packed = 0;
     long end = at;
-    for (int i = layout.inputAt(at); i < layout.inputs() && packed < PACKED_INPUTS; i++) {
+    for (int i = layout.inputAt(at); i < layout.inputs() && packed < packedInputs; i++) {
       long size = layout.sizeBytes(i);
       if (packed > 0 && end - at + size > wanted) {
         break;
@@ -292,7 +300,7 @@ public final class PieceCutter {
     int packed = 0;
     for (int i = layout.inputAt(at); i < layout.inputs(); i++) {
       packed += layout.sizeBytes(i) > 0 ? 1 : 0;
-      if (packed == PACKED_INPUTS) {
+      if (packed == packedInputs) {
         return layout.start(i) + layout.sizeBytes(i);
       }
     }

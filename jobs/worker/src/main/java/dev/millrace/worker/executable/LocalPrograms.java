@@ -10,6 +10,7 @@ import dev.millrace.model.JobOptions;
 import dev.millrace.model.Program;
 import dev.millrace.model.Program.Cut;
 import dev.millrace.model.Program.Shipped;
+import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.ProgramShape;
 import dev.millrace.model.Sha256;
 import dev.millrace.program.Call;
@@ -21,6 +22,7 @@ import dev.millrace.sandbox.SandboxOrder;
 import dev.millrace.sandbox.SandboxReport;
 import dev.millrace.wire.task.ResultKey;
 import dev.millrace.worker.data.TaskData;
+import dev.millrace.worker.each.EachCall;
 import java.lang.ref.WeakReference;
 import java.util.HashSet;
 import java.util.List;
@@ -78,16 +80,30 @@ public final class LocalPrograms implements Programs {
 
   @Override
   public Call call(Program program, JobOptions options) {
-    return switch (program) {
-      case Program.Instruction instruction -> {
-        Call call = instructions.find(instruction.name()).parse(instruction.arguments());
-        synchronized (calls) {
-          calls.put(instruction, new WeakReference<>(call));
-        }
-        yield call;
+    Call call =
+        switch (program) {
+          case Program.Instruction instruction -> call(instruction);
+          case Program.Executable executable -> call(executable, options);
+        };
+    if (program.settings().each()) {
+      call = new EachCall(program, call, files.folder());
+    }
+    if (program instanceof Program.Instruction instruction) {
+      synchronized (calls) {
+        calls.put(instruction, new WeakReference<>(call));
       }
-      case Program.Executable executable -> call(executable, options);
-    };
+    }
+    return call;
+  }
+
+  private Call call(Program.Instruction instruction) {
+    ProgramSettings settings = instruction.settings();
+    if (!settings.environment().isEmpty() || !settings.okStatuses().isEmpty()) {
+      throw invalid(
+          "program '" + Text.printable(instruction.name()) + "'",
+          "only a command has variables and exit statuses");
+    }
+    return instructions.find(instruction.name()).parse(instruction.arguments());
   }
 
   /// Brings the files of a program to this machine, and returns the program that a task can run.

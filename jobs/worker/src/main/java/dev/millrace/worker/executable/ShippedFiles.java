@@ -24,6 +24,10 @@ public final class ShippedFiles {
     this.folder = folder;
   }
 
+  Path folder() {
+    return folder;
+  }
+
   /// Where a file is that [#fetch] has returned.
   Path at(ObjectRef fetched) {
     return folder.resolve(fetched.version().orElseThrow().toString());

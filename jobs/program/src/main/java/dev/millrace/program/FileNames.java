@@ -1,4 +1,4 @@
-package dev.millrace.worker;
+package dev.millrace.program;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -7,14 +7,14 @@ import dev.millrace.model.ObjectKey;
 
 /// The names that files of an answer may have: relative paths of plain names. So each file lies
 /// below the job's output as a key, and below a folder when the answer is fetched into one.
-final class FileNames {
+public final class FileNames {
   private FileNames() {}
 
   /// The key of a file.
   ///
   /// @param prefix of the job's output, without the `/` after it
   /// @throws MillraceException INVALID_KEY, naming the file
-  static ObjectKey key(ObjectKey prefix, String name) {
+  public static ObjectKey key(ObjectKey prefix, String name) {
     if (name.isEmpty()) {
       throw refused(name, "it is empty");
     }

@@ -1,0 +1,147 @@
+package dev.millrace.worker.each;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.EachNames;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.Program;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
+import dev.millrace.plugin.Split;
+import dev.millrace.program.Call;
+import dev.millrace.program.Combine;
+import dev.millrace.program.PieceInput;
+import dev.millrace.program.Segment;
+import dev.millrace.program.Stage;
+import dev.millrace.program.StagePlan;
+import dev.millrace.program.TaskContext;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Runs a program once for each input, as if this were the only input of a job. Each answer becomes
+/// a file of the job's answer, named by [EachNames]. All stages of one input run in its task.
+public final class EachCall implements Call {
+  private static final Manifest NOT_STORED = new Manifest(List.of());
+  private static final NodeId HERE = new NodeId(new Id128(0, 0));
+
+  private final Program program;
+  private final Call call;
+  private final Path scratch;
+
+  /// @param call of `program`, for a job with one answer
+  /// @param scratch the folder for what one stage writes for the next
+  public EachCall(Program program, Call call, Path scratch) {
+    this.program = program;
+    this.call = call;
+    this.scratch = scratch;
+  }
+
+  @Override
+  public Split split() {
+    return new Split.WholeFile();
+  }
+
+  @Override
+  public Combine combine() {
+    return new Combine.Files();
+  }
+
+  @Override
+  public int mostInputs() {
+    return PublishFiles.FILES;
+  }
+
+  @Override
+  public List<String> notLimited() {
+    return call.notLimited();
+  }
+
+  @Override
+  public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
+    for (Segment segment : input.segments()) {
+      String name = EachNames.output(program, segment.label());
+      try {
+        run(new OneInput(input, segment), name, output, context);
+      } catch (MillraceException e) {
+        throw ofOneInput(e, segment.label());
+      }
+    }
+    return Bytes.EMPTY;
+  }
+
+  /// Bad input would end the whole job. Here it is the fault of one input, and the others go on.
+  private static MillraceException ofOneInput(MillraceException failure, String label) {
+    if (failure.code() != ErrorCode.BAD_INPUT && failure.code() != ErrorCode.TOO_LARGE) {
+      return failure;
+    }
+    String why = String.valueOf(failure.getMessage());
+    String name = Text.printable(label);
+    return new MillraceException(
+        ErrorCode.PROGRAM_FAILED, why.contains(name) ? why : "'" + name + "': " + why, failure);
+  }
+
+  private void run(OneInput input, String name, OutputStream output, TaskContext task)
+      throws IOException {
+    OneInputContext context = new OneInputContext(task, name, 0);
+    if (!(call.combine() instanceof Combine.Files)) {
+      task.beginFile(name);
+    }
+    switch (call.combine()) {
+      case Combine.ConcatenateInOrder _, Combine.Files _ -> call.run(input, output, context);
+      case Combine.Aggregate(Combine.Reduction reduction) -> {
+        Bytes state = call.run(input, OutputStream.nullOutputStream(), context);
+        reduction.reduce(
+            List.of(new Combine.InputFile(input.segments().getFirst().label(), input.sizeBytes())),
+            List.of(result(0, input.sizeBytes(), context, state)),
+            output);
+      }
+      case Combine.Stages(StagePlan plan) -> {
+        try (Spool spool = Spool.open(scratch, task)) {
+          spool.endPart(result(0, input.sizeBytes(), context, call.run(input, spool, context)));
+          runStage(plan, 1, spool, output, task);
+        }
+      }
+    }
+  }
+
+  /// Runs a further stage, and those after it.
+  private void runStage(
+      StagePlan plan, int number, Spool before, OutputStream output, TaskContext task)
+      throws IOException {
+    Stage stage = plan.after(number - 1, before.parts());
+    if (stage.last()) {
+      for (int i = 0; i < stage.tasks(); i++) {
+        stage.run(i, before, output, new OneInputContext(task, "", i));
+      }
+      return;
+    }
+    try (Spool spool = Spool.open(scratch, task)) {
+      for (int i = 0; i < stage.tasks(); i++) {
+        OneInputContext context = new OneInputContext(task, "", i);
+        spool.endPart(result(number, 0, context, stage.run(i, before, spool, context)));
+      }
+      before.close();
+      runStage(plan, number + 1, spool, output, task);
+    }
+  }
+
+  private static TaskResult result(
+      int stage, long inputBytes, OneInputContext context, Bytes state) {
+    return new TaskResult(
+        new TaskId(stage, context.task()),
+        0,
+        inputBytes,
+        NOT_STORED,
+        context.counters(),
+        state,
+        HERE,
+        0);
+  }
+}

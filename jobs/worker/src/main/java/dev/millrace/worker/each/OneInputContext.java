@@ -1,0 +1,101 @@
+package dev.millrace.worker.each;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.JobId;
+import dev.millrace.program.Companion;
+import dev.millrace.program.TaskContext;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// The context of a task, as a program sees it that runs over one input alone. Its counters are its
+/// own, and its files lie in the folder of that input.
+final class OneInputContext implements TaskContext {
+  private final TaskContext real;
+  private final String folder;
+  private final int task;
+  private final Map<String, Long> counters = new HashMap<>();
+
+  /// @param task its number in its stage of this input
+  OneInputContext(TaskContext real, String folder, int task) {
+    this.real = real;
+    this.folder = folder;
+    this.task = task;
+  }
+
+  Map<String, Long> counters() {
+    return counters;
+  }
+
+  @Override
+  public void add(String counter, long amount) {
+    counters.merge(counter, amount, Long::sum);
+  }
+
+  @Override
+  public void beginFile(String name) {
+    real.beginFile(folder + "/" + name);
+  }
+
+  @Override
+  public int task() {
+    return task;
+  }
+
+  @Override
+  public int inputs() {
+    return 1;
+  }
+
+  @Override
+  public void check() {
+    real.check();
+  }
+
+  @Override
+  public JobId job() {
+    return real.job();
+  }
+
+  @Override
+  public void withoutSlot(Runnable wait) {
+    real.withoutSlot(wait);
+  }
+
+  @Override
+  public int limitFactor() {
+    return real.limitFactor();
+  }
+
+  @Override
+  public void log(byte[] source, int offset, int length) {
+    real.log(source, offset, length);
+  }
+
+  @Override
+  public <T extends AutoCloseable> T kept(Class<T> type, Supplier<T> make) {
+    return real.kept(type, make);
+  }
+
+  @Override
+  public byte[] buffer() {
+    return real.buffer();
+  }
+
+  @Override
+  public void accompanied(Companion companion, Work work) throws IOException {
+    real.accompanied(companion, work);
+  }
+
+  @Override
+  public void whenCancelled(Consumer<MillraceException> listener) {
+    real.whenCancelled(listener);
+  }
+
+  @Override
+  public void giveUp(MillraceException why) {
+    real.giveUp(why);
+  }
+}
