@@ -23,6 +23,7 @@
     <module>store/catalog</module>
     <module>store/cluster</module>
     <module>access/client</module>
+    <module>access/mount</module>
     <module>store/content</module>
     <module>store/storage</module>
     <module>jobs/program</module>
@@ -56,6 +57,7 @@
     <jackson.version>2.22.4</jackson.version>
     <jetty.version>12.1.14</jetty.version>
     <jeromq.version>0.6.0</jeromq.version>
+    <jfuse.version>0.7.3</jfuse.version>
     <jline.version>3.29.0</jline.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -110,6 +112,9 @@
       <dependency><groupId>com.github.victools</groupId><artifactId>jsonschema-generator</artifactId><version>4.38.0</version></dependency>
       <dependency><groupId>io.swagger.parser.v3</groupId><artifactId>swagger-parser-v3</artifactId><version>2.1.49</version></dependency>
       <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel-reader</artifactId><version>0.20.2</version></dependency>
+      <dependency><groupId>org.cryptomator</groupId><artifactId>jfuse-api</artifactId><version>${jfuse.version}</version></dependency>
+      <dependency><groupId>org.cryptomator</groupId><artifactId>jfuse-linux-amd64</artifactId><version>${jfuse.version}</version></dependency>
+      <dependency><groupId>org.cryptomator</groupId><artifactId>jfuse-linux-aarch64</artifactId><version>${jfuse.version}</version></dependency>
       <dependency><groupId>commons-cli</groupId><artifactId>commons-cli</artifactId><version>${commons-cli.version}</version></dependency>
       <dependency><groupId>me.tongfei</groupId><artifactId>progressbar</artifactId><version>${progressbar.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline-terminal</artifactId><version>${jline.version}</version></dependency>
@@ -129,6 +134,7 @@
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-catalog</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-mount</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-content</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-program</artifactId><version>${project.version}</version></dependency>

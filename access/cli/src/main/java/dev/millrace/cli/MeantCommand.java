@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Finds the command that was meant by an unknown word.
 final class MeantCommand {
@@ -48,10 +49,11 @@ final class MeantCommand {
     if (programs.contains(typed)) {
       return ": it is a program: did you mean 'run " + typed + "'?";
     }
+    List<String> all = Stream.concat(Commands.names().stream(), programs.stream()).toList();
     return Optional.ofNullable(OTHER_NAMES.get(typed.toLowerCase(Locale.ROOT)))
         .filter(Commands.names()::contains)
-        .or(() -> Nearest.of(typed, Commands.names()))
-        .or(() -> Nearest.of(typed, programs).map(near -> "run " + near))
+        .or(() -> Nearest.of(typed, all))
+        .map(near -> Commands.names().contains(near) ? near : "run " + near)
         .map(near -> ": did you mean '" + near + "'?")
         .orElse("");
   }

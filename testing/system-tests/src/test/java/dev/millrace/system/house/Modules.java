@@ -33,7 +33,8 @@ final class Modules {
           Map.entry("service", Set.of("content", "analysis")),
           Map.entry("gateway", Set.of("client", "http")),
           Map.entry("console", Set.of("client", "http", "analysis")),
-          Map.entry("cli", Set.of("client", "analysis")),
+          Map.entry("mount", Set.of("client")),
+          Map.entry("cli", Set.of("client", "analysis", "mount")),
           Map.entry(
               "node",
               Set.of(

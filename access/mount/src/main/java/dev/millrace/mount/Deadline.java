@@ -1,0 +1,149 @@
+package dev.millrace.mount;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/// Gives up calls that make no progress. A program that waits for a mount can't be killed, so no
+/// request of the kernel may wait without an end. Thread-safe.
+///
+/// Each call runs on a thread of its own. That thread is left behind and not interrupted, because
+/// an interrupt would close the files of a node in this process.
+public final class Deadline implements AutoCloseable {
+  /// Calls under way, including those that were given up and have not returned.
+  private static final int MOST_CALLS = 1024;
+
+  /// Lets a long call say that it goes on.
+  public interface Progress {
+    /// Begins the time limit again. Fails when the call was given up.
+    void made() throws IOException;
+
+    /// A stream that counts each write as progress.
+    default OutputStream watching(OutputStream sink) {
+      return new OutputStream() {
+        @Override
+        public void write(int one) throws IOException {
+          write(new byte[] {(byte) one}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] source, int offset, int length) throws IOException {
+          made();
+          sink.write(source, offset, length);
+        }
+      };
+    }
+  }
+
+  private final Duration silence;
+  private final Clock clock;
+  private final Set<Call<?>> calls = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
+
+  /// A call may be without progress for `silence`.
+  public Deadline(Duration silence, Clock clock) {
+    this.silence = silence;
+    this.clock = clock;
+  }
+
+  /// Runs `work` and waits for its result.
+  ///
+  /// @param what begins the message of a failure
+  /// @throws MillraceException TIMEOUT, BUSY, CANCELLED after [#close], and what `work` throws
+  public <T> T call(String what, Function<Progress, T> work) {
+    if (calls.size() >= MOST_CALLS) {
+      throw new MillraceException(
+          ErrorCode.BUSY, what + ": too many calls wait for the store: see 'millrace health'");
+    }
+    Call<T> call = new Call<>(what);
+    calls.add(call);
+    if (closed) {
+      calls.remove(call);
+      throw ended(what);
+    }
+    Thread.ofVirtual().name("mount-call").start(() -> call.run(work));
+    return call.await();
+  }
+
+  /// Fails all calls, also later ones.
+  @Override
+  public void close() {
+    closed = true;
+    calls.forEach(call -> call.result.completeExceptionally(ended(call.what)));
+  }
+
+  private static MillraceException ended(String what) {
+    return new MillraceException(ErrorCode.CANCELLED, what + ": the mount has ended: mount again");
+  }
+
+  private final class Call<T> implements Progress {
+    private final String what;
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+    private volatile long progressNanos = clock.nanoTime();
+
+    Call(String what) {
+      this.what = what;
+    }
+
+    void run(Function<Progress, T> work) {
+      try {
+        result.complete(work.apply(this));
+      } catch (RuntimeException | Error e) {
+        result.completeExceptionally(e);
+      } finally {
+        calls.remove(this);
+      }
+    }
+
+    @Override
+    public void made() throws IOException {
+      if (result.isDone()) {
+        throw new IOException("it was given up");
+      }
+      progressNanos = clock.nanoTime();
+    }
+
+    T await() {
+      while (true) {
+        try {
+          return result.get(leftNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+          if (leftNanos() <= 0) {
+            result.completeExceptionally(silent());
+          }
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+          result.completeExceptionally(ended(what));
+          throw ended(what);
+        } catch (ExecutionException e) {
+          throw e.getCause() instanceof RuntimeException failure
+              ? failure
+              : new IllegalStateException("bug: " + what + ": " + e.getCause(), e);
+        }
+      }
+    }
+
+    private long leftNanos() {
+      return silence.toNanos() - (clock.nanoTime() - progressNanos);
+    }
+
+    private MillraceException silent() {
+      return new MillraceException(
+          ErrorCode.TIMEOUT,
+          what
+              + ": the store has not answered for "
+              + silence.toMillis()
+              + " ms: check the node and the network, then try again");
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package dev.millrace.mount;
+
+import dev.millrace.base.ErrorCode;
+
+/// The error numbers that a mount gives to programs, as Linux has them on x86-64 and AArch64.
+public enum Errno {
+  EPERM(1),
+  ENOENT(2),
+  EIO(5),
+  EBADF(9),
+  EACCES(13),
+  EEXIST(17),
+  EXDEV(18),
+  ENOTDIR(20),
+  EISDIR(21),
+  EINVAL(22),
+  EFBIG(27),
+  ENOSPC(28),
+  EROFS(30),
+  ENAMETOOLONG(36),
+  ENOTEMPTY(39),
+  EOVERFLOW(75),
+  EILSEQ(84),
+  ENOTSUP(95),
+  ESTALE(116);
+
+  private final int number;
+
+  Errno(int number) {
+    this.number = number;
+  }
+
+  int number() {
+    return number;
+  }
+
+  /// The exception that gives this number to the program.
+  public Refusal refusal() {
+    return new Refusal(this);
+  }
+
+  /// The number for a failure of the store.
+  static Errno of(ErrorCode code) {
+    return switch (code) {
+      case ACCESS_DENIED, UNAUTHENTICATED -> EACCES;
+      case NO_SUCH_BUCKET, NO_SUCH_KEY -> ENOENT;
+      case NO_SUCH_VERSION, INPUT_CHANGED -> ESTALE;
+      case INVALID_ARGUMENT, INVALID_KEY -> EINVAL;
+      case TOO_LARGE -> EFBIG;
+      case DISK_FULL, VOLUME_FULL -> ENOSPC;
+      case READ_ONLY -> EROFS;
+      case UNSUPPORTED -> ENOTSUP;
+      default -> EIO;
+    };
+  }
+
+  /// An ordinary answer of a file system, such as "no such file". No person is told about it.
+  public static final class Refusal extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final Errno errno;
+
+    private Refusal(Errno errno) {
+      super(errno.name(), null, false, false);
+      this.errno = errno;
+    }
+
+    public Errno errno() {
+      return errno;
+    }
+  }
+}

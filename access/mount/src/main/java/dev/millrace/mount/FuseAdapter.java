@@ -1,0 +1,318 @@
+package dev.millrace.mount;
+
+import static dev.millrace.mount.Errno.EBADF;
+import static dev.millrace.mount.Errno.EINVAL;
+import static dev.millrace.mount.Errno.EIO;
+import static dev.millrace.mount.Errno.EPERM;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.mount.FileTree.Handle;
+import java.nio.ByteBuffer;
+import java.nio.file.StandardOpenOption;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import java.util.regex.Pattern;
+import org.cryptomator.jfuse.api.DirFiller;
+import org.cryptomator.jfuse.api.FileInfo;
+import org.cryptomator.jfuse.api.FuseConfig;
+import org.cryptomator.jfuse.api.FuseConnInfo;
+import org.cryptomator.jfuse.api.FuseOperations;
+import org.cryptomator.jfuse.api.Stat;
+import org.cryptomator.jfuse.api.Statvfs;
+import org.cryptomator.jfuse.api.TimeSpec;
+import org.jspecify.annotations.Nullable;
+
+/// Answers the calls of libfuse from a [FileTree]. No method throws, because an exception in a call
+/// from native code ends the process. Thread-safe.
+final class FuseAdapter implements FuseOperations {
+  /// The longest name in a folder, in bytes.
+  static final int NAME_BYTES = 255;
+
+  /// libfuse removes an open file by giving it such a name.
+  private static final Pattern HIDDEN = Pattern.compile("(?s).*/\\.fuse_hidden[0-9a-f]{16}");
+
+  /// The flag of `renameat2` that the kernel has checked already.
+  private static final int RENAME_NOREPLACE = 1;
+
+  private static final int UNCHANGED = -1;
+  private static final int STATFS_BLOCK_BYTES = 4096;
+
+  private final FileTree tree;
+  private final org.cryptomator.jfuse.api.Errno numbers;
+  private final Consumer<MillraceException> failures;
+  private final Owner owner = Owner.ofThisProcess();
+  private final Map<Long, Handle> handles = new ConcurrentHashMap<>();
+  private final AtomicLong lastHandle = new AtomicLong();
+
+  FuseAdapter(
+      FileTree tree,
+      org.cryptomator.jfuse.api.Errno numbers,
+      Consumer<MillraceException> failures) {
+    this.tree = tree;
+    this.numbers = numbers;
+    this.failures = failures;
+  }
+
+  boolean hasOpenFiles() {
+    return !handles.isEmpty();
+  }
+
+  @Override
+  public org.cryptomator.jfuse.api.Errno errno() {
+    return numbers;
+  }
+
+  @Override
+  public Set<Operation> supportedOperations() {
+    return EnumSet.complementOf(
+        EnumSet.of(
+            Operation.ACCESS,
+            Operation.DESTROY,
+            Operation.FSYNCDIR,
+            Operation.OPEN_DIR,
+            Operation.RELEASE_DIR,
+            Operation.GET_XATTR,
+            Operation.SET_XATTR,
+            Operation.LIST_XATTR,
+            Operation.REMOVE_XATTR));
+  }
+
+  @Override
+  public void init(FuseConnInfo connection, @Nullable FuseConfig config) {
+    // With the first, the kernel would ask for a file's attributes before every read.
+    int unwanted = FuseConnInfo.FUSE_CAP_AUTO_INVAL_DATA | FuseConnInfo.FUSE_CAP_READDIRPLUS;
+    connection.setWant(connection.want() & ~unwanted);
+    connection.setMaxBackground(FuseLibrary.THREADS / 2);
+  }
+
+  @Override
+  public int getattr(String path, Stat stat, @Nullable FileInfo file) {
+    return run(
+        path,
+        () -> {
+          Entry entry = tree.stat(inner(path));
+          stat.setMode(type(entry.kind()) | entry.mode());
+          stat.setNLink((short) 1);
+          stat.setUid(owner.user());
+          stat.setGid(owner.group());
+          stat.setSize(entry.sizeBytes());
+          StatBlocks.set(stat, entry.sizeBytes());
+          stat.mTime().set(entry.modified());
+          stat.cTime().set(entry.modified());
+          stat.aTime().set(entry.modified());
+        });
+  }
+
+  private static int type(Entry.Kind kind) {
+    return switch (kind) {
+      case FILE -> Stat.S_IFREG;
+      case FOLDER -> Stat.S_IFDIR;
+      case LINK -> Stat.S_IFLNK;
+    };
+  }
+
+  @Override
+  public int readdir(String path, DirFiller filler, long offset, FileInfo file, int flags) {
+    return run(
+        path,
+        () -> {
+          Map<String, Entry.Kind> names = tree.list(inner(path));
+          fill(filler, ".", Entry.Kind.FOLDER);
+          fill(filler, "..", Entry.Kind.FOLDER);
+          names.forEach((name, kind) -> fill(filler, name, kind));
+        });
+  }
+
+  private static void fill(DirFiller filler, String name, Entry.Kind kind) {
+    if (filler.fill(name, stat -> stat.setMode(type(kind)), 0, 0) != 0) {
+      throw EIO.refusal();
+    }
+  }
+
+  @Override
+  public int readlink(String path, ByteBuffer target, long length) {
+    return run(
+        path,
+        () -> {
+          byte[] leadsTo = tree.readLink(inner(path));
+          target.put(leadsTo, 0, Math.min(leadsTo.length, target.remaining() - 1)).put((byte) 0);
+        });
+  }
+
+  @Override
+  public int open(String path, FileInfo file) {
+    Set<StandardOpenOption> how = file.getOpenFlags();
+    boolean emptied = how.contains(StandardOpenOption.TRUNCATE_EXISTING);
+    boolean writes = emptied || how.contains(StandardOpenOption.WRITE);
+    return run(
+        path,
+        () ->
+            keep(
+                writes ? tree.openToWrite(inner(path), emptied) : tree.openToRead(inner(path)),
+                file));
+  }
+
+  @Override
+  public int create(String path, int mode, FileInfo file) {
+    return run(path, () -> keep(tree.create(inner(path), mode & FileAttributes.MODE_BITS), file));
+  }
+
+  private void keep(Handle handle, FileInfo file) {
+    long number = lastHandle.incrementAndGet();
+    handles.put(number, handle);
+    file.setFh(number);
+  }
+
+  private Handle handle(FileInfo file) {
+    Handle handle = handles.get(file.getFh());
+    if (handle == null) {
+      throw EBADF.refusal();
+    }
+    return handle;
+  }
+
+  @Override
+  public int read(String path, ByteBuffer target, long count, long offset, FileInfo file) {
+    return answer(
+        path,
+        () -> {
+          handle(file).read(target, offset);
+          return target.position();
+        });
+  }
+
+  @Override
+  public int write(String path, ByteBuffer source, long count, long offset, FileInfo file) {
+    return answer(
+        path,
+        () -> {
+          handle(file).write(source, offset);
+          return (int) count;
+        });
+  }
+
+  @Override
+  public int flush(String path, FileInfo file) {
+    return run(path, () -> handle(file).flush());
+  }
+
+  @Override
+  public int fsync(String path, int onlyData, FileInfo file) {
+    return run(path, () -> handle(file).sync());
+  }
+
+  @Override
+  public int release(String path, FileInfo file) {
+    int result = run(path, () -> handle(file).close());
+    handles.remove(file.getFh());
+    return result;
+  }
+
+  @Override
+  public int truncate(String path, long sizeBytes, @Nullable FileInfo file) {
+    return run(path, () -> tree.truncate(inner(path), sizeBytes));
+  }
+
+  @Override
+  public int chmod(String path, int mode, @Nullable FileInfo file) {
+    return run(path, () -> tree.setMode(inner(path), mode & FileAttributes.MODE_BITS));
+  }
+
+  /// The store keeps no owners.
+  @Override
+  public int chown(String path, int user, int group, @Nullable FileInfo file) {
+    boolean same =
+        (user == UNCHANGED || user == owner.user())
+            && (group == UNCHANGED || group == owner.group());
+    return same ? 0 : -EPERM.number();
+  }
+
+  @Override
+  public int utimens(String path, TimeSpec read, TimeSpec modified, @Nullable FileInfo file) {
+    return run(
+        path, () -> modified.getOptional().ifPresent(time -> tree.setModified(inner(path), time)));
+  }
+
+  @Override
+  public int symlink(String target, String path) {
+    return run(path, () -> tree.makeLink(inner(path), target));
+  }
+
+  @Override
+  public int mkdir(String path, int mode) {
+    return run(path, () -> tree.makeFolder(inner(path)));
+  }
+
+  @Override
+  public int rmdir(String path) {
+    return run(path, () -> tree.removeFolder(inner(path)));
+  }
+
+  @Override
+  public int unlink(String path) {
+    return run(path, () -> tree.remove(inner(path)));
+  }
+
+  @Override
+  public int rename(String from, String to, int flags) {
+    if ((flags & ~RENAME_NOREPLACE) != 0) {
+      return -EINVAL.number();
+    }
+    return HIDDEN.matcher(to).matches()
+        ? run(from, () -> tree.removeOpen(inner(from), inner(to)))
+        : run(from, () -> tree.rename(inner(from), inner(to)));
+  }
+
+  @Override
+  public int statfs(String path, Statvfs facts) {
+    return run(
+        path,
+        () -> {
+          long blocks = tree.freeBytes() / STATFS_BLOCK_BYTES;
+          facts.setBsize(STATFS_BLOCK_BYTES);
+          facts.setFrsize(STATFS_BLOCK_BYTES);
+          facts.setBlocks(blocks);
+          facts.setBfree(blocks);
+          facts.setBavail(blocks);
+          facts.setNameMax(NAME_BYTES);
+        });
+  }
+
+  private static String inner(String path) {
+    return path.substring(1);
+  }
+
+  private int run(String path, Runnable call) {
+    return answer(
+        path,
+        () -> {
+          call.run();
+          return 0;
+        });
+  }
+
+  /// The result of `call`, or a negative error number.
+  private int answer(String path, IntSupplier call) {
+    try {
+      return call.getAsInt();
+    } catch (Errno.Refusal e) {
+      return -e.errno().number();
+    } catch (MillraceException e) {
+      failures.accept(e);
+      return -Errno.of(e.code()).number();
+    } catch (RuntimeException | Error e) {
+      failures.accept(
+          new MillraceException(
+              ErrorCode.BUG, "'" + Text.printable(path) + "': " + e + ": please report it", e));
+      return -EIO.number();
+    }
+  }
+}

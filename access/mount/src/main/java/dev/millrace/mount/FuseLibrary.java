@@ -1,0 +1,90 @@
+package dev.millrace.mount;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.ProcessUser;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.SymbolLookup;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandleProxies;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.IntSupplier;
+import java.util.stream.Stream;
+import org.cryptomator.jfuse.api.Fuse;
+import org.cryptomator.jfuse.api.FuseBuilder;
+
+/// Finds libfuse 3 on this machine, and says what is missing for a mount.
+final class FuseLibrary {
+  /// The requests that a mount serves at once. Further ones wait without a deadline of their own.
+  static final int THREADS = 128;
+
+  /// From libfuse 3.12 on, the threads are limited, by default to 10.
+  private static final int LIMITS_THREADS = 312;
+
+  private static final Path DEVICE = Path.of("/dev/fuse");
+  private static final String INSTALL = "install the package fuse3";
+
+  /// Without the development package there is no `libfuse3.so`, which jFUSE would look for.
+  private static final List<String> NAMES = List.of("libfuse3.so.3", "libfuse3.so.4");
+
+  private FuseLibrary() {}
+
+  /// @throws MillraceException UNSUPPORTED
+  static FuseBuilder builder() {
+    if (!System.getProperty("os.name", "").equals("Linux")) {
+      throw missing("this system is not Linux", "use 'millrace sync'");
+    }
+    if (!Files.exists(DEVICE)) {
+      throw missing(
+          "there is no " + DEVICE, "run 'modprobe fuse', or give the container that device");
+    }
+    if (!Files.isWritable(DEVICE)) {
+      throw missing("this user may not open " + DEVICE, "let root give it the mode 0666");
+    }
+    if (!ProcessUser.isRoot()
+        && Stream.of("/usr/bin", "/bin", "/usr/local/bin")
+            .noneMatch(folder -> Files.isExecutable(Path.of(folder, "fusermount3")))) {
+      throw missing("fusermount3 is not installed", INSTALL);
+    }
+    Path library = library();
+    try {
+      FuseBuilder builder = Fuse.builder();
+      builder.setLibraryPath(library.toString());
+      return builder;
+    } catch (UnsupportedOperationException e) {
+      throw missing("this kind of processor is not supported", "use x86-64 or AArch64");
+    }
+  }
+
+  private static Path library() {
+    String machine = System.getProperty("os.arch", "").replace("amd64", "x86_64") + "-linux-gnu";
+    return Stream.of("/usr", "/", "/usr/local")
+        .flatMap(root ->
+            Stream.of("lib/" + machine, "lib64", "lib").map(folder -> Path.of(root, folder)))
+        .flatMap(folder -> NAMES.stream().map(folder::resolve))
+        .filter(Files::isReadable)
+        .findFirst()
+        .orElseThrow(() -> missing("libfuse3 is not installed", INSTALL));
+  }
+
+  /// The options that give a mount its threads. The library must be loaded.
+  @SuppressWarnings("restricted") // the launcher allows native access
+  static List<String> threadOptions() {
+    var version =
+        Linker.nativeLinker()
+            .downcallHandle(
+                SymbolLookup.loaderLookup().findOrThrow("fuse_version"),
+                FunctionDescriptor.of(ValueLayout.JAVA_INT));
+    return MethodHandleProxies.asInterfaceInstance(IntSupplier.class, version).getAsInt()
+            >= LIMITS_THREADS
+        ? List.of("max_threads=" + THREADS)
+        : List.of();
+  }
+
+  static MillraceException missing(String why, String remedy) {
+    return new MillraceException(ErrorCode.UNSUPPORTED, "FUSE: " + why + ": " + remedy);
+  }
+}

@@ -1,0 +1,146 @@
+package dev.millrace.mount;
+
+import static dev.millrace.mount.Errno.ENOSPC;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/// The names that a mount has whatever the store says: its open files, and the folders that were
+/// made or emptied through it. The store has no empty folders. Thread-safe.
+final class LocalNames {
+  private static final int MOST_FOLDERS = 200_000;
+
+  @GuardedBy("this")
+  private final NavigableMap<String, OpenFile> files = new TreeMap<>();
+
+  @GuardedBy("this")
+  private final Map<OpenFile, Use> uses = new HashMap<>();
+
+  @GuardedBy("this")
+  private final NavigableSet<String> folders = new TreeSet<>();
+
+  private record Use(String path, int count) {}
+
+  synchronized Optional<OpenFile> file(String path) {
+    return Optional.ofNullable(files.get(path));
+  }
+
+  /// The open files at any depth under a folder, by path.
+  synchronized Map<String, OpenFile> filesUnder(String folder) {
+    return Map.copyOf(under(folder));
+  }
+
+  /// Begins a use of the file at a path, if it is open.
+  synchronized Optional<OpenFile> acquire(String path) {
+    return file(path).map(open -> acquire(path, () -> open));
+  }
+
+  /// Begins a use of the file at a path. `opener` makes it unless it is open, and must not block.
+  synchronized OpenFile acquire(String path, Supplier<OpenFile> opener) {
+    OpenFile file = files.computeIfAbsent(path, _ -> opener.get());
+    uses.merge(file, new Use(path, 1), (use, _) -> new Use(path, use.count() + 1));
+    return file;
+  }
+
+  /// Ends a use. The last one closes the file.
+  synchronized void release(OpenFile file) {
+    Use use = uses.remove(file);
+    if (use != null && use.count() > 1) {
+      uses.put(file, new Use(use.path(), use.count() - 1));
+    } else if (use != null) {
+      files.remove(use.path(), file);
+      file.close();
+    }
+  }
+
+  /// Gives the open file at `from`, if there is one, another name.
+  synchronized Optional<OpenFile> moveFile(String from, String to) {
+    OpenFile file = files.remove(from);
+    if (file != null) {
+      files.put(to, file);
+      uses.computeIfPresent(file, (_, use) -> new Use(to, use.count()));
+    }
+    return Optional.ofNullable(file);
+  }
+
+  synchronized boolean isFolder(String path) {
+    return folders.contains(path) || hasNamesUnder(path);
+  }
+
+  synchronized boolean hasNamesUnder(String folder) {
+    return !under(folder).isEmpty() || !foldersUnder(folder).isEmpty();
+  }
+
+  /// Adds the local names in a folder to those of the store.
+  synchronized void addTo(Map<String, Entry.Kind> names, String folder) {
+    int start = folder.isEmpty() ? 0 : folder.length() + 1;
+    under(folder)
+        .forEach((path, file) -> {
+          if (path.indexOf('/', start) >= 0) {
+            names.put(firstName(path, start), Entry.Kind.FOLDER);
+          } else if (!file.removed()) {
+            names.put(path.substring(start), file.entry().kind());
+          }
+        });
+    foldersUnder(folder).forEach(path -> names.put(firstName(path, start), Entry.Kind.FOLDER));
+  }
+
+  private static String firstName(String path, int start) {
+    int end = path.indexOf('/', start);
+    return path.substring(start, end < 0 ? path.length() : end);
+  }
+
+  synchronized void addFolder(String path) {
+    if (folders.size() >= MOST_FOLDERS) {
+      throw ENOSPC.refusal();
+    }
+    folders.add(path);
+  }
+
+  /// Keeps the folder of a name that is about to go, because it may be the last one there.
+  synchronized void keepFolderOf(String path) {
+    int slash = path.lastIndexOf('/');
+    if (slash > 0 && folders.size() < MOST_FOLDERS) {
+      folders.add(path.substring(0, slash));
+    }
+  }
+
+  synchronized void dropFolder(String path) {
+    folders.remove(path);
+  }
+
+  /// Moves a folder with all local names in it.
+  synchronized void moveFolder(String from, String to) {
+    for (String path : List.copyOf(under(from).keySet())) {
+      String moved = to + path.substring(from.length());
+      moveFile(path, moved).filter(file -> !file.removed()).ifPresent(file -> file.moveTo(moved));
+    }
+    for (String path : List.copyOf(foldersUnder(from))) {
+      folders.remove(path);
+      folders.add(to + path.substring(from.length()));
+    }
+    folders.remove(from);
+    folders.add(to);
+  }
+
+  // '0' is the character after '/'.
+  @GuardedBy("this")
+  private SortedMap<String, OpenFile> under(String folder) {
+    return folder.isEmpty() ? files : files.subMap(folder + "/", folder + "0");
+  }
+
+  @GuardedBy("this")
+  private SortedSet<String> foldersUnder(String folder) {
+    return folder.isEmpty() ? folders : folders.subSet(folder + "/", folder + "0");
+  }
+}

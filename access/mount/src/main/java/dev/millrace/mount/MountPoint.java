@@ -1,0 +1,130 @@
+package dev.millrace.mount;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.base.Waits;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/// A folder on which Millrace mounts.
+public final class MountPoint {
+  static final String SUBTYPE = "millrace";
+
+  private static final Path TABLE = Path.of("/proc/self/mountinfo");
+
+  /// The field of the mount point in a line of the table, see `proc_pid_mountinfo(5)`.
+  private static final int PATH_FIELD = 4;
+
+  /// Waits for the end of standard input, and then unmounts. It outlives the signals that end its
+  /// parent.
+  private static final String UNMOUNT =
+      "trap '' HUP INT TERM; read -r _; fusermount3 -uzq -- \"$1\" || umount -l -- \"$1\"";
+
+  private final Path path;
+
+  /// The folder need not exist.
+  public MountPoint(Path folder) {
+    this.path = real(folder.toAbsolutePath());
+  }
+
+  /// The kernel names a mount by its path without links. A dead mount can't be looked at.
+  private static Path real(Path folder) {
+    try {
+      return folder.toRealPath();
+    } catch (IOException e) {
+      Path above = folder.getParent();
+      return above == null ? folder : real(above).resolve(folder.getFileName()).normalize();
+    }
+  }
+
+  public Path path() {
+    return path;
+  }
+
+  /// Whether Millrace is mounted here, dead or alive. Does not touch the folder.
+  boolean mounted() {
+    String escaped =
+        path.toString()
+            .replace("\\", "\\134")
+            .replace(" ", "\\040")
+            .replace("\t", "\\011")
+            .replace("\n", "\\012");
+    try {
+      return Stream.of(new String(Files.readAllBytes(TABLE), UTF_8).split("\n", -1))
+          .filter(line -> line.contains(" - fuse." + SUBTYPE + " "))
+          .anyMatch(line -> line.split(" ", -1)[PATH_FIELD].equals(escaped));
+    } catch (IOException e) {
+      return false; // not Linux
+    }
+  }
+
+  /// Removes the mount of a process that was killed.
+  public void removeDeadMount() {
+    if (mounted() && !Files.isDirectory(path)) {
+      unmount(startGuard());
+    }
+  }
+
+  /// Makes sure that there is an empty folder.
+  ///
+  /// @throws MillraceException PRECONDITION_FAILED, IO_ERROR
+  void prepare() {
+    removeDeadMount();
+    if (mounted()) {
+      throw unfit("it is mounted already", "end that mount first, with 'fusermount3 -u DIR'");
+    }
+    try (Stream<Path> inside = Files.list(Files.createDirectories(path))) {
+      if (inside.findAny().isPresent()) {
+        throw unfit("it has files, which a mount would hide", "name an empty or a new folder");
+      }
+    } catch (FileAlreadyExistsException e) {
+      throw unfit("it is not a folder", "name an empty or a new folder");
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  /// Starts a process that unmounts the folder when this process ends, also by `kill -9`. libfuse's
+  /// `auto_unmount` does that too, but its process keeps all pipes and sockets of this one open.
+  Process startGuard() {
+    try {
+      return new ProcessBuilder("/bin/sh", "-c", UNMOUNT, "millrace-unmount", path.toString())
+          .directory(Path.of("/").toFile())
+          .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+          .redirectError(ProcessBuilder.Redirect.DISCARD)
+          .start();
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  /// Lets a guard unmount at once, and waits for it.
+  void unmount(Process guard) {
+    try {
+      guard.getOutputStream().close();
+    } catch (IOException e) {
+      throw failed(e);
+    }
+    Waits.uninterrupted(guard::waitFor);
+  }
+
+  private MillraceException unfit(String why, String remedy) {
+    return new MillraceException(ErrorCode.PRECONDITION_FAILED, this + ": " + why + ": " + remedy);
+  }
+
+  private MillraceException failed(IOException e) {
+    return new MillraceException(
+        ErrorCode.IO_ERROR, this + ": " + e + ": name a folder that you may write to", e);
+  }
+
+  @Override
+  public String toString() {
+    return "folder " + Text.printable(path.toString());
+  }
+}

@@ -1,0 +1,19 @@
+package dev.millrace.mount;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// The numbers of the user and the group that own all files of a mount.
+record Owner(int user, int group) {
+  static Owner ofThisProcess() {
+    Path self = Path.of("/proc/self");
+    try {
+      return new Owner(
+          (int) Files.getAttribute(self, "unix:uid"), (int) Files.getAttribute(self, "unix:gid"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,219 @@
+package dev.millrace.mount;
+
+import static dev.millrace.mount.Errno.EILSEQ;
+import static dev.millrace.mount.Errno.ENAMETOOLONG;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.BlockInput;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.Files;
+import dev.millrace.client.Files.PutRequest;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.catalog.Precondition;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/// The objects under a prefix, by their paths. Every call has a deadline. Thread-safe.
+final class StoredFolder {
+  /// The keys that one look-up lists. Few other keys lie between `a` and `a/`.
+  private static final int LOOKUP_ENTRIES = 8;
+
+  /// A put is repeated when its gateway fails. At worst there are two equal versions.
+  private static final int PUT_ATTEMPTS = 2;
+
+  /// An MD5 that no bytes have.
+  private static final Bytes WRONG_MD5 = Bytes.copyOf(new byte[16]);
+
+  /// What jFUSE makes of bytes that are not UTF-8.
+  static final char UNDECODED = 0xFFFD;
+
+  /// What a path stands for. When it is both a key and a folder, it is the folder.
+  sealed interface Found {
+    record Nothing() implements Found {}
+
+    record Folder() implements Found {}
+
+    /// One exact version.
+    record File(ObjectRef ref, long sizeBytes, long createdMillis, FileAttributes attributes)
+        implements Found {}
+  }
+
+  private final Files files;
+  private final BucketName bucket;
+  private final String prefix;
+  private final Deadline deadline;
+
+  /// @param prefix empty, or it ends with `/`
+  StoredFolder(Files files, BucketName bucket, String prefix, Deadline deadline) {
+    this.files = files;
+    this.bucket = bucket;
+    this.prefix = prefix;
+    this.deadline = deadline;
+  }
+
+  /// Lists instead of asking for the key, so that a name is found exactly when a listing has it.
+  Found find(String path) {
+    String key = prefix + path;
+    if (key.getBytes(UTF_8).length > Limits.KEY_BYTES) {
+      throw ENAMETOOLONG.refusal();
+    }
+    ListPage page = page(path, request(key, "/").limitedTo(LOOKUP_ENTRIES));
+    if (page.commonPrefixes().contains(key + "/")
+        || (page.next().isPresent() && !under(path, 1).isEmpty())) {
+      return new Found.Folder();
+    }
+    return page.entries().stream()
+        .filter(listed -> listed.key().value().equals(key))
+        .<Found>map(this::file)
+        .findFirst()
+        .orElseGet(Found.Nothing::new);
+  }
+
+  /// Tells `each` the files and folders in a folder, also those whose names no file can have.
+  void list(String folder, BiConsumer<String, Found> each) {
+    String head = head(folder);
+    ListRequest first = request(head, "/");
+    for (Optional<ListRequest> next = Optional.of(first); next.isPresent(); ) {
+      ListPage page = page(folder, next.get());
+      for (Listed listed : page.entries()) {
+        each.accept(listed.key().value().substring(head.length()), file(listed));
+      }
+      for (String inner : page.commonPrefixes()) {
+        each.accept(inner.substring(head.length(), inner.length() - 1), new Found.Folder());
+      }
+      next = page.next().map(first::from);
+    }
+  }
+
+  /// The first files at any depth under a folder.
+  List<Found.File> under(String folder, int most) {
+    return page(folder, request(head(folder), "").limitedTo(most)).entries().stream()
+        .map(this::file)
+        .toList();
+  }
+
+  String path(Found.File file) {
+    return file.ref().key().value().substring(prefix.length());
+  }
+
+  void read(Found.File file, long offset, long length, OutputStream sink) {
+    ByteRange range = new ByteRange.Between(offset, offset + length - 1);
+    call(path(file), progress -> files.get(file.ref(), range, progress.watching(sink)));
+  }
+
+  /// Fails when a put of this path would be refused. Stores nothing: the put has a wrong digest.
+  void requireWritable(String path) {
+    PutRequest request = put(path, 0, Optional.of(WRONG_MD5));
+    try {
+      call(path, _ -> files.put(request, InputStream.nullInputStream()));
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.DIGEST_MISMATCH) {
+        throw e;
+      }
+    }
+  }
+
+  /// @param body opens the bytes from their beginning
+  Found.File store(
+      String path, long sizeBytes, FileAttributes attributes, Supplier<InputStream> body) {
+    PutRequest request = put(path, sizeBytes, Optional.empty()).with(attributes);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return written(call(path, progress -> files.put(request, watched(body.get(), progress))));
+      } catch (MillraceException e) {
+        boolean lost = e.code() == ErrorCode.UNAVAILABLE || e.code() == ErrorCode.CHUNK_GONE;
+        if (!lost || attempt == PUT_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static InputStream watched(InputStream body, Deadline.Progress progress) {
+    return new BlockInput() {
+      @Override
+      public int read(byte[] target, int offset, int length) throws IOException {
+        int count = body.read(target, offset, length);
+        progress.made(); // afterwards, because the file may change once the put is given up
+        return count;
+      }
+    };
+  }
+
+  Found.File copy(Found.File file, String to, FileAttributes attributes) {
+    ObjectKey key = key(to);
+    return written(call(to, _ -> files.copy(file.ref(), bucket, key, Optional.of(attributes))));
+  }
+
+  /// Adds a delete marker. INPUT_CHANGED when the key has a newer version.
+  void delete(Found.File file) {
+    call(path(file), _ -> files.delete(bucket, file.ref().key(), file.ref().version()));
+  }
+
+  /// The key for a new name.
+  ObjectKey key(String path) {
+    String name = path.substring(path.lastIndexOf('/') + 1);
+    if (path.indexOf(UNDECODED) >= 0) {
+      throw EILSEQ.refusal();
+    }
+    if (name.getBytes(UTF_8).length > FuseAdapter.NAME_BYTES
+        || (prefix + path).getBytes(UTF_8).length > Limits.KEY_BYTES) {
+      throw ENAMETOOLONG.refusal();
+    }
+    return new ObjectKey(prefix + path);
+  }
+
+  /// How messages name a path.
+  String name(String path) {
+    return Text.printable(bucket + "/" + prefix + path);
+  }
+
+  private PutRequest put(String path, long sizeBytes, Optional<Bytes> md5) {
+    return new PutRequest(
+        bucket, key(path), Map.of(), new Precondition.None(), Optional.of(sizeBytes), md5, _ -> {});
+  }
+
+  private String head(String folder) {
+    return folder.isEmpty() ? prefix : prefix + folder + "/";
+  }
+
+  private ListRequest request(String head, String delimiter) {
+    return new ListRequest(bucket, head, delimiter, false, Optional.empty(), Limits.PAGE_ENTRIES);
+  }
+
+  private ListPage page(String path, ListRequest request) {
+    return call(path, _ -> files.list(request));
+  }
+
+  private <T> T call(String path, Function<Deadline.Progress, T> work) {
+    return deadline.call(name(path), work);
+  }
+
+  private Found.File file(Listed listed) {
+    ObjectRef ref = new ObjectRef(bucket, listed.key(), Optional.of(listed.version()));
+    return new Found.File(ref, listed.sizeBytes(), listed.createdMillis(), listed.file());
+  }
+
+  private static Found.File written(ObjectInfo info) {
+    return new Found.File(info.ref(), info.sizeBytes(), info.createdMillis(), info.file());
+  }
+}
