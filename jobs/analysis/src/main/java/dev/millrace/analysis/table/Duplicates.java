@@ -73,7 +73,7 @@ final class Duplicates implements ExternalSort.Sink {
       }
     }
     if (added.isEmpty()) {
-      trace.duplicate(row.line(), earlier.line(), text(row));
+      addDuplicate(row, earlier.line());
       return;
     }
     if (added.size() < row.cells().size()) {
@@ -87,6 +87,26 @@ final class Duplicates implements ExternalSort.Sink {
     kept.add(new Reading(row.person(), row.micros(), row.labels(), row.line(), added));
   }
 
+  /// Keeps a row although it may have the time of the one before.
+  void addSample(Reading row) throws IOException {
+    if (first != null && first.micros() == row.micros() && first.labels().equals(row.labels())) {
+      trace.tally(
+          "samples with the time of the one before are kept in the order of the file",
+          row.line(),
+          clock.write(row.micros()));
+    }
+    begin(row);
+  }
+
+  void addDuplicate(Reading row, long equalLine) throws IOException {
+    trace.duplicate(row.line(), equalLine, text(row));
+  }
+
+  /// The cells that are equal in a row and its duplicate.
+  List<Cell> compared(Reading row) {
+    return row.cells().stream().filter(cell -> !notCompared.contains(cell.field())).toList();
+  }
+
   private void begin(Reading row) throws IOException {
     first = row;
     known.clear();
@@ -94,14 +114,7 @@ final class Duplicates implements ExternalSort.Sink {
   }
 
   private void conflict(Reading row, Reading earlier) throws IOException {
-    if (layout.lead() >= 0) {
-      // Exports of waves round their times, so two samples can have the same one.
-      trace.tally(
-          "samples with the time of the one before are kept in the order of the file",
-          row.line(),
-          text(row));
-      begin(row);
-    } else if (conflictFails) {
+    if (conflictFails) {
       throw new BadRecording(
           file,
           "lines " + earlier.line() + " and " + row.line() + " have the same key and other values",

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Passes one column of a table to the analysis of an ECG, with the samples that a gap lacks.
 final class EcgTable implements Algorithm {
   /// A shorter step may come from rounded times.
-  private static final double LEAST_GAP_SECONDS = 0.015;
+  private static final long LEAST_GAP_MICROS = 15_000;
 
   private final String file;
   private final Layout layout;
@@ -23,13 +23,16 @@ final class EcgTable implements Algorithm {
   private final ChartWriter chart;
   private @Nullable Moment last;
   private long samples;
+  private long rowsOfLastTime;
+  private long stepMicros;
 
   EcgTable(String file, Layout layout, Output output, Findings findings) throws IOException {
     this.file = file;
     this.layout = layout;
     this.findings = findings;
+    this.stepMicros = layout.sampling().stepMicros();
     Column lead = layout.fields().get(layout.lead());
-    this.ecg = new EcgAnalysis(lead.name(), layout.samplesPerSecond(), output, findings);
+    this.ecg = new EcgAnalysis(lead.name(), layout.sampling().perSecond(), output, findings);
     this.chart = new ChartWriter(output, findings.chartFile());
   }
 
@@ -40,8 +43,12 @@ final class EcgTable implements Algorithm {
         throw new BadRecording(
             file, "it has the ECGs of several persons", "save one file for each");
       }
-      fillGap((moment.micros() - last.micros()) / 1e6);
+      if (moment.micros() != last.micros()) {
+        fillGap(moment.micros() - last.micros());
+        rowsOfLastTime = 0;
+      }
     }
+    rowsOfLastTime++;
     last = moment;
     double sample = Double.NaN;
     for (Moment.Value value : moment.values()) {
@@ -52,16 +59,20 @@ final class EcgTable implements Algorithm {
       sample = value.field() == layout.lead() ? value.number() : sample;
     }
     ecg.add(sample);
-    chart.add(samples++ / layout.samplesPerSecond(), sample);
+    chart.add(samples++ / layout.sampling().perSecond(), sample);
   }
 
-  private void fillGap(double seconds) throws IOException {
-    double lacking = Math.rint(seconds * layout.samplesPerSecond()) - 1;
-    if (seconds < LEAST_GAP_SECONDS || lacking < 1) {
+  private void fillGap(long micros) throws IOException {
+    if (!layout.sampling().isGap(micros, stepMicros, rowsOfLastTime)) {
+      stepMicros = micros;
+      return;
+    }
+    double lacking = Math.rint(layout.sampling().samples(micros)) - rowsOfLastTime;
+    if (micros < LEAST_GAP_MICROS || lacking < 1) {
       return;
     }
     ecg.skip((long) lacking);
-    chart.add(samples / layout.samplesPerSecond(), Double.NaN);
+    chart.add(samples / layout.sampling().perSecond(), Double.NaN);
     samples += (long) lacking;
   }
 

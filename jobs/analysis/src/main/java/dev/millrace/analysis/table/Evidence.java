@@ -20,6 +20,9 @@ final class Evidence {
   private static final Pattern IDENTIFIER = Pattern.compile("\\d{16,}|0\\d{3,}");
   private static final Pattern TWO_WHOLE_NUMBERS = Pattern.compile("(?:^|,)-?\\d+,\\d+(?:,|$)");
 
+  /// The years 1982 to 2064, with a time of day.
+  private static final Pattern SPREADSHEET_DAY = Pattern.compile("[345]\\d{4}[.,]\\d{4,}");
+
   private final Header header;
   private final Template template;
   private final Template.Dialect dialect;
@@ -33,6 +36,7 @@ final class Evidence {
   private final Sightings grouped = new Sightings();
   private final Sightings splitNumbers = new Sightings();
   private final Sightings eitherOrder = new Sightings();
+  private final Sightings spreadsheetDays = new Sightings();
   private final Map<TimeFormat, Long> clocks = new EnumMap<>(TimeFormat.class);
   private final int paddedWidth;
   private long rows;
@@ -146,6 +150,9 @@ final class Evidence {
     } else if (DateText.timeOfDay(text) >= 0) {
       seen = TimeFormat.TIME_OF_DAY;
     } else if (Numbers.isNumber(text)) {
+      if (SPREADSHEET_DAY.matcher(text).matches()) {
+        spreadsheetDays.add(row, text);
+      }
       double number = Numbers.parse(text.replace(',', '.'), '.');
       seen =
           number >= 1e11
@@ -248,23 +255,35 @@ final class Evidence {
             .max(Map.Entry.comparingByValue())
             .map(Map.Entry::getKey)
             .orElse(TimeFormat.YEAR_FIRST);
-    return Optional.of((seen == TimeFormat.SECONDS ? elapsedUnit(warnings) : seen).word());
+    if (seen != TimeFormat.SECONDS) {
+      return Optional.of(seen.word());
+    }
+    Optional<String> unit = elapsedUnit().map(TimeFormat::word);
+    if (unit.isPresent()) {
+      return unit;
+    }
+    if (spreadsheetDays.count * 4 > rows) {
+      return ask(
+          "clock.format",
+          spreadsheetDays.place() + ": the time may be a date that a spreadsheet saved as a number",
+          List.of(
+              new Doubt.Choice("spreadsheet-days", "it counts days since 1900"),
+              new Doubt.Choice("seconds", "it counts seconds")));
+    }
+    warnings.accept("the time has no unit, and is read as seconds: clock.format can say otherwise");
+    return Optional.of(seen.word());
   }
 
-  private TimeFormat elapsedUnit(Consumer<String> warnings) {
+  private Optional<TimeFormat> elapsedUnit() {
     Heading heading = header.headings().get(header.time());
     String suffix =
         Column.fold(heading.name()).replaceFirst("^(?:elapsed)?(?:time(?:stamp)?)?", "");
     return switch (Heading.knownUnit(heading.unit().orElse(suffix)).orElse("")) {
-      case "ms" -> TimeFormat.MILLISECONDS;
-      case "s" -> TimeFormat.SECONDS;
-      case "min" -> TimeFormat.MINUTES;
-      case "h" -> TimeFormat.HOURS;
-      default -> {
-        warnings.accept(
-            "the time has no unit, and is read as seconds: clock.format can say otherwise");
-        yield TimeFormat.SECONDS;
-      }
+      case "ms" -> Optional.of(TimeFormat.MILLISECONDS);
+      case "s" -> Optional.of(TimeFormat.SECONDS);
+      case "min" -> Optional.of(TimeFormat.MINUTES);
+      case "h" -> Optional.of(TimeFormat.HOURS);
+      default -> Optional.empty();
     };
   }
 

@@ -98,8 +98,9 @@ record Header(
 
   private static boolean isUnits(List<String> cells) {
     return cells.stream().noneMatch(Header::isValue)
-        && cells.stream()
-            .anyMatch(cell -> cell.length() < 40 && Heading.knownUnit(cell).isPresent());
+        && (cells.stream().allMatch(cell -> cell.matches("-?"))
+            || cells.stream()
+                .anyMatch(cell -> cell.length() < 40 && Heading.knownUnit(cell).isPresent()));
   }
 
   /// Whether a column is neither time, person, key, channel, value nor unit.

@@ -5,7 +5,6 @@ import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Template;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -25,7 +24,7 @@ record Layout(
     Optional<String> decimal,
     Optional<String> timeFormat,
     int lead,
-    double samplesPerSecond) {
+    SampleClock sampling) {
   private static final int SAMPLE_ROWS = 2000;
   private static final long SAMPLE_CHARS = 1 << 20;
   private static final double LOWEST_ECG_RATE = 50;
@@ -58,14 +57,14 @@ record Layout(
     }
     Optional<String> decimal = evidence.decimal();
     Optional<String> format = evidence.timeFormat(warnings);
-    double rate =
+    SampleClock sampling =
         format.isEmpty()
-            ? 0
-            : rate(
+            ? new SampleClock(0, 0)
+            : SampleClock.of(
                 header,
                 sample.stream().filter(evidence::fits).toList(),
                 clock(file, template, format.get(), decimal));
-    int lead = leadColumn(file, header, template, rate);
+    int lead = leadColumn(file, header, template, sampling.perSecond());
     Fields fields = new Fields(file, template, warnings);
     List<Integer> fieldOfColumn = new ArrayList<>();
     for (int i = 0; i < header.headings().size(); i++) {
@@ -80,7 +79,12 @@ record Layout(
         decimal,
         format,
         lead < 0 ? -1 : fieldOfColumn.get(lead),
-        rate);
+        sampling);
+  }
+
+  /// Whether the table has waves, whose times may be rounded.
+  boolean fast() {
+    return sampling.perSecond() >= LOWEST_ECG_RATE && header.channel() < 0;
   }
 
   /// The next row that is not empty, or null.
@@ -117,32 +121,6 @@ record Layout(
 
   static char mark(Optional<String> decimal) {
     return decimal.orElse("point").equals("comma") ? ',' : '.';
-  }
-
-  /// The rows in a second, without the gaps. Times may be rounded, so the mean step counts.
-  private static double rate(Header header, List<Rows.Line> sample, TimeReader clock) {
-    long[] times =
-        sample.stream()
-            .mapToLong(row ->
-                clock.read(
-                    header.timeOf(row.cells()),
-                    RowReader.series(header, row.cells()),
-                    row.number()))
-            .filter(time -> time != TimeReader.NONE)
-            .toArray();
-    long[] steps =
-        IntStream.range(1, times.length)
-            .mapToLong(i -> times[i] - times[i - 1])
-            .filter(step -> step > 0)
-            .sorted()
-            .toArray();
-    if (steps.length == 0) {
-      return 0;
-    }
-    long median = steps[steps.length / 2];
-    double rate =
-        1e6 / Arrays.stream(steps).filter(step -> step < 1.9 * median).average().orElseThrow();
-    return Math.abs(rate - Math.rint(rate)) < 0.002 * rate ? Math.rint(rate) : rate;
   }
 
   private static int leadColumn(String file, Header header, Template template, double rate) {

@@ -38,7 +38,7 @@ public final class TableAnalysis {
     var trace = new Trace(output, findings);
     var sort =
         new ExternalSort(
-            Reading.order(conflict == Template.Conflict.LAST && layout.lead() < 0),
+            Reading.order(conflict == Template.Conflict.LAST && !layout.fast()),
             output,
             SORT_BYTES);
     var reader = new RowReader(layout, template, clock, trace);
@@ -58,8 +58,15 @@ public final class TableAnalysis {
     }
     if (earliest == Long.MAX_VALUE) {
       trace.finish();
-      throw new BadRecording(
-          file, "it has no valid row", "see rejects.csv, and check the clock of the template");
+      throw trace
+          .firstReject()
+          .map(first ->
+              new BadRecording(
+                  file,
+                  "it has no valid row, and " + first,
+                  "see rejects.csv, and check the clock of the template"))
+          .orElseGet(
+              () -> new BadRecording(file, "it has no row after the header", "export it again"));
     }
     layout.fields().checkRequired();
     if (clock.hasCalendar()) {
@@ -78,8 +85,15 @@ public final class TableAnalysis {
                 output,
                 findings);
     var kept = new KeptRows(layout, clock, trace, output, findings, algorithm);
-    sort.finish(
-        new Duplicates(file, layout, clock, trace, conflict == Template.Conflict.FAIL, kept));
+    var duplicates =
+        new Duplicates(file, layout, clock, trace, conflict == Template.Conflict.FAIL, kept);
+    if (layout.fast()) {
+      var rounded = new RoundedTimes(layout.sampling(), duplicates);
+      sort.finish(rounded);
+      rounded.finish();
+    } else {
+      sort.finish(duplicates);
+    }
     kept.flush();
     algorithm.finish();
     trace.finish();

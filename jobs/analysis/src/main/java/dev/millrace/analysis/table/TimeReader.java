@@ -45,6 +45,7 @@ final class TimeReader {
   /// About 8,000 years.
   private static final double MOST_MICROS = 2.5e17;
 
+  private static final LocalDateTime SPREADSHEET_EPOCH = LocalDate.of(1899, 12, 30).atStartOfDay();
   private static final int MOST_SERIES = 100_000;
   private static final List<String> ZONES_WITH_SUMMER_TIME =
       List.of(
@@ -90,7 +91,13 @@ final class TimeReader {
   boolean hasCalendar() {
     return switch (format) {
       case MILLISECONDS, SECONDS, MINUTES, HOURS, TIME_OF_DAY -> false;
-      case EPOCH_MILLISECONDS, EPOCH_SECONDS, YEAR_FIRST, DAY_FIRST, MONTH_FIRST -> true;
+      case EPOCH_MILLISECONDS,
+          EPOCH_SECONDS,
+          SPREADSHEET_DAYS,
+          YEAR_FIRST,
+          DAY_FIRST,
+          MONTH_FIRST ->
+          true;
     };
   }
 
@@ -103,7 +110,8 @@ final class TimeReader {
       case SECONDS, EPOCH_SECONDS -> scaled(text, 1_000_000);
       case MINUTES -> scaled(text, MINUTE);
       case HOURS -> scaled(text, HOUR);
-      case TIME_OF_DAY, YEAR_FIRST, DAY_FIRST, MONTH_FIRST -> following(text, series, line);
+      case SPREADSHEET_DAYS, TIME_OF_DAY, YEAR_FIRST, DAY_FIRST, MONTH_FIRST ->
+          following(text, series, line);
     };
   }
 
@@ -153,6 +161,14 @@ final class TimeReader {
       } catch (DateTimeException e) {
         return NONE;
       }
+    } else if (format == TimeFormat.SPREADSHEET_DAYS) {
+      long micros = scaled(text, DateText.DAY_MICROS);
+      // The digits of a day's fraction end before the microseconds.
+      local =
+          micros == NONE
+              ? null
+              : SPREADSHEET_EPOCH.plus(Math.round(micros / 1e3), ChronoUnit.MILLIS);
+      offset = null;
     } else {
       DateText date = DateText.parse(text);
       boolean fits =

@@ -6,6 +6,7 @@ import dev.millrace.analysis.report.Findings;
 import dev.millrace.base.Text;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// Writes down every row and value that does not reach `cleaned.csv` as it was. Not thread-safe.
@@ -16,6 +17,7 @@ final class Trace {
   private final CsvWriter rejects;
   private final CsvWriter changes;
   private final Map<String, Tally> tallies = new TreeMap<>();
+  private Optional<String> firstReject = Optional.empty();
 
   private record Tally(long count, long firstLine, String firstText) {}
 
@@ -28,6 +30,22 @@ final class Trace {
   void reject(long line, String reason, String text) throws IOException {
     findings.rejected(1);
     rejected(line, reason, text);
+    if (firstReject.isEmpty()) {
+      firstReject =
+          Optional.of(
+              "line "
+                  + line
+                  + " ('"
+                  + Text.printable(text, SHOWN_CHARS)
+                  + "') is rejected ("
+                  + reason
+                  + ")");
+    }
+  }
+
+  /// A clause about the first row that was rejected.
+  Optional<String> firstReject() {
+    return firstReject;
   }
 
   void conflict(long line, long keptLine, String text) throws IOException {

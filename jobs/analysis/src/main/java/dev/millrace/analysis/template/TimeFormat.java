@@ -13,6 +13,8 @@ public enum TimeFormat {
   HOURS,
   EPOCH_MILLISECONDS,
   EPOCH_SECONDS,
+  /// Days since 30 December 1899, in local time.
+  SPREADSHEET_DAYS,
   TIME_OF_DAY,
   YEAR_FIRST,
   DAY_FIRST,

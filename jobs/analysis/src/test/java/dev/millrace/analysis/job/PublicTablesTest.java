@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +51,22 @@ final class PublicTablesTest {
   }
 
   @Test
+  void theMeansOfSinglePatients() throws IOException {
+    for (var mean : Map.of(1, 91.3181, 2, 91.0665, 3, 76.6383, 53, 92.8170).entrySet()) {
+      Result result = analyse("bidmc/bidmc_%02d_Numerics.csv".formatted(mean.getKey()));
+      assertChannel(result.channel("HR"), 481, mean.getValue());
+    }
+  }
+
+  /// From 100 s on, the times of its 125 samples a second are rounded to 10 ms.
+  @Test
+  void wavesWithRoundedTimes() throws IOException {
+    Result result = analyse("bidmc/bidmc_01_Signals.csv");
+    assertThat(result.counts()).containsExactly(60_001L, 60_001L, 0L, 0L);
+    assertThat(result.channel("II").count()).isEqualTo(60_001);
+  }
+
+  @Test
   void mimic() throws IOException {
     Result result = analyse("mimic2/s00001_numerics.csv");
     assertThat(result.counts()).containsExactly(1936L, 1936L, 0L, 0L);
@@ -58,6 +75,8 @@ final class PublicTablesTest {
     assertChannel(result.channel("SpO2"), 1573, 97.1183);
     assertChannel(result.channel("NBPSys"), 152, 131.6579);
     assertThat(result.channel("HR").min()).contains(11.5);
+    assertThat(result.channel("HR").max()).contains(99.8);
+    assertThat(result.channel("NBPSys").max()).contains(167.0);
     assertThat(result.channel("NBPSys").missing()).isZero();
   }
 }

@@ -72,6 +72,7 @@ final class SavedFilesTest {
             CLEAN.replaceAll("[^,\n]+", "\"$0\""),
             CLEAN.replace("Time,HR,SpO2,Temp", " TIME ,hr,SpO₂ (%),Temperature [°C]"),
             CLEAN.replace("Temp\n", "Temp\n,bpm,%,°C\n"),
+            CLEAN.replace("Temp\n", "Temp\n,-,-,-\n"),
             CLEAN.replace("2027-01-13", "13.01.2027"),
             CLEAN.replace("2027-01-13", "1/13/27").replace(":00,", ":00 AM,"),
             CLEAN.replace("2027-01-13", "13-Jan-2027"),
@@ -167,6 +168,24 @@ final class SavedFilesTest {
     String late =
         text + "02/03/2027 10:02:00,63,95,37\n".repeat(3000) + "13/03/2027 10:00:00,1,1,36\n";
     assertThat(Result.of(late).report().start()).contains("2027-03-02T10:00:00");
+  }
+
+  @Test
+  void datesSavedAsNumbersAreAQuestion() {
+    String text =
+        CLEAN
+            .replace("2027-01-13 10:00:00", "46400.4166666667")
+            .replace("2027-01-13 10:01:00", "46400.4173611111")
+            .replace("2027-01-13 10:02:00", "46400.4180555556");
+    assertThat(Result.of(text).doubts()).containsExactly("clock.format");
+    assertAsClean(Result.of(text, "clock.format=spreadsheet-days"));
+    assertThat(Result.of(text.replace("Time", "Time [s]")).doubts()).isEmpty();
+  }
+
+  @Test
+  void aTableWithoutAValidRowNamesItsFirst() {
+    assertThat(Result.of("Time,HR\n0 s,60\n1 s,61\n").report().failure().orElseThrow())
+        .contains("line 2 ('0 s,60')", "not a valid time");
   }
 
   @Test

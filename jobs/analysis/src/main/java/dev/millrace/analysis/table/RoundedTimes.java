@@ -1,0 +1,144 @@
+package dev.millrace.analysis.table;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Tells duplicates from equal samples in a fast table whose times may be rounded. Not thread-safe.
+///
+/// Each time stands for the interval from halfway to the time before to halfway to the next, and
+/// the rate says how many samples fit into it. The surplus of rows over those that fit stays under
+/// one in a table without duplicates. A row with the time and values of another therefore waits: it
+/// is a duplicate when the surplus passes one, and a sample when the surplus is gone.
+final class RoundedTimes implements ExternalSort.Sink {
+  private static final long MOST_WAITING_BYTES = 4 << 20;
+
+  /// Rows further apart come from different parts of the file, such as two exports that overlap.
+  private static final int NEAR_LINES = 4;
+
+  /// Halves that are rounded both up and down give a surplus of exactly one, but not for so long.
+  private static final int MOST_TIES = 32;
+
+  private static final double TOLERANCE = 1e-6;
+
+  private enum Verdict {
+    SAMPLE,
+    DUPLICATE,
+    /// Its time is exact, so it is a key as in any table.
+    BY_KEY
+  }
+
+  private static final class Entry {
+    final Reading row;
+    long equalLine;
+    Verdict verdict = Verdict.SAMPLE;
+
+    Entry(Reading row) {
+      this.row = row;
+    }
+  }
+
+  private final SampleClock clock;
+  private final Duplicates duplicates;
+  private final List<Entry> stamp = new ArrayList<>();
+  private final List<Entry> waiting = new ArrayList<>();
+  private final Deque<Entry> doubtful = new ArrayDeque<>();
+  private long waitingBytes;
+  private long stepMicros;
+  private double surplus;
+  private int ties;
+
+  RoundedTimes(SampleClock clock, Duplicates duplicates) {
+    this.clock = clock;
+    this.duplicates = duplicates;
+    this.stepMicros = clock.stepMicros();
+  }
+
+  @Override
+  public void add(Reading row) throws IOException {
+    if (!stamp.isEmpty()) {
+      Reading last = stamp.getLast().row;
+      if (!last.labels().equals(row.labels())) {
+        finish();
+      } else if (last.micros() != row.micros()) {
+        long step = row.micros() - last.micros();
+        endStamp(clock.isGap(step, stepMicros, stamp.size()) ? stepMicros : step);
+      } else if (waitingBytes > 2 * MOST_WAITING_BYTES) {
+        finish();
+      }
+    }
+    stamp.add(new Entry(row));
+    waitingBytes += row.heapBytes();
+  }
+
+  /// Decides all rows that wait.
+  void finish() throws IOException {
+    if (!stamp.isEmpty()) {
+      ties = MOST_TIES;
+      endStamp(stepMicros);
+    }
+    release();
+    surplus = 0;
+  }
+
+  private void endStamp(long nextStepMicros) throws IOException {
+    double fitting = clock.samples(stepMicros + nextStepMicros) / 2;
+    stepMicros = nextStepMicros;
+    if (Math.abs(fitting - 1) < 0.001) {
+      stamp.forEach(entry -> entry.verdict = Verdict.BY_KEY);
+    } else {
+      surplus += (stamp.size() == 1 ? 1 : markEqualRows()) - fitting;
+    }
+    waiting.addAll(stamp);
+    stamp.clear();
+    ties = surplus > 1 - TOLERANCE ? ties + 1 : 0;
+    while (!doubtful.isEmpty() && surplus > 1 + (ties > MOST_TIES ? -TOLERANCE : TOLERANCE)) {
+      doubtful.removeLast().verdict = Verdict.DUPLICATE;
+      surplus--;
+    }
+    surplus = Math.clamp(surplus, 0, 1);
+    if (doubtful.isEmpty() || surplus < TOLERANCE || waitingBytes > MOST_WAITING_BYTES) {
+      release();
+    }
+  }
+
+  /// Returns the number of rows that may be samples.
+  private int markEqualRows() {
+    Map<List<Reading.Cell>, Long> lines = new HashMap<>();
+    long lastLine = stamp.getFirst().row.line();
+    boolean far = false;
+    int samples = 0;
+    for (Entry entry : stamp) {
+      far |= entry.row.line() - lastLine > NEAR_LINES;
+      lastLine = entry.row.line();
+      Long equal = lines.put(duplicates.compared(entry.row), lastLine);
+      if (equal != null) {
+        entry.equalLine = equal;
+        if (far) {
+          entry.verdict = Verdict.DUPLICATE;
+          continue;
+        }
+        doubtful.add(entry);
+      }
+      samples++;
+    }
+    return samples;
+  }
+
+  private void release() throws IOException {
+    for (Entry entry : waiting) {
+      switch (entry.verdict) {
+        case SAMPLE -> duplicates.addSample(entry.row);
+        case DUPLICATE -> duplicates.addDuplicate(entry.row, entry.equalLine);
+        case BY_KEY -> duplicates.add(entry.row);
+      }
+    }
+    waiting.clear();
+    doubtful.clear();
+    waitingBytes = 0;
+  }
+}
