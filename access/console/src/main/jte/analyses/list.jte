@@ -44,8 +44,11 @@
             @if(view.unfinished() > 0)
               <span hidden hx-get="${view.url(view.after())}" hx-trigger="every 2s" hx-target="#recordings" hx-select="#recordings" hx-select-oob="#progress" hx-swap="outerHTML"></span>
             @endif
+            @if(view.byPerson() || view.namesPersons())
+              <p class="small"><a id="grouping" href="${view.url(view.after(), !view.byPerson())}">${view.byPerson() ? "List by folder" : "List by the patient or device in the files"}</a></p>
+            @endif
             <table class="table">
-              <caption class="sr-only">Recordings by folder</caption>
+              <caption class="sr-only">Recordings by ${view.byPerson() ? "patient or device" : "folder"}</caption>
               <thead>
                 <tr>
                   <th class="table__check" scope="col"><label><span class="sr-only">Select all on this page</span><input id="select-all" type="checkbox" data-select-all hx-preserve></label></th>
@@ -54,16 +57,18 @@
                   <th scope="col">State</th>
                 </tr>
               </thead>
-              @for(var group : view.byFolder().entrySet())
+              @for(var group : view.groups())
                 <tbody>
-                  @if(!group.getKey().equals(folder))
-                    <tr><th colspan="4" scope="rowgroup"><a class="file file--folder" href="${ListPages.url(group.getKey(), "")}">@template.frame.icon("folder")<span>${formats.name(folder.relative(group.getKey().prefix()))}</span></a></th></tr>
+                  @if(group.person().isPresent())
+                    <tr><th colspan="4" scope="rowgroup">${formats.name(group.person().get())}</th></tr>
+                  @elseif(!group.folder().equals(folder))
+                    <tr><th colspan="4" scope="rowgroup"><a class="file file--folder" href="${ListPages.url(group.folder(), "")}">@template.frame.icon("folder")<span>${formats.name(folder.relative(group.folder().prefix()))}</span></a></th></tr>
                   @endif
-                  @for(var recording : group.getValue())
-                    !{var name = formats.name(recording.fileName());}
+                  @for(var recording : group.rows())
+                    !{var name = formats.name(group.name(recording));}
                     <tr>
-                      <td class="table__check"><label><input id="select-${recording.elementId()}" type="checkbox" name="file" value="${recording.field()}" aria-label="Select ${name}" hx-preserve></label></td>
-                      <th class="table__name" scope="row"><a class="file" id="open-${recording.elementId()}" href="${recording.url()}">@template.frame.icon("signal")<span>${name}</span></a></th>
+                      <td class="table__check"><label><input id="select-${group.elementId(recording)}" type="checkbox" name="file" value="${recording.field()}" aria-label="Select ${name}" hx-preserve></label></td>
+                      <th class="table__name" scope="row"><a class="file" id="open-${group.elementId(recording)}" href="${group.url(recording)}">@template.frame.icon("signal")<span>${name}</span></a></th>
                       <td class="wide-only recording__result">${recording.summary(formats)}</td>
                       <td><span class="badge ${recording.state().style()}">${recording.state().label()}</span></td>
                     </tr>

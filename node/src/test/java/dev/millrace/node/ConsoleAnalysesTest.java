@@ -105,6 +105,17 @@ final class ConsoleAnalysesTest {
     String page = list.one("a.file").attr("href");
     assertThat(cleo.get(page).one(".channel .figure").text()).startsWith("60");
     assertThat(cleo.get(page + "&person=1").one(".channel .figure").text()).startsWith("80");
+
+    console.put("cleo", "later/b.csv", "Bed,Time [s],HR\nB,0,90\n");
+    console.put("cleo", "later/plain.csv", TABLE);
+    cleo.post("/analyses/cleo/start", "subfolder", "later/");
+    Answer grouped = cleo.get(finished(cleo, "cleo").one("#grouping").attr("href"));
+    assertThat(grouped.html().select("tbody th").eachText())
+        .containsExactly("later", "plain.csv", "<i>A", "all.csv", "B", "all.csv", "later/b.csv");
+    String ofB = grouped.one("tbody:last-child a.file:contains(all.csv)").attr("href");
+    assertThat(cleo.get(ofB).one(".channel .figure").text()).startsWith("80");
+    assertThat(cleo.post("/analyses/cleo/delete", "file", "all.csv", "file", "all.csv").status())
+        .isLessThan(400);
   }
 
   @Test

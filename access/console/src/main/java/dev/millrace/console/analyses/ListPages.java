@@ -10,11 +10,7 @@ import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.console.frame.Visit;
 import dev.millrace.model.BucketName;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 
 /// The list of recordings and their states.
 public final class ListPages {
@@ -22,7 +18,9 @@ public final class ListPages {
   ///
   /// @param roots the folders at which the person's files begin
   /// @param after where this page of the list begins, or empty
-  public record View(Folder folder, List<Folder> roots, RecordingList page, String after) {
+  /// @param byPerson whether tables are listed under the persons that their columns name
+  public record View(
+      Folder folder, List<Folder> roots, RecordingList page, String after, boolean byPerson) {
     public String title(Formats formats) {
       return roots.contains(folder) ? "Analyses" : formats.name(folder.name());
     }
@@ -35,16 +33,19 @@ public final class ListPages {
 
     /// This page at another position.
     public String url(String position) {
-      return Url.of(ListPages.url(folder, ""), "after", position);
+      return url(position, byPerson);
     }
 
-    public Map<Folder, List<RecordingRow>> byFolder() {
-      Map<Folder, List<RecordingRow>> groups = new TreeMap<>(Comparator.comparing(Folder::prefix));
-      for (RecordingRow row : page.recordings()) {
-        Folder parent = Folder.containing(folder.bucket(), row.file().key().value());
-        groups.computeIfAbsent(parent, _ -> new ArrayList<>()).add(row);
-      }
-      return groups;
+    public String url(String position, boolean persons) {
+      return Url.of(ListPages.url(folder, ""), "after", position, "by", persons ? "person" : "");
+    }
+
+    public List<RecordingGroup> groups() {
+      return RecordingGroup.of(folder, page.recordings(), byPerson);
+    }
+
+    public boolean namesPersons() {
+      return page.recordings().stream().anyMatch(row -> !row.persons().isEmpty());
     }
 
     public long unfinished() {
@@ -115,6 +116,8 @@ public final class ListPages {
     Folder folder = Folder.of(visit);
     String after = visit.query().text("after");
     RecordingList page = RecordingList.of(visit.millrace(), folder, after);
-    visit.page("analyses/list", new View(folder, roots(visit), page, after));
+    visit.page(
+        "analyses/list",
+        new View(folder, roots(visit), page, after, visit.query().text("by").equals("person")));
   }
 }

@@ -1,14 +1,11 @@
 package dev.millrace.console.analyses;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.analysis.report.Report;
 import dev.millrace.client.operation.AnalysisOperations.Analysis;
 import dev.millrace.console.files.Folder;
 import dev.millrace.console.frame.Formats;
 import dev.millrace.console.frame.Url;
 import dev.millrace.model.ObjectRef;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -63,9 +60,13 @@ public record RecordingRow(
     return Url.encode(file.key().value());
   }
 
-  /// The key as a part of an `id`. htmx puts ids into selectors without escaping them.
-  public String elementId() {
-    return HexFormat.of().formatHex(file.key().value().getBytes(UTF_8));
+  /// The patients or devices that a column names. They are known after the analysis.
+  public List<String> persons() {
+    return report.stream()
+        .flatMap(one -> one.persons().stream())
+        .map(Report.Person::name)
+        .filter(name -> !name.isEmpty())
+        .toList();
   }
 
   public String fileName() {
@@ -91,12 +92,8 @@ public record RecordingRow(
         + note;
   }
 
-  private static String counts(Report report, Formats formats) {
-    List<String> persons =
-        report.persons().stream()
-            .map(person -> formats.name(person.name()))
-            .filter(name -> !name.isEmpty())
-            .toList();
+  private String counts(Report report, Formats formats) {
+    List<String> persons = persons().stream().map(formats::name).toList();
     String rows = formats.number(report.kept()) + " of " + formats.count(report.rowsIn(), "row");
     if (persons.isEmpty()) {
       return rows + " kept";

@@ -16,7 +16,7 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
     Selection selection =
         new Selection(
             folder,
-            form.decoded("file").stream().map(ObjectKey::new).toList(),
+            form.decoded("file").stream().distinct().map(ObjectKey::new).toList(),
             form.decoded("subfolder").stream()
                 .map(prefix -> new Folder(folder.bucket(), prefix))
                 .toList());
