@@ -26,7 +26,8 @@ public final class CsvWriter {
         !start.isEmpty() && "=+-@".indexOf(start.charAt(0)) >= 0 && !NUMBER.matcher(text).matches();
     String cell = formula ? "'" + text : text;
     for (int i = 0; i < cell.length(); i++) {
-      if (",;\t\"\r\n".indexOf(cell.charAt(i)) >= 0) {
+      char c = cell.charAt(i);
+      if (c == ',' || c == ';' || c == '"' || c == '\t' || c == '\r' || c == '\n') {
         return cell('"' + cell.replace("\"", "\"\"") + '"');
       }
     }
@@ -34,12 +35,22 @@ public final class CsvWriter {
   }
 
   public CsvWriter number(long value) {
-    return cell(Long.toString(value));
+    cell("").row.append(value);
+    return this;
   }
 
   /// Adds a number, or an empty cell for NaN.
   public CsvWriter number(double value) {
-    return cell(plain(value));
+    long tenths = Math.round(value * 10);
+    if (tenths < 0 || tenths > 1_000_000_000 || tenths / 10.0 != value) {
+      return cell(plain(value));
+    }
+    // Most vital signs have at most one decimal.
+    number(tenths / 10);
+    if (tenths % 10 != 0) {
+      row.append('.').append(tenths % 10);
+    }
+    return this;
   }
 
   /// The shortest decimal form of a number, without an exponent. Empty for NaN and infinities.

@@ -25,6 +25,10 @@ public final class Spool extends OutputStream {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final int KEY_BYTES = 32;
 
+  /// Java uses the processor's instructions for AES only after thousands of calls. Short calls get
+  /// there within the first megabytes.
+  private static final int SLICE_BYTES = 1 << 10;
+
   private byte[] buffer = new byte[256];
   private int buffered;
   private long spilledBytes;
@@ -66,12 +70,24 @@ public final class Spool extends OutputStream {
     if (spill == null) {
       spill = open();
     }
-    ByteBuffer sealed = ByteBuffer.wrap(spill.writing().update(buffer));
+    ByteBuffer sealed = crypt(spill.writing(), buffer);
     while (sealed.hasRemaining()) {
       spill.file().write(sealed);
     }
     spilledBytes += buffered;
     buffered = 0;
+  }
+
+  private static ByteBuffer crypt(Cipher cipher, byte[] block) {
+    byte[] result = new byte[BUFFER_BYTES];
+    try {
+      for (int at = 0; at < BUFFER_BYTES; at += SLICE_BYTES) {
+        cipher.update(block, at, SLICE_BYTES, result, at);
+      }
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("bug: counter mode has changed the length", e);
+    }
+    return ByteBuffer.wrap(result);
   }
 
   private static Spill open() throws IOException {
@@ -128,7 +144,7 @@ public final class Spool extends OutputStream {
             throw new EOFException("a temporary file has become shorter");
           }
         }
-        return ByteBuffer.wrap(cipher.update(sealed.array()));
+        return crypt(cipher, sealed.array());
       }
     };
   }

@@ -24,6 +24,9 @@ record DateText(
     Optional<ZoneOffset> offset) {
   static final long DAY_MICROS = 86_400_000_000L;
 
+  /// Each digit is the highest that may stand in its place.
+  private static final String ISO_SHAPE = "9999-99-99T99:59:59";
+
   private static final String TIME =
       "(?<h>\\d{1,3}):(?<m>[0-5]\\d)(?::(?<s>[0-5]\\d)(?:[.,](?<f>\\d{1,9}))?)?(?: ?(?<half>[ap])\\.?m\\.?)?";
   private static final Pattern TIME_ONLY = Pattern.compile(TIME, Pattern.CASE_INSENSITIVE);
@@ -38,12 +41,23 @@ record DateText(
 
   /// Null when the text is not a date.
   static @Nullable DateText parse(String text) {
+    if (hasIsoShape(text)) {
+      long seconds =
+          digits(text, 11, 13) * 3600L + digits(text, 14, 16) * 60L + digits(text, 17, 19);
+      return seconds * 1_000_000 > DAY_MICROS
+          ? null
+          : new DateText(
+              List.of(digits(text, 0, 4), digits(text, 5, 7), digits(text, 8, 10)),
+              Optional.of(TimeFormat.YEAR_FIRST),
+              seconds * 1_000_000,
+              text.endsWith("Z") ? Optional.of(ZoneOffset.UTC) : Optional.empty());
+    }
     Matcher match = DATE.matcher(text);
     if (!match.matches()) {
       return null;
     }
     Optional<TimeFormat> order = Optional.empty();
-    if (match.group(1).matches("\\d{4}")) {
+    if (match.group(1).length() == 4 && Character.isDigit(text.charAt(0))) {
       order = Optional.of(TimeFormat.YEAR_FIRST);
     } else if (Character.isLetter(match.group(1).charAt(0))) {
       order = Optional.of(TimeFormat.MONTH_FIRST);
@@ -64,6 +78,31 @@ record DateText(
     } catch (DateTimeException e) {
       return null;
     }
+  }
+
+  /// The most common form is read without the pattern, which is slow.
+  private static boolean hasIsoShape(String text) {
+    if (text.length() != ISO_SHAPE.length() + (text.endsWith("Z") ? 1 : 0)) {
+      return false;
+    }
+    for (int i = 0; i < ISO_SHAPE.length(); i++) {
+      char most = ISO_SHAPE.charAt(i);
+      char c = text.charAt(i);
+      boolean fits =
+          Character.isDigit(most) ? c >= '0' && c <= most : c == most || (most == 'T' && c == ' ');
+      if (!fits) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static int digits(String text, int from, int to) {
+    int number = 0;
+    for (int i = from; i < to; i++) {
+      number = number * 10 + text.charAt(i) - '0';
+    }
+    return number;
   }
 
   /// The microseconds since midnight of a time without a date, or -1.

@@ -2,13 +2,14 @@ package dev.millrace.analysis.table;
 
 import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.io.Spool;
-import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Input that is in order already is one run. Not thread-safe.
 final class ExternalSort {
   private static final int FAN_IN = 32;
+  private static final int BLOCK_BYTES = 1 << 15;
 
   private final Comparator<Reading> order;
   private final Output output;
@@ -29,11 +31,15 @@ final class ExternalSort {
     void add(Reading reading) throws IOException;
   }
 
+  /// Sorted readings in blocks, each after its length. It is written first, and then read once.
   private final class Run implements Sink {
     final Spool spool = output.scratch();
-    final DataOutputStream out = new DataOutputStream(spool);
     final int level;
-    long count;
+    private ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+    private @Nullable DataInputStream in;
+    private long left;
+
+    /// The reading that was written or read last.
     @Nullable Reading last;
 
     Run(int level) {
@@ -42,14 +48,46 @@ final class ExternalSort {
 
     @Override
     public void add(Reading reading) throws IOException {
-      reading.write(out);
-      count++;
+      int most = Math.toIntExact(reading.heapBytes());
+      if (block.remaining() < most) {
+        writeBlock();
+        block = most > block.capacity() ? ByteBuffer.allocate(most) : block;
+      }
+      reading.write(block, last);
+      left++;
       last = reading;
     }
-  }
 
-  /// The next reading of a run, and how many follow it.
-  private record Head(Reading reading, DataInputStream in, long left) {}
+    private void writeBlock() throws IOException {
+      if (block.position() > 0) {
+        new DataOutputStream(spool).writeInt(block.position());
+        spool.write(block.array(), 0, block.position());
+        block.clear();
+      }
+    }
+
+    /// Reads the next reading into `last`. False at the end.
+    boolean advance() throws IOException {
+      if (in == null) {
+        writeBlock();
+        block.limit(0);
+        in = new DataInputStream(spool.read());
+      }
+      if (left == 0) {
+        return false;
+      }
+      if (!block.hasRemaining()) {
+        in.readFully(block.array(), 0, block.clear().limit(in.readInt()).limit());
+      }
+      last = Reading.read(block, last);
+      left--;
+      return true;
+    }
+
+    Reading head() {
+      return Objects.requireNonNull(last);
+    }
+  }
 
   ExternalSort(Comparator<Reading> order, Output output, long memoryBytes) {
     this.order = order;
@@ -58,6 +96,11 @@ final class ExternalSort {
   }
 
   void add(Reading reading) throws IOException {
+    // Rows that are in order do not wait on the heap, where the collector would copy them.
+    if (batch.isEmpty() && !runs.isEmpty() && order.compare(runs.getLast().head(), reading) <= 0) {
+      runs.getLast().add(reading);
+      return;
+    }
     batch.add(reading);
     batchBytes += reading.heapBytes();
     if (batchBytes >= memoryBytes) {
@@ -96,19 +139,20 @@ final class ExternalSort {
   }
 
   private void merge(List<Run> sources, Sink sink) throws IOException {
-    PriorityQueue<Head> heads = new PriorityQueue<>(Comparator.comparing(Head::reading, order));
+    PriorityQueue<Run> heads = new PriorityQueue<>(Comparator.comparing(Run::head, order));
     for (Run run : sources) {
-      var in = new DataInputStream(new BufferedInputStream(run.spool.read()));
-      heads.add(new Head(Reading.read(in), in, run.count - 1));
+      if (run.advance()) {
+        heads.add(run);
+      }
     }
     for (long done = 0; !heads.isEmpty(); done++) {
       if (done % 1024 == 0) {
         output.check();
       }
-      Head head = heads.remove();
-      sink.add(head.reading());
-      if (head.left() > 0) {
-        heads.add(new Head(Reading.read(head.in()), head.in(), head.left() - 1));
+      Run run = heads.remove();
+      sink.add(run.head());
+      if (run.advance()) {
+        heads.add(run);
       }
     }
     for (Run run : sources) {

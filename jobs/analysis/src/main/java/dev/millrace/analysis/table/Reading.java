@@ -1,12 +1,13 @@
 package dev.millrace.analysis.table;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.analysis.io.CsvWriter;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One row of a table after its checks.
 ///
@@ -38,6 +39,7 @@ record Reading(String person, long micros, List<String> labels, long line, List<
     }
   }
 
+  private static final short SAME_NAMES = -1;
   private static final List<State> STATES = List.of(State.values());
 
   /// By person, time and key, and then by line.
@@ -54,55 +56,77 @@ record Reading(String person, long micros, List<String> labels, long line, List<
     };
   }
 
-  /// An estimate of its size on the heap.
+  /// An upper estimate of its size on the heap.
   long heapBytes() {
-    long bytes = 160 + 2L * person.length();
+    long bytes = 160 + 3L * person.length();
     for (String label : labels) {
-      bytes += 48 + 2L * label.length();
+      bytes += 48 + 3L * label.length();
     }
     for (Cell cell : cells) {
-      bytes += cell.text.isEmpty() ? 40 : 88 + 2L * cell.text.length();
+      bytes += cell.text.isEmpty() ? 40 : 88 + 3L * cell.text.length();
     }
     return bytes;
   }
 
-  void write(DataOutputStream out) throws IOException {
-    out.writeUTF(person);
-    out.writeLong(micros);
-    out.writeShort(labels.size());
-    for (String label : labels) {
-      out.writeUTF(label);
+  /// Writes at most [#heapBytes].
+  ///
+  /// @param before the reading that was written last, whose names are not repeated
+  void write(ByteBuffer out, @Nullable Reading before) {
+    if (before != null && person.equals(before.person) && labels.equals(before.labels)) {
+      out.putShort(SAME_NAMES);
+    } else {
+      out.putShort((short) labels.size());
+      writeText(out, person);
+      labels.forEach(label -> writeText(out, label));
     }
-    out.writeLong(line);
-    out.writeShort(cells.size());
+    out.putLong(micros).putLong(line).putShort((short) cells.size());
     for (Cell cell : cells) {
-      out.writeByte(cell.field);
-      out.writeByte(STATES.indexOf(cell.state));
+      out.put((byte) cell.field).put((byte) STATES.indexOf(cell.state));
       if (cell.state == State.TEXT || cell.state == State.NOT_A_NUMBER) {
-        out.writeUTF(cell.text);
+        writeText(out, cell.text);
       } else {
-        out.writeDouble(cell.value);
+        out.putDouble(cell.value);
       }
     }
   }
 
-  static Reading read(DataInputStream in) throws IOException {
-    String person = in.readUTF();
-    long micros = in.readLong();
-    List<String> labels = new ArrayList<>();
-    for (int i = in.readShort(); i > 0; i--) {
-      labels.add(in.readUTF());
+  static Reading read(ByteBuffer in, @Nullable Reading before) {
+    int labelCount = in.getShort();
+    String person;
+    List<String> labels;
+    if (before != null && labelCount == SAME_NAMES) {
+      person = before.person;
+      labels = before.labels;
+    } else {
+      person = readText(in);
+      labels = new ArrayList<>(labelCount);
+      while (labels.size() < labelCount) {
+        labels.add(readText(in));
+      }
     }
-    long line = in.readLong();
-    List<Cell> cells = new ArrayList<>();
-    for (int i = in.readShort(); i > 0; i--) {
-      int field = in.readUnsignedByte();
-      State state = STATES.get(in.readByte());
+    long micros = in.getLong();
+    long line = in.getLong();
+    int cellCount = in.getShort();
+    List<Cell> cells = new ArrayList<>(cellCount);
+    while (cells.size() < cellCount) {
+      int field = Byte.toUnsignedInt(in.get());
+      State state = STATES.get(in.get());
       cells.add(
           state == State.TEXT || state == State.NOT_A_NUMBER
-              ? new Cell(field, state, Double.NaN, in.readUTF())
-              : new Cell(field, state, in.readDouble(), ""));
+              ? new Cell(field, state, Double.NaN, readText(in))
+              : new Cell(field, state, in.getDouble(), ""));
     }
     return new Reading(person, micros, labels, line, cells);
+  }
+
+  private static void writeText(ByteBuffer out, String text) {
+    byte[] bytes = text.getBytes(UTF_8);
+    out.putInt(bytes.length).put(bytes);
+  }
+
+  private static String readText(ByteBuffer in) {
+    byte[] bytes = new byte[in.getInt()];
+    in.get(bytes);
+    return new String(bytes, UTF_8);
   }
 }

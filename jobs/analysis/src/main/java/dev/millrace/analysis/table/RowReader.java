@@ -6,6 +6,7 @@ import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Template;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks each row of a table against the template. Not thread-safe.
 final class RowReader {
-  /// No row is longer, so each of its texts can be written with `writeUTF`.
   private static final int MOST_CHARS = 20_000;
-
   private static final int MOST_SPELLINGS = 4096;
 
   private final Layout layout;
@@ -40,6 +39,9 @@ final class RowReader {
 
   /// Names the rows whose times follow each other.
   static String series(Header header, List<String> cells) {
+    if (header.channel() < 0 && header.key().isEmpty() && header.person().size() == 1) {
+      return cells.get(header.person().getFirst());
+    }
     StringBuilder name = new StringBuilder(header.channel() < 0 ? "" : cells.get(header.channel()));
     header.person().forEach(column -> name.append('\n').append(cells.get(column)));
     header.key().forEach(column -> name.append('\n').append(cells.get(column)));
@@ -61,8 +63,8 @@ final class RowReader {
     }
     List<String> labels = new ArrayList<>();
     header.person().forEach(column -> labels.add(texts.get(column)));
-    String person = String.join(" / ", labels);
-    if (!labels.isEmpty() && labels.stream().allMatch(String::isEmpty)) {
+    String person = labels.size() == 1 ? labels.getFirst() : String.join(" / ", labels);
+    if (!labels.isEmpty() && Collections.frequency(labels, "") == labels.size()) {
       return reject(row, "no person");
     }
     long micros = clock.read(header.timeOf(texts), series(header, texts), row.number());

@@ -63,6 +63,9 @@ final class TimeReader {
   private final char mark;
   private final Map<String, Course> courses = new HashMap<>();
   private @Nullable Boolean zoned;
+  private long writtenMinute = NONE;
+  private char[] written = {};
+  private int secondsAt;
 
   /// The last time of one series, and the last step that was not 0.
   private static final class Course {
@@ -254,6 +257,27 @@ final class TimeReader {
     if (!hasCalendar()) {
       return CsvWriter.plain(micros / 1e6);
     }
+    long inMinute = Math.floorMod(micros, MINUTE);
+    if (inMinute % 1_000_000 != 0) {
+      return iso(micros);
+    }
+    // Formatting is slow, and within a minute only the seconds change.
+    int second = (int) (inMinute / 1_000_000);
+    if (micros - inMinute == writtenMinute) {
+      written[secondsAt] = (char) ('0' + second / 10);
+      written[secondsAt + 1] = (char) ('0' + second % 10);
+      return new String(written);
+    }
+    String text = iso(micros);
+    written = text.toCharArray();
+    secondsAt = text.indexOf('T') + "T00:00:".length();
+    // Before 1972 some zones were not whole minutes from UTC.
+    boolean aligned = Integer.parseInt(text, secondsAt, secondsAt + 2, 10) == second;
+    writtenMinute = aligned ? micros - inMinute : NONE;
+    return text;
+  }
+
+  private String iso(long micros) {
     OffsetDateTime time =
         OffsetDateTime.ofInstant(
             Instant.EPOCH.plus(micros, ChronoUnit.MICROS), zone.orElse(ZoneOffset.UTC));

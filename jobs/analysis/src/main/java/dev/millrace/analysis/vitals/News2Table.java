@@ -28,6 +28,8 @@ final class News2Table {
 
   private final List<Column> columns;
   private final int[] ranks;
+  private final boolean[] fahrenheit;
+  private final boolean enoughColumns;
   private final int scale;
   private final Timeline timeline;
   private final CsvWriter csv;
@@ -44,6 +46,14 @@ final class News2Table {
             .mapToInt(column ->
                 names.contains(column.name()) ? names.indexOf(column.name()) : names.size())
             .toArray();
+    this.fahrenheit = new boolean[columns.size()];
+    for (int i = 0; i < fahrenheit.length; i++) {
+      fahrenheit[i] =
+          Column.fold(columns.get(i).unit().orElse("")).matches("(?:deg)?f(?:ahrenheit)?");
+    }
+    this.enoughColumns =
+        columns.stream().flatMap(column -> column.news2().stream()).distinct().count()
+            >= LEAST_WRITTEN;
     this.scale = template.algorithm().flatMap(Template.Algorithm::spo2Scale).orElse(1);
     this.timeline = timeline;
     this.csv =
@@ -64,6 +74,10 @@ final class News2Table {
 
   /// Of two columns for one parameter, the one that the template lists first counts.
   void add(Moment moment) throws IOException {
+    if (!enoughColumns) {
+      incomplete++;
+      return;
+    }
     Map<Column.Parameter, Double> values = new EnumMap<>(Column.Parameter.class);
     Map<Column.Parameter, Integer> chosen = new EnumMap<>(Column.Parameter.class);
     for (Moment.Value value : moment.values()) {
@@ -95,10 +109,9 @@ final class News2Table {
     csv.endRow();
   }
 
-  private static double number(Column.Parameter parameter, Column column, Moment.Value value) {
+  private double number(Column.Parameter parameter, Column column, Moment.Value value) {
     if (column.numeric()) {
-      boolean fahrenheit = Column.fold(column.unit().orElse("")).matches("(?:deg)?f(?:ahrenheit)?");
-      return fahrenheit ? (value.number() - 32) / 1.8 : value.number();
+      return fahrenheit[value.field()] ? (value.number() - 32) / 1.8 : value.number();
     }
     return switch (parameter) {
       case OXYGEN -> either(value.text(), AIR, OXYGEN);

@@ -7,6 +7,7 @@ import dev.millrace.analysis.io.Source;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.template.TemplateJson;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /// No value is lost or changed without a trace.
@@ -96,6 +97,24 @@ final class CleaningTest {
     assertThat(result.files().get("cleaned.csv"))
         .isEqualTo("Time [s],'=x,note\n-1,-2.5,'=1+1\n0,3,\"'@a\nb\"\n1,1,d\n");
     assertThat(result.rows("rejects.csv")).containsExactly("5,not a valid time,\"'=cmd(),1,c\"");
+  }
+
+  @Test
+  void timesAndNumbersAreWrittenAsTheyWereRead() {
+    List<String> rows =
+        List.of(
+            "2027-01-13T10:00:07Z,0.1",
+            "2027-01-13T10:00:59Z,0.25",
+            "2027-01-13T10:00:59.5Z,-0.1",
+            "2027-01-13T10:01:00Z,123456789012.5",
+            "2027-01-13T10:01:10Z,0");
+    Result result =
+        Result.of(
+            "Time,x\n"
+                + String.join("\n", rows)
+                + "\n2027-01-13T25:00:00Z,1\n2027-02-30T10:00:00Z,1");
+    assertThat(result.rows("cleaned.csv")).isEqualTo(rows);
+    assertThat(result.report().rejected()).isEqualTo(2);
   }
 
   @Test

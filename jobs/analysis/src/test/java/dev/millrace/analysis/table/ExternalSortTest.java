@@ -19,9 +19,10 @@ final class ExternalSortTest {
       var sort = new ExternalSort(Reading.order(false), output, 1000);
       for (int line = 0; line < 10_000; line++) {
         var cell = new Reading.Cell(line % 256, Reading.State.VALUE, random.nextDouble(), "");
+        String label = line % 1000 == 0 ? "€".repeat(20_000) : "k";
         readings.add(
             new Reading(
-                "p" + random.nextInt(3), random.nextInt(500), List.of("k"), line, List.of(cell)));
+                "p" + random.nextInt(3), random.nextInt(500), List.of(label), line, List.of(cell)));
         sort.add(readings.getLast());
       }
       sort.finish(sorted::add);
