@@ -7,9 +7,11 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.BoundingBox;
 import com.microsoft.playwright.options.Media;
+import dev.millrace.system.demo.Corpus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +31,56 @@ final class AnalysesInBrowserTest extends AbstractConsoleTest {
     zoomIntoAnEcg(window);
     analyseOwnFiles(window);
     deleteAnAnalysisAndData(window);
+  }
+
+  @Test
+  @Tag("data")
+  void aWardAnalysesPublicRecordings() throws IOException {
+    Window window = firstRun();
+    window.page().setViewportSize(1280, 720);
+    window.open("/files/" + ADMINISTRATOR);
+    window.drop(Corpus.ward().toArray(Path[]::new));
+    window.see("Uploaded 57 files");
+    window.press("Close");
+    window.follow("Analyses");
+    window.see("0 of 55 recordings analysed");
+    window.select("all on this page");
+    window.press("Analyse");
+    window.press("Start the analysis");
+    window.see("55 of 55 recordings analysed");
+
+    window.follow("bidmc_01_Numerics.csv");
+    window.see("481 of 481 rows were kept");
+    window.see("91.3");
+    assertThat(Files.readAllLines(window.download(window.find(AriaRole.LINK, "Export as CSV"))))
+        .hasSize(482);
+    window.follow("Analyses");
+    window.follow("100.hea");
+    window.see("The ECG has 2,273 beats");
+    window.page().locator(".u-over").first().waitFor();
+    window.page().locator(".toast").waitFor(Window.gone());
+    window.check("public-ecg");
+    for (String span : List.of("All", "1 s")) {
+      window
+          .page()
+          .waitForResponse(
+              answer -> answer.url().contains("/chart?") && answer.ok(), () -> window.press(span));
+    }
+    assertThat(Files.readAllLines(window.download(window.find(AriaRole.LINK, "beats.csv"))))
+        .hasSize(2274);
+
+    window.press("Delete the analysis");
+    window.see("Delete this analysis?");
+    window.press("Delete");
+    window.see("54 of 55 recordings analysed");
+    window.open("/files/" + ADMINISTRATOR);
+    window.select("all on this page");
+    window.press("Delete");
+    window.see("54 analyses depend on this data");
+    window.press("Delete the data");
+    window.see("This folder is empty");
+    window.follow("Analyses");
+    window.see("No recordings yet");
   }
 
   private static void zoomIntoVitalSigns(Window window) throws IOException {

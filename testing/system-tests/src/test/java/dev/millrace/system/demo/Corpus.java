@@ -81,6 +81,14 @@ public final class Corpus {
         .toList();
   }
 
+  /// The 53 tables of BIDMC, and the files of the records 100 and 208 of MIT-BIH: 55 recordings.
+  public static List<Path> ward() throws IOException {
+    Stream<Path> records =
+        Stream.of("100.hea", "100.dat", "208.hea", "208.dat")
+            .map(folder("vitals").resolve("mitdb")::resolve);
+    return Stream.concat(vitals("bidmc", "_Numerics.csv").stream(), records).toList();
+  }
+
   /// The page with the figures about the files of a folder.
   static String sources(String name) throws IOException {
     return Files.readString(folder(name).resolve("SOURCES.md"));
