@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import dev.millrace.analysis.io.CsvWriter;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /// Writes CSV rows of rounded numbers without making a string for each, because a day of one lead
 /// has 31 million rows. Not thread-safe.
@@ -14,6 +16,8 @@ final class NumberRows {
   /// Any `double` without an exponent, and a separator.
   private static final int LONGEST_CELL_BYTES = 400;
 
+  private static final int KNOWN = 1 << 11;
+  private static final int MOST_KNOWN_VALUE = 99_999;
   private static final long[] POWERS = new long[MOST_DECIMALS + 1];
 
   static {
@@ -26,6 +30,12 @@ final class NumberRows {
   private final OutputStream out;
   private final byte[] buffer = new byte[1 << 16];
   private int length;
+
+  // A converter has few values, so the texts of the last ones are kept, in 8 bytes each.
+  private final ByteBuffer words = ByteBuffer.wrap(buffer).order(ByteOrder.nativeOrder());
+  private final long[] knownKeys = new long[KNOWN];
+  private final long[] knownTexts = new long[KNOWN];
+  private final byte[] knownLengths = new byte[KNOWN];
 
   NumberRows(OutputStream out) {
     this.out = out;
@@ -49,7 +59,7 @@ final class NumberRows {
       flush();
     }
     if (fits(value, decimals)) {
-      digits((long) Math.rint(value * POWERS[decimals]), decimals);
+      number((long) Math.rint(value * POWERS[decimals]), decimals);
     } else if (!Double.isNaN(value)) {
       byte[] text = CsvWriter.plain(value).getBytes(US_ASCII);
       System.arraycopy(text, 0, buffer, length, text.length);
@@ -70,6 +80,25 @@ final class NumberRows {
 
   private static boolean fits(double value, int decimals) {
     return decimals <= MOST_DECIMALS && Math.abs(value) * POWERS[decimals] < 1e15;
+  }
+
+  private void number(long scaled, int decimals) {
+    if (Math.abs(scaled) > MOST_KNOWN_VALUE) {
+      digits(scaled, decimals);
+      return;
+    }
+    long key = scaled * (MOST_DECIMALS + 1) + decimals;
+    int slot = (int) key & (KNOWN - 1);
+    int start = length;
+    if (knownKeys[slot] == key && knownLengths[slot] > 0) {
+      words.putLong(start, knownTexts[slot]);
+      length += knownLengths[slot];
+      return;
+    }
+    digits(scaled, decimals);
+    knownKeys[slot] = key;
+    knownTexts[slot] = words.getLong(start);
+    knownLengths[slot] = (byte) (length - start <= Long.BYTES ? length - start : 0);
   }
 
   private void digits(long scaled, int decimals) {
