@@ -10,10 +10,27 @@
     <div class="field">
       <label for="command">Command</label>
       <textarea class="input" id="command" name="command" rows="3" required autocapitalize="none" spellcheck="false" aria-describedby="command-hint"></textarea>
-      <p class="field__hint" id="command-hint">It runs in a sandbox, once for each piece of the input. It reads whole lines from standard input, and writes to standard output.</p>
+      <p class="field__hint" id="command-hint">It runs in a sandbox, once for each piece of the input. It reads whole lines or records from standard input, and writes to standard output.</p>
     </div>
     @template.frame.field(label = "Command that combines the outputs", name = "reduce", required = false, hint = "It reads the output of all pieces, in order.")
-    <label class="check"><input type="checkbox" name="whole">Don’t cut files into pieces</label>
+    <div class="field">
+      <label for="split">Cut the input</label>
+      <select class="input" id="split" name="split" autocomplete="off">
+        <option value="auto">Look at each file and decide</option>
+        <option value="lines">Between lines</option>
+        <option value="csv">Between the rows of CSV</option>
+        <option value="fasta">Between the sequences of FASTA</option>
+        <option value="fastq">Between the reads of FASTQ</option>
+        <option value="record-start">Between records that begin with a text</option>
+        <option value="record-end">Between records whose last line begins with a text</option>
+        <option value="record-lines">Between records of a number of lines</option>
+        <option value="bytes">Anywhere</option>
+        <option value="whole">Don’t cut files into pieces</option>
+      </select>
+    </div>
+    @template.frame.field(label = "Text or number of lines of a record", name = "record", required = false)
+    @template.frame.field(label = "Lines of the header", name = "header", required = false, hint = "Each piece begins with so many first lines of its file.")
+    <label class="check"><input type="checkbox" name="keep-header">Each run prints a header: keep only one</label>
     <label class="check"><input type="checkbox" name="files">The result is the files in its output folder</label>
   @endif
 </div>

@@ -16,6 +16,9 @@
     <span class="status__mark">@template.frame.icon(summary.icon())</span>
     @if(succeeded)
       <p class="voice">The job is done. <span>${job.reusedFrom().isPresent() ? "Its result was known already." : "It took " + JobSummary.duration(job.endedMillis() - job.createdMillis()) + "."}</span></p>
+      @for(var note : progress.notes())
+        <p class="status__detail">${note}.</p>
+      @endfor
     @elseif(job.state() == JobState.CANCELLED)
       <p class="voice">The job was cancelled. <span>No result was stored.</span></p>
     @elseif(summary.ended())

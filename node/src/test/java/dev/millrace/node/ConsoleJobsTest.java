@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -196,8 +197,8 @@ class ConsoleJobsTest {
             "--exec",
             "command",
             "echo '<i>log</i>' >&2\r\ngrep -c good || exit 3",
+            "split",
             "whole",
-            "on",
             "path",
             "admin/in/");
 
@@ -215,6 +216,43 @@ class ConsoleJobsTest {
     awaitEnd(page);
     assertThat(attempts(page, "Failed")).isGreaterThan(attempts);
     assertThat(attempts(page, "Done")).isOne();
+  }
+
+  @Test
+  void offersTheWaysToCutAndToUnpack() {
+    console.put("admin", "parts/1", "h\na\nb\n");
+    console.put("admin", "parts/2", "h\nc\nd\n");
+    Answer form = admin.get("/jobs/new?program=--exec");
+    assertThat(form.html().select("#split option").eachAttr("value"))
+        .contains("csv", "fastq", "record-lines");
+    List<String> fields =
+        List.of(
+            "program",
+            "--exec",
+            "command",
+            "cat",
+            "path",
+            "admin/parts/",
+            "split",
+            "record-lines",
+            "header",
+            "1",
+            "keep-header",
+            "on",
+            "unpack",
+            "on",
+            "record");
+
+    String page = run(admin, Stream.concat(fields.stream(), Stream.of("2")).toArray(String[]::new));
+
+    assertThat(awaitEnd(page).job().spec().program().settings().unpack()).isTrue();
+    assertThat(admin.get(admin.get(page).one("#result a").attr("href")).response().body())
+        .asString(UTF_8)
+        .isEqualTo("h\na\nb\nc\nd\n");
+    Answer wrong =
+        admin.post(
+            "/jobs", Stream.concat(fields.stream(), Stream.of("two")).toArray(String[]::new));
+    assertThat(wrong.text()).contains("not a number of lines");
   }
 
   @Test

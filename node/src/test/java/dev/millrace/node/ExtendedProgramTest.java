@@ -29,11 +29,25 @@ final class ExtendedProgramTest {
   private static final Program COUNT = new Program.Instruction("count", List.of("-l"));
   private static final List<Program> EXTENDED =
       List.of(
+          COUNT.with(ProgramSettings.NONE.withUnpack(true)),
+          COMMAND.with(ProgramSettings.NONE.withUnpack(true)),
+          COMMAND.with(ProgramSettings.NONE.withKeepHeader(true)),
+          command(new Program.Cut(Program.Cut.Unit.CSV, 1, "")),
+          command(new Program.Cut(Program.Cut.Unit.FASTA, 0, "")),
+          command(new Program.Cut(Program.Cut.Unit.FASTQ, 0, "")),
+          command(new Program.Cut(Program.Cut.Unit.RECORDS, 0, "", "a", 0)),
+          command(new Program.Cut(Program.Cut.Unit.RECORDS, 0, "", "b", 0)),
+          command(new Program.Cut(Program.Cut.Unit.RECORDS, 0, "", "", 2)),
+          command(new Program.Cut(Program.Cut.Unit.RECORDS, 0, "", "", 4)),
           COUNT.with(ProgramSettings.NONE.withEach(true)),
           COMMAND.with(ProgramSettings.NONE.withEach(true)),
           COMMAND.with(ProgramSettings.NONE.withEnvironment(Map.of("A", "b=c", "D", ""))),
           COMMAND.with(ProgramSettings.NONE.withEnvironment(Map.of("A", "b"))),
           COMMAND.with(ProgramSettings.NONE.withOkStatuses(List.of(1, 0))));
+
+  private static Program command(Program.Cut cut) {
+    return new Program.Executable("grep x", cut, Optional.empty(), false, List.of());
+  }
 
   private static JobRequest request(Program program) {
     return new JobRequest(program, List.of(), List.of(), Optional.empty(), Optional.empty());
@@ -80,5 +94,14 @@ final class ExtendedProgramTest {
 
       assertThat(EntryCodec.formatOf(accept)).isEqualTo(FeatureFormat.RECORDS);
     }
+  }
+
+  @Test
+  void theOldReleaseTakesACommandWithoutSplitForLines() {
+    JsonObject json = JsonObject.parse(JobJson.of(request(command(Program.Cut.AUTO))).bytes());
+
+    assertThat(json.has("needsRelease0.2")).isFalse();
+    assertThat(json.object("program").object("cut").text("unit")).isEqualTo("lines");
+    assertThat(JobJson.request(json).program()).isEqualTo(command(Program.Cut.AUTO));
   }
 }

@@ -12,23 +12,23 @@ import dev.millrace.model.Program.Shipped;
 import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskLimits;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The options of `run` for shell commands.
 final class ExecutableOptions {
   static final String EXEC = "--exec";
 
   /// This option is also for instructions.
+  static final String UNPACK = "--unpack";
+
+  /// This option is also for instructions.
   static final String MOST_OUTPUT = "--max-output";
 
   private static final List<String> REST =
       List.of(
-          "--split",
-          "--record-end",
-          "--header",
           "--reduce",
           "--files",
           "--ship",
@@ -51,16 +51,11 @@ final class ExecutableOptions {
   static void define(Syntax syntax) {
     syntax
         .value("CMD", "Run this shell command on each piece of the input", EXEC)
-        .group("Options with --exec")
-        .value(
-            "lines|bytes|records|whole",
-            "How to cut the input; whole runs once for each file (default: lines)",
-            "--split")
-        .value("TEXT", "The beginning of a record's last line", "--record-end")
-        .value(
-            "N",
-            "Repeat the first N lines of a file at the beginning of each of its pieces",
-            "--header")
+        .flag(
+            "Give the program the decompressed bytes of gzip and zstd inputs; no input is cut",
+            UNPACK)
+        .group("Options with --exec");
+    CutOptions.define(syntax)
         .value(
             "CMD",
             "Run this command over the output of --exec for all pieces, in order",
@@ -110,7 +105,7 @@ final class ExecutableOptions {
 
   /// Refuses the options of shell commands when there is no shell command.
   void refuseWithoutCommand() {
-    for (String option : REST) {
+    for (String option : Stream.concat(CutOptions.ALL.stream(), REST.stream()).toList()) {
       if (arguments.flag(option)) {
         throw new UsageException("option '" + option + "' works only with --exec: leave it out");
       }
@@ -129,7 +124,7 @@ final class ExecutableOptions {
 
   Executable program(List<Shipped> shipped) {
     String command = arguments.value(EXEC).orElseThrow();
-    Cut cut = cut();
+    Cut cut = CutOptions.cut(arguments);
     return typed(() ->
         new Executable(command, cut, arguments.value("--reduce"), files(), shipped, settings()));
   }
@@ -148,39 +143,10 @@ final class ExecutableOptions {
   }
 
   private ProgramSettings settings() {
-    return ProgramSettings.NONE.withEach(arguments.flag(RunWords.EACH));
-  }
-
-  private static Cut whole(Arguments arguments) {
-    for (String option : List.of("--split", "--record-end", "--header")) {
-      if (arguments.value(option).filter(value -> !value.equals("whole")).isPresent()) {
-        throw new UsageException(option + ": with --each an input is not cut: leave one out");
-      }
-    }
-    return new Cut(Cut.Unit.WHOLE, 0, "");
-  }
-
-  private Cut cut() {
-    if (arguments.flag(RunWords.EACH)) {
-      return whole(arguments);
-    }
-    Optional<String> end = arguments.value("--record-end");
-    String how = arguments.value("--split").orElse(end.isPresent() ? "records" : "lines");
-    Cut.Unit unit;
-    try {
-      unit = Cut.Unit.valueOf(how.toUpperCase(Locale.ROOT));
-    } catch (IllegalArgumentException e) {
-      throw new UsageException(
-          "--split '" + Text.printable(how) + "': choose lines, bytes, records or whole");
-    }
-    if (unit == Cut.Unit.RECORDS && end.isEmpty()) {
-      throw new UsageException(
-          "--split records: add --record-end TEXT, the beginning of each record's last line");
-    }
-    if (unit != Cut.Unit.RECORDS && end.isPresent()) {
-      throw new UsageException("--record-end works only with --split records: leave one out");
-    }
-    return new Cut(unit, number("--header", 0), end.orElse(""));
+    return ProgramSettings.NONE
+        .withEach(arguments.flag(RunWords.EACH))
+        .withUnpack(arguments.flag(UNPACK))
+        .withKeepHeader(arguments.flag(CutOptions.KEEP_HEADER));
   }
 
   JobOptions options() {

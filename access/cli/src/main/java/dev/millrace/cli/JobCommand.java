@@ -115,6 +115,7 @@ final class JobCommand implements Command {
         .spread()
         .flatMap(JobSpread::restriction)
         .ifPresent(only -> line(session, "note", only));
+    progress.notes().forEach(note -> line(session, "note", note));
     if (!progress.notLimited().isEmpty()) {
       line(session, "limits", JobText.notLimited(progress) + " not limited: see 'millrace doctor'");
     }

@@ -13,6 +13,7 @@ import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.KeyFilter;
@@ -115,9 +116,14 @@ final class RunCommand implements Command {
             arguments.flag(RunWords.DETACH) || sorted.flags().contains(RunWords.DETACH),
             arguments.flag(RunWords.EACH) || sorted.flags().contains(RunWords.EACH));
     sorted.arguments().forEach(argument -> Syntax.requireText("argument", argument));
+    boolean unpack =
+        arguments.flag(ExecutableOptions.UNPACK)
+            || sorted.flags().contains(ExecutableOptions.UNPACK);
     Program program =
         new Program.Instruction(
-            instruction.name(), sorted.arguments(), ProgramSettings.NONE.withEach(running.each()));
+            instruction.name(),
+            sorted.arguments(),
+            ProgramSettings.NONE.withEach(running.each()).withUnpack(unpack));
     JobOptions options =
         executable.ofInstruction(sorted.mostOutput()).with(priority(arguments, sorted.priority()));
     run(running, () -> program, options, session);
@@ -231,8 +237,9 @@ final class RunCommand implements Command {
               inputs.prefixes());
       session.stop().check();
       JobProgress begun = jobs.submit(request);
+      RunNotices.atStart(ready, begun.job(), session);
       if (!running.detach()) {
-        follow(jobs, begun.job().id(), sink, words, session, running.json());
+        follow(jobs, begun.job(), sink, words, session, running.json());
       } else if (running.json()) {
         JsonOut.object(session.out(), Shapes.job(begun));
       } else {
@@ -355,7 +362,8 @@ final class RunCommand implements Command {
   }
 
   private static void follow(
-      Jobs jobs, JobId id, RunOutput sink, RunWords words, Session session, boolean json) {
+      Jobs jobs, JobInfo job, RunOutput sink, RunWords words, Session session, boolean json) {
+    JobId id = job.id();
     try (Terminal.Registration _ =
             session.terminal().interrupts().on(() -> JobWatch.cancel(jobs, id, session));
         Terminal.Registration _ = askBeforeCancelling(id, session)) {
@@ -384,8 +392,12 @@ final class RunCommand implements Command {
         throw e;
       }
     }
-    if (json) {
-      JsonOut.object(session.out(), Shapes.job(jobs.progress(id)));
+    if (json || job.spec().program() instanceof Program.Executable) {
+      JobProgress ended = jobs.progress(id);
+      RunNotices.atEnd(ended, session);
+      if (json) {
+        JsonOut.object(session.out(), Shapes.job(ended));
+      }
     }
   }
 }

@@ -24,7 +24,14 @@ record RunWords(
   private static final Set<String> OFTEN =
       Set.of(SelectionOptions.INCLUDE, SelectionOptions.EXCLUDE);
   static final Set<String> FLAGS =
-      Set.of("--json", "--progress", "--no-progress", "--fresh", DETACH, EACH);
+      Set.of(
+          "--json",
+          "--progress",
+          "--no-progress",
+          "--fresh",
+          ExecutableOptions.UNPACK,
+          DETACH,
+          EACH);
 
   RunWords {
     arguments = List.copyOf(arguments);

@@ -64,6 +64,21 @@ final class RunTest {
   }
 
   @Test
+  void refusesWaysToCutThatDoNotGoTogether() {
+    Map.of(
+            "--split cvs", "choose auto, lines, csv",
+            "--split csv --record-start x", "--record-start works only with --split records",
+            "--record-start x --record-lines 2", "each say what a record is",
+            "--record-lines 0", "write 1 or more",
+            "--keep-header", "add --header 1")
+        .forEach((options, message) -> {
+          Outcome outcome = shell.run(("run --exec cat f " + options).split(" ", -1));
+          assertThat(outcome.status()).isEqualTo(2);
+          assertThat(outcome.err()).contains(message);
+        });
+  }
+
+  @Test
   void readsStandardInput() {
     shell.input = "x\ny\n".getBytes(UTF_8);
     assertThat(shell.run("run", "count", "-l", "-").out()).isEqualTo("-l 2 -\n");
@@ -278,7 +293,7 @@ final class RunTest {
             entry(List.of("--time", "1s", "count", "f"), "'--time' works only with --exec"),
             entry(
                 List.of("--exec", "cat", "--ship", "f", "--split", "chunks", "f"),
-                "--split 'chunks': choose lines, bytes, records or whole"),
+                "--split 'chunks': choose auto, lines, csv"),
             entry(
                 List.of("--exec", "cat", "--split", "records", "f"),
                 "--split records: add --record-end TEXT"),

@@ -17,6 +17,8 @@ import java.util.Optional;
 /// @param outputBytes the bytes at the beginning of the answer that can be read already. For an
 ///   answer that consists of files: all bytes, once they are published
 /// @param spread absent on one machine
+/// @param notes how the inputs of a command were cut, for people. The balancer that ran the job has
+///   them from its end on
 public record JobProgress(
     JobInfo job,
     long revision,
@@ -30,7 +32,44 @@ public record JobProgress(
     Optional<Remaining> remaining,
     Optional<String> stall,
     long outputBytes,
-    Optional<JobSpread> spread) {
+    Optional<JobSpread> spread,
+    List<String> notes) {
+  public JobProgress {
+    notes = List.copyOf(notes);
+  }
+
+  /// Without notes.
+  public JobProgress(
+      JobInfo job,
+      long revision,
+      int stage,
+      long inputBytesDone,
+      long inputBytesTotal,
+      int piecesDone,
+      int piecesFailed,
+      int piecesTotal,
+      long bytesPerSecond,
+      Optional<Remaining> remaining,
+      Optional<String> stall,
+      long outputBytes,
+      Optional<JobSpread> spread) {
+    this(
+        job,
+        revision,
+        stage,
+        inputBytesDone,
+        inputBytesTotal,
+        piecesDone,
+        piecesFailed,
+        piecesTotal,
+        bytesPerSecond,
+        remaining,
+        stall,
+        outputBytes,
+        spread,
+        List.of());
+  }
+
   /// The progress of a job on one machine.
   public JobProgress(
       JobInfo job,
@@ -62,14 +101,18 @@ public record JobProgress(
   }
 
   public JobProgress with(JobSpread over) {
-    return with(job, Optional.of(over));
+    return with(job, Optional.of(over), notes);
   }
 
   public JobProgress with(JobInfo other) {
-    return with(other, spread);
+    return with(other, spread, notes);
   }
 
-  private JobProgress with(JobInfo other, Optional<JobSpread> over) {
+  public JobProgress withNotes(List<String> others) {
+    return with(job, spread, others);
+  }
+
+  private JobProgress with(JobInfo other, Optional<JobSpread> over, List<String> said) {
     return new JobProgress(
         other,
         revision,
@@ -83,7 +126,8 @@ public record JobProgress(
         remaining,
         stall,
         outputBytes,
-        over);
+        over,
+        said);
   }
 
   /// The resources that the machine can't limit for the job's programs, such as `processors`.

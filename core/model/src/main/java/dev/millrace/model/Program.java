@@ -21,6 +21,11 @@ public sealed interface Program {
     return !settings().equals(ProgramSettings.NONE);
   }
 
+  /// The program with the default of release 0.1, which is lines, in place of [Cut.Unit#AUTO].
+  default Program withoutAutoCut() {
+    return this;
+  }
+
   /// A program built into Millrace.
   ///
   /// @param arguments as typed; the instruction has checked them
@@ -86,7 +91,22 @@ public sealed interface Program {
 
     @Override
     public boolean extended() {
-      return Program.super.extended();
+      return Program.super.extended() || cut.extended();
+    }
+
+    @Override
+    public Program withoutAutoCut() {
+      if (cut.unit() != Cut.Unit.AUTO) {
+        return this;
+      }
+      Cut lines =
+          new Cut(
+              Cut.Unit.LINES,
+              cut.headerLines(),
+              cut.recordEnd(),
+              cut.recordStart(),
+              cut.recordLines());
+      return new Executable(command, lines, reduce, files, shipped, settings);
     }
 
     private static void check(String what, String text) {
@@ -114,18 +134,40 @@ public sealed interface Program {
   /// How the input is cut for an executable.
   ///
   /// @param headerLines how many first lines of an input are repeated at the beginning of each of
-  ///   its pieces; only for lines and records
-  /// @param recordEnd the beginning of the last line of a record; only for records
-  record Cut(Unit unit, int headerLines, String recordEnd) {
+  ///   its pieces; rows in CSV
+  /// @param recordEnd the beginning of the last line of a record, or empty. Records need exactly
+  ///   one of this and the next two, and other units none
+  /// @param recordStart the beginning of the first line of a record, or empty
+  /// @param recordLines the number of lines of each record, or 0
+  record Cut(Unit unit, int headerLines, String recordEnd, String recordStart, int recordLines) {
     /// What is never cut.
     public enum Unit {
       BYTES,
       LINES,
       RECORDS,
-      WHOLE
+      WHOLE,
+
+      /// The records that a worker finds when it looks at each input.
+      AUTO,
+      CSV,
+      FASTA,
+      FASTQ
     }
 
     public static final Cut LINES = new Cut(Unit.LINES, 0, "");
+    public static final Cut AUTO = new Cut(Unit.AUTO, 0, "");
+
+    public Cut(Unit unit, int headerLines, String recordEnd) {
+      this(unit, headerLines, recordEnd, "", 0);
+    }
+
+    /// As [Program#extended].
+    public boolean extended() {
+      return switch (unit) {
+        case BYTES, LINES, RECORDS, WHOLE -> !recordStart.isEmpty() || recordLines != 0;
+        case AUTO, CSV, FASTA, FASTQ -> true;
+      };
+    }
   }
 
   /// A file that is shipped with an executable.

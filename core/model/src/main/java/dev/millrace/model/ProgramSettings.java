@@ -16,9 +16,16 @@ import java.util.stream.Collectors;
 /// @param each whether each input gets an output of its own, below the job's output
 /// @param environment variables of a command
 /// @param okStatuses the exit statuses with which a command has succeeded; empty for 0 alone
+/// @param unpack whether the program gets the decompressed bytes of compressed inputs
+/// @param keepHeader whether each run of a command prints a header, which the answer has once
 public record ProgramSettings(
-    boolean each, Map<String, String> environment, List<Integer> okStatuses) {
-  public static final ProgramSettings NONE = new ProgramSettings(false, Map.of(), List.of());
+    boolean each,
+    Map<String, String> environment,
+    List<Integer> okStatuses,
+    boolean unpack,
+    boolean keepHeader) {
+  public static final ProgramSettings NONE =
+      new ProgramSettings(false, Map.of(), List.of(), false, false);
 
   private static final int MOST_STATUS = 255;
 
@@ -54,15 +61,23 @@ public record ProgramSettings(
   }
 
   public ProgramSettings withEach(boolean other) {
-    return new ProgramSettings(other, environment, okStatuses);
+    return new ProgramSettings(other, environment, okStatuses, unpack, keepHeader);
   }
 
   public ProgramSettings withEnvironment(Map<String, String> other) {
-    return new ProgramSettings(each, other, okStatuses);
+    return new ProgramSettings(each, other, okStatuses, unpack, keepHeader);
   }
 
   public ProgramSettings withOkStatuses(List<Integer> other) {
-    return new ProgramSettings(each, environment, other);
+    return new ProgramSettings(each, environment, other, unpack, keepHeader);
+  }
+
+  public ProgramSettings withUnpack(boolean other) {
+    return new ProgramSettings(each, environment, okStatuses, other, keepHeader);
+  }
+
+  public ProgramSettings withKeepHeader(boolean other) {
+    return new ProgramSettings(each, environment, okStatuses, unpack, other);
   }
 
   /// Whether a command that ends with this status has succeeded.
@@ -83,6 +98,12 @@ public record ProgramSettings(
           okStatuses.stream()
               .map(String::valueOf)
               .collect(Collectors.joining(",", "--ok-status=", "")));
+    }
+    if (unpack) {
+      words.add("--unpack");
+    }
+    if (keepHeader) {
+      words.add("--keep-header");
     }
     return words;
   }

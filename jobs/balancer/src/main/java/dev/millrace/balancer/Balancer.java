@@ -20,6 +20,7 @@ import dev.millrace.model.JobSpread;
 import dev.millrace.model.JobState;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.StoredVersion;
@@ -271,7 +272,37 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
         id, () -> stored(id).isPresent() ? acceptedBefore(id) : accept(id, request));
   }
 
+  /// Until an upgrade is finished, a command without `--split` runs as in the release before.
   private JobProgress accept(JobId id, JobRequest request) {
+    Program program = request.program();
+    // Without its sandbox a command can read anything, so its answer may differ each time.
+    boolean unconfined = program instanceof Program.Executable && request.options().unsandboxed();
+    JobRequest.Reuse allowed = unconfined ? JobRequest.Reuse.APART : request.reuse();
+    try {
+      return acceptAsItIs(id, with(request, program, allowed));
+    } catch (MillraceException e) {
+      Program older = program.withoutAutoCut();
+      if (e.code() != ErrorCode.UNSUPPORTED || older.equals(program) || older.extended()) {
+        throw e;
+      }
+      return acceptAsItIs(id, with(request, older, allowed));
+    }
+  }
+
+  private static JobRequest with(JobRequest request, Program program, JobRequest.Reuse reuse) {
+    return new JobRequest(
+        program,
+        request.inputs(),
+        request.labels(),
+        request.outputBucket(),
+        request.outputKey(),
+        request.options(),
+        reuse,
+        request.prefixes(),
+        request.owner());
+  }
+
+  private JobProgress acceptAsItIs(JobId id, JobRequest request) {
     wake();
     live.checkRoom();
     Asked asked = admission.ask(id, request);

@@ -8,10 +8,12 @@ import dev.millrace.model.FailureKind;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobState;
+import dev.millrace.model.Program;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.ReductionInput;
 import dev.millrace.program.Combine;
+import dev.millrace.program.InputKind;
 import dev.millrace.program.Piece;
 import java.util.ArrayList;
 import java.util.List;
@@ -529,6 +531,9 @@ final class JobRun {
           case Phase.Running _, Phase.Planning _, Phase.Publishing _ -> true;
           case Phase.Stopping _, Phase.Ended _ -> false;
         };
-    return meter.progress(job, revision, shown, goesOn, now, usableSlots);
+    JobProgress progress = meter.progress(job, revision, shown, goesOn, now, usableSlots);
+    return ended() && job.spec().program() instanceof Program.Executable
+        ? progress.withNotes(InputKind.notes(stages.getFirst().finishedResults()))
+        : progress;
   }
 }

@@ -56,7 +56,8 @@ final class JobViews {
         Optional.empty(),
         Optional.empty(),
         last.outputBytes(),
-        last.spread());
+        last.spread(),
+        last.notes());
   }
 
   /// Why a job failed, when its finished tasks are kept.

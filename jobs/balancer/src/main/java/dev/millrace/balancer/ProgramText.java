@@ -16,7 +16,7 @@ final class ProgramText {
   /// what Linux takes on a command line.
   static final long MOST_BYTES = ByteUnits.MIB;
 
-  /// Of the text with which the last line of a record begins.
+  /// Of the text with which the first or the last line of a record begins.
   static final int RECORD_END_BYTES = (int) (4 * ByteUnits.KIB);
 
   /// What one argument takes besides its bytes.
@@ -40,11 +40,18 @@ final class ProgramText {
               + " bytes more for each argument: "
               + remedy(program));
     }
-    if (program instanceof Program.Executable executable
-        && utf8(executable.cut().recordEnd()) > RECORD_END_BYTES) {
+    if (program instanceof Program.Executable executable) {
+      checkLine("record start", executable.cut().recordStart());
+      checkLine("record end", executable.cut().recordEnd());
+    }
+  }
+
+  private static void checkLine(String what, String text) {
+    if (utf8(text) > RECORD_END_BYTES) {
       throw new MillraceException(
           ErrorCode.INVALID_ARGUMENT,
-          "record end: it has more than "
+          what
+              + ": it has more than "
               + RECORD_END_BYTES
               + " bytes: give the beginning of that line only");
     }
@@ -78,7 +85,7 @@ final class ProgramText {
       case Program.Executable executable ->
           utf8(executable.command())
               + executable.reduce().map(ProgramText::utf8).orElse(0L)
-              + utf8(executable.cut().recordEnd())
+              + utf8(executable.cut().recordStart() + executable.cut().recordEnd())
               + executable.shipped().stream().map(Shipped::name).mapToLong(ProgramText::each).sum();
     };
   }

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -144,6 +145,10 @@ final class StageRun {
   /// Absent while the task is not finished, and when there is no such task.
   Optional<TaskResult> result(int task) {
     return task < results.length ? Optional.ofNullable(results[task]) : Optional.empty();
+  }
+
+  List<TaskResult> finishedResults() {
+    return Arrays.stream(results).filter(Objects::nonNull).toList();
   }
 
   /// All results, when all are there.

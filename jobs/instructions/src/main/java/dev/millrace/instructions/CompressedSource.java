@@ -5,9 +5,8 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.program.PieceInput;
 import dev.millrace.program.Segment;
-import dev.millrace.program.TaskContext;
 
-/// One compressed input, which is read once through the slot's buffer.
+/// One compressed input, which is read once through a buffer.
 final class CompressedSource {
   private final PieceInput input;
   private final Segment segment;
@@ -16,10 +15,10 @@ final class CompressedSource {
   private int from;
   private int to;
 
-  CompressedSource(PieceInput input, Segment segment, TaskContext context) {
+  CompressedSource(PieceInput input, Segment segment, byte[] buffer) {
     this.input = input;
     this.segment = segment;
-    this.buffer = context.buffer();
+    this.buffer = buffer;
   }
 
   byte[] buffer() {

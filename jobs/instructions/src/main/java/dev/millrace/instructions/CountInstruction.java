@@ -70,6 +70,11 @@ public final class CountInstruction implements Instruction {
     }
 
     @Override
+    public boolean readsUntilEnd() {
+      return true;
+    }
+
+    @Override
     public Bytes run(PieceInput input, OutputStream output, TaskContext context) {
       byte[] buffer = context.buffer();
       WordScanner scanner = new WordScanner();
@@ -81,8 +86,8 @@ public final class CountInstruction implements Instruction {
         scanner.reset();
         if (table.lines() || table.words()) {
           long position = 0;
-          while (position < segment.lengthBytes()) {
-            int n = input.read(segment, position, buffer, 0, buffer.length);
+          int n;
+          while ((n = input.read(segment, position, buffer, 0, buffer.length)) > 0) {
             if (table.words()) {
               scanner.scan(buffer, n);
             } else {

@@ -44,6 +44,11 @@ record DigestCall(String algorithm) implements Call {
   }
 
   @Override
+  public boolean readsUntilEnd() {
+    return true;
+  }
+
+  @Override
   public Bytes run(PieceInput input, OutputStream output, TaskContext context) {
     MessageDigest digest = newDigest();
     byte[] buffer = context.buffer();
@@ -54,8 +59,8 @@ record DigestCall(String algorithm) implements Call {
         continue; // an empty segment is not in the state
       }
       long position = 0;
-      while (position < segment.lengthBytes()) {
-        int n = input.read(segment, position, buffer, 0, buffer.length);
+      int n;
+      while ((n = input.read(segment, position, buffer, 0, buffer.length)) > 0) {
         digest.update(buffer, 0, n);
         position += n;
       }

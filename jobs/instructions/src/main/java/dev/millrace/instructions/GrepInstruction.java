@@ -106,6 +106,11 @@ public final class GrepInstruction implements Instruction {
     }
 
     @Override
+    public boolean readsUntilEnd() {
+      return true;
+    }
+
+    @Override
     public Bytes run(PieceInput input, OutputStream output, TaskContext context)
         throws IOException {
       LineBuffer block = context.kept(LineBuffer.class, LineBuffer::new);

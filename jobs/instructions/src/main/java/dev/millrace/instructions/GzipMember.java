@@ -1,9 +1,6 @@
 package dev.millrace.instructions;
 
-import dev.millrace.base.ByteUnits;
-import dev.millrace.program.TaskContext;
-import java.io.IOException;
-import java.io.OutputStream;
+import dev.millrace.program.Unpacker;
 import java.util.zip.CRC32;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
@@ -15,43 +12,51 @@ import java.util.zip.Inflater;
 ///       | extra: length (2), bytes | name, 0 | comment, 0 | CRC-16 of the header
 ///       | deflated data | CRC-32 (4) | length modulo 2^32 (4)
 /// ```
-final class GzipMember {
+final class GzipMember implements Unpacker.Reader {
   private static final int DEFLATED = 8;
   private static final int HEADER_CRC = 2;
   private static final int EXTRA = 4;
   private static final int NAME = 8;
   private static final int COMMENT = 16;
   private static final int RESERVED = 0xe0;
-  private static final int STEP_BYTES = (int) (256 * ByteUnits.KIB);
+
   private static final String PART = "gzip member";
 
-  private GzipMember() {}
+  private final CompressedSource source;
+  private final Inflater inflater;
+  private final CRC32 crc = new CRC32();
+  private long length;
 
-  /// Writes the plaintext of the next member in `source`, and moves `source` to its end.
-  static void expand(CompressedSource source, OutputStream output, TaskContext task)
-      throws IOException {
+  /// The next member in `source`. Reading it moves `source` to its end, and past zeros after it.
+  GzipMember(CompressedSource source, Inflater inflater) {
+    this.source = source;
+    this.inflater = inflater;
     readHeader(source);
-    CRC32 crc = new CRC32();
-    long length = 0;
-    byte[] plain = new byte[STEP_BYTES];
-    try (Inflater inflater = new Inflater(true)) {
-      while (!inflater.finished()) {
-        if (source.require(1) == 0) {
-          throw source.truncated(PART);
-        }
-        int given = source.available();
-        inflater.setInput(source.buffer(), source.from(), given);
-        // The input must not move until the inflater has used it.
-        do {
-          int n = inflate(inflater, plain, source);
-          crc.update(plain, 0, n);
-          length += n;
-          output.write(plain, 0, n);
-          task.check();
-        } while (!inflater.finished() && !inflater.needsInput());
-        source.advance(given - inflater.getRemaining());
+    inflater.reset();
+  }
+
+  @Override
+  public int read(byte[] plain, int offset, int most) {
+    int n = 0;
+    while (n == 0 && !inflater.finished()) {
+      if (source.require(1) == 0) {
+        throw source.truncated(PART);
+      }
+      int given = source.available();
+      inflater.setInput(source.buffer(), source.from(), given);
+      n = inflate(plain, offset, most);
+      source.advance(given - inflater.getRemaining());
+      crc.update(plain, offset, n);
+      length += n;
+      if (inflater.finished()) {
+        readTrailer();
+        source.skipZeroPadding();
       }
     }
+    return n;
+  }
+
+  private void readTrailer() {
     if (source.read32(PART) != crc.getValue()) {
       throw source.damaged("the CRC-32 of a gzip member differs");
     }
@@ -60,9 +65,9 @@ final class GzipMember {
     }
   }
 
-  private static int inflate(Inflater inflater, byte[] plain, CompressedSource source) {
+  private int inflate(byte[] plain, int offset, int most) {
     try {
-      int n = inflater.inflate(plain);
+      int n = inflater.inflate(plain, offset, most);
       if (inflater.needsDictionary()) {
         throw source.damaged("gzip data never needs a dictionary");
       }

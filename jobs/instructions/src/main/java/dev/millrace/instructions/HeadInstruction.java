@@ -60,6 +60,11 @@ public final class HeadInstruction implements Instruction {
     }
 
     @Override
+    public boolean readsUntilEnd() {
+      return true;
+    }
+
+    @Override
     public Bytes run(PieceInput input, OutputStream output, TaskContext context)
         throws IOException {
       for (Segment segment : input.segments()) {

@@ -60,6 +60,11 @@ public final class SampleInstruction implements Instruction {
     private static final double UNIT = 0x1p-53;
 
     @Override
+    public boolean readsUntilEnd() {
+      return true;
+    }
+
+    @Override
     public void line(byte[] bytes, int start, int end, Place place, OutputStream output)
         throws IOException {
       if (number(place) < share) {

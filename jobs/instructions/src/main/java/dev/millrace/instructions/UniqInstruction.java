@@ -52,6 +52,11 @@ public final class UniqInstruction implements Instruction {
     }
 
     @Override
+    public boolean readsUntilEnd() {
+      return true;
+    }
+
+    @Override
     public Bytes run(PieceInput input, OutputStream output, TaskContext context)
         throws IOException {
       LineBuffer lines = context.kept(LineBuffer.class, LineBuffer::new);

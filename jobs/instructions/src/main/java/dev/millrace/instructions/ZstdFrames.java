@@ -4,9 +4,7 @@ import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdDecompressCtx;
 import com.github.luben.zstd.ZstdException;
 import dev.millrace.base.ByteUnits;
-import dev.millrace.program.TaskContext;
-import java.io.IOException;
-import java.io.OutputStream;
+import dev.millrace.program.Unpacker;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 
@@ -20,33 +18,56 @@ final class ZstdFrames implements AutoCloseable {
   private final Arena memory = Arena.ofShared();
   private final ByteBuffer source = memory.allocate(STEP_BYTES).asByteBuffer();
   private final ByteBuffer target = memory.allocate(STEP_BYTES).asByteBuffer();
-  private final byte[] plain = new byte[STEP_BYTES];
 
-  /// Writes the plaintext of the next frame in `from`, and moves `from` to its end.
-  void expand(CompressedSource from, OutputStream output, TaskContext task) throws IOException {
-    ZstdHeader header = ZstdHeader.peek(from);
+  /// The plaintext of the next frame in `from`. Reading it moves `from` to the frame's end.
+  Unpacker.Reader open(CompressedSource from) {
     context.reset();
-    boolean ended = false;
-    while (!ended) {
+    source.limit(0);
+    return new Frame(from);
+  }
+
+  private final class Frame implements Unpacker.Reader {
+    private final CompressedSource from;
+    private final ZstdHeader header;
+    private boolean ended;
+
+    Frame(CompressedSource from) {
+      this.from = from;
+      this.header = ZstdHeader.peek(from);
+    }
+
+    @Override
+    public int read(byte[] plain, int offset, int length) {
+      int made = 0;
+      while (made == 0 && !ended) {
+        made = step(Math.min(length, STEP_BYTES));
+      }
+      if (made > 0) {
+        target.get(0, plain, offset, made);
+      }
+      return made;
+    }
+
+    private int step(int length) {
       boolean more = from.require(1) > 0;
-      int n = Math.min(STEP_BYTES, from.available());
-      source.clear();
-      source.put(from.buffer(), from.from(), n).flip();
-      target.clear();
+      if (!source.hasRemaining()) {
+        source
+            .clear()
+            .put(from.buffer(), from.from(), Math.min(STEP_BYTES, from.available()))
+            .flip();
+      }
+      int before = source.position();
+      target.clear().limit(length);
       try {
         ended = context.decompressDirectByteBufferStream(target, source);
       } catch (ZstdException e) {
         throw failure(from, header, e);
       }
-      int made = target.position();
-      if (!more && !ended && made == 0) {
+      if (!more && !ended && target.position() == 0) {
         throw from.truncated("zstd frame");
       }
-      from.advance(source.position());
-      target.flip();
-      target.get(plain, 0, made);
-      output.write(plain, 0, made);
-      task.check();
+      from.advance(source.position() - before);
+      return target.position();
     }
   }
 

@@ -29,4 +29,13 @@ public interface PieceInput {
   ///
   /// @param position within the input
   int readInput(Segment segment, long position, byte[] target, int offset, int length);
+
+  /// Says that the task reads about so many bytes, and not [#sizeBytes]. It corrects the progress.
+  default void willRead(long bytes) {}
+
+  /// The size of the input that the segment is a part of. The default is for pieces of whole
+  /// inputs.
+  default long inputBytes(Segment segment) {
+    return segment.lengthBytes();
+  }
 }

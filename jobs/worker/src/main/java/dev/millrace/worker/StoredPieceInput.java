@@ -2,16 +2,17 @@ package dev.millrace.worker;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
+import dev.millrace.base.Limits;
 import dev.millrace.content.ContentReader;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.plugin.Split;
 import dev.millrace.program.PieceInput;
 import dev.millrace.program.Segment;
+import dev.millrace.worker.cut.Edges;
+import dev.millrace.worker.cut.InputBytes;
 import dev.millrace.worker.data.TaskData;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A piece of stored inputs. An input is opened when it is first read, and only the last one is
@@ -29,7 +30,12 @@ final class StoredPieceInput implements PieceInput {
   private List<Segment> segments;
   private int opened = -1;
   private @Nullable ContentReader reader;
+  private long pieceBytes;
   private long read;
+
+  /// The progress that one byte counts as.
+  private double share = 1;
+
   private boolean slow;
 
   private StoredPieceInput(List<InputPart> inputs, TaskData data, LocalAttempt attempt) {
@@ -42,23 +48,30 @@ final class StoredPieceInput implements PieceInput {
   /// @param split how the job's input was cut
   static StoredPieceInput open(TaskOrder order, Split split, TaskData data, LocalAttempt attempt) {
     StoredPieceInput input = new StoredPieceInput(order.parts(), data, attempt);
-    Optional<Edges> edges =
-        switch (split) {
-          case Split.Lines _ -> Optional.of(Edges.ofLines());
-          case Split.Records records -> Optional.of(Edges.ofRecords(records.end()));
-          case Split.Bytes _, Split.WholeFile _ -> Optional.empty();
-        };
-    List<Segment> segments = new ArrayList<>();
-    for (int i = 0; i < input.inputs.size(); i++) {
-      InputPart part = input.inputs.get(i);
-      Segment segment = new Segment(part.input(), part.label(), part.offset(), part.lengthBytes());
-      if (edges.isPresent()) {
-        segment = edges.get().move(segment, input.reader(i), attempt);
-      }
-      segments.add(segment);
+    input.segments =
+        order.parts().stream()
+            .map(part -> new Segment(part.input(), part.label(), part.offset(), part.lengthBytes()))
+            .toList();
+    input.pieceBytes = input.sizeBytes();
+    switch (split) {
+      case Split.Lines _ -> input.move(Edges.LINES);
+      case Split.Records records -> input.move(Edges.afterLine(records.end()));
+      case Split.Bytes _, Split.WholeFile _ -> {}
     }
-    input.segments = List.copyOf(segments);
     return input;
+  }
+
+  private void move(Edges edges) {
+    byte[] frame = new byte[Limits.FRAME_BYTES];
+    segments =
+        segments.stream()
+            .map(segment -> edges.move(segment, new InputBytes(this, segment, frame)))
+            .toList();
+  }
+
+  @Override
+  public void willRead(long bytes) {
+    share = bytes > pieceBytes ? (double) pieceBytes / bytes : 1;
   }
 
   @Override
@@ -81,14 +94,19 @@ final class StoredPieceInput implements PieceInput {
     int n = readAt(segment, segment.offset() + position, target, offset, most);
     if (n > 0) {
       read += n;
-      attempt.bytesRead(read);
+      attempt.bytesRead((long) (read * share));
     }
     return n;
   }
 
   @Override
+  public long inputBytes(Segment segment) {
+    return reader(index(segment)).sizeBytes();
+  }
+
+  @Override
   public int readInput(Segment segment, long position, byte[] target, int offset, int length) {
-    long size = reader(index(segment)).sizeBytes();
+    long size = inputBytes(segment);
     return readAt(
         segment, position, target, offset, (int) Math.min(length, Math.max(0, size - position)));
   }

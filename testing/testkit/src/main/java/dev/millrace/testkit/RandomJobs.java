@@ -24,6 +24,9 @@ import java.util.SplittableRandom;
 
 /// Makes random jobs and their parts. Otherwise it works like [RandomNouns].
 public final class RandomJobs {
+  /// The ways to cut that every format has.
+  private static final int RELEASED_UNITS = 4;
+
   private final RandomNouns nouns;
   private final SplittableRandom random;
 
@@ -39,7 +42,9 @@ public final class RandomJobs {
     return new Program.Executable(
         "run " + nouns.text(),
         new Program.Cut(
-            nouns.pick(List.of(Program.Cut.Unit.values())), nouns.smallNatural(), nouns.text()),
+            nouns.pick(List.of(Program.Cut.Unit.values()).subList(0, RELEASED_UNITS)),
+            nouns.smallNatural(),
+            nouns.text()),
         nouns.maybe(() -> "reduce " + nouns.text()),
         random.nextBoolean(),
         nouns.some(2, () -> new Program.Shipped(nouns.text(), nouns.ref())));

@@ -38,6 +38,9 @@ final class GoldenCallsTest {
   /// Jobs have owners since format 8. A job without one has the bytes and the text of format 7.
   private static final String NO_OWNER = ", owner=Optional.empty";
 
+  /// The same for the ways to describe a record.
+  private static final String NO_RECORDS = ", recordStart=, recordLines=0";
+
   /// @param text the value as text, so that the test detects two exchanged fields of the same type
   private record Golden(String hex, String text) {
     static Golden of(byte[] bytes, String text) {
@@ -127,7 +130,7 @@ final class GoldenCallsTest {
                 .toList()
                 .toString()
             : value.toString();
-    return Text.printable(text.replace(NO_OWNER, ""), TEXT_LIMIT);
+    return Text.printable(text.replace(NO_OWNER, "").replace(NO_RECORDS, ""), TEXT_LIMIT);
   }
 
   private static Map<String, Golden> golden(String resource) throws IOException {

@@ -119,6 +119,7 @@ public final class Shapes {
     fields.put("stall", progress.stall().orElse(null));
     fields.put("outputBytes", progress.outputBytes());
     fields.put("notLimited", progress.notLimited());
+    fields.put("notes", progress.notes());
     progress.spread().ifPresent(spread -> fields.putAll(WorkShapes.spread(spread)));
     return fields;
   }

@@ -49,7 +49,8 @@ public final class JobJson {
 
   public static JsonObject of(JobRequest request) {
     JsonObject json = owned(request.owner());
-    if (request.program().extended()) {
+    // Without --split, a command must still run there. Its progress shows that it is cut by lines.
+    if (request.program().withoutAutoCut().extended()) {
       json.with(NEWER, true);
     }
     return json.with("program", ProgramJson.of(request.program()))
@@ -163,6 +164,9 @@ public final class JobJson {
             .withOptional("stall", progress.stall())
             .with("outputBytes", progress.outputBytes());
     progress.spread().ifPresent(spread -> json.with("spread", WorkJson.of(spread)));
+    if (!progress.notes().isEmpty()) {
+      json.withTexts("notes", progress.notes());
+    }
     return json;
   }
 
@@ -180,9 +184,8 @@ public final class JobJson {
         remaining(json),
         json.optionalText("stall"),
         json.number("outputBytes"),
-        json.has("spread")
-            ? Optional.of(WorkJson.spread(json.object("spread")))
-            : Optional.empty());
+        json.has("spread") ? Optional.of(WorkJson.spread(json.object("spread"))) : Optional.empty(),
+        json.has("notes") ? json.texts("notes") : List.of());
   }
 
   private static Optional<Remaining> remaining(JsonObject json) {

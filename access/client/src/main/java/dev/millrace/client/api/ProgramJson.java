@@ -29,6 +29,12 @@ final class ProgramJson {
     if (settings.each()) {
       json.with("each", true);
     }
+    if (settings.unpack()) {
+      json.with("unpack", true);
+    }
+    if (settings.keepHeader()) {
+      json.with("keepHeader", true);
+    }
     if (!settings.environment().isEmpty()) {
       json.withTextMap("environment", settings.environment());
     }
@@ -41,6 +47,8 @@ final class ProgramJson {
   private static ProgramSettings settings(JsonObject json) {
     return ProgramSettings.NONE
         .withEach(json.has("each") && json.flag("each"))
+        .withUnpack(json.has("unpack") && json.flag("unpack"))
+        .withKeepHeader(json.has("keepHeader") && json.flag("keepHeader"))
         .withEnvironment(json.has("environment") ? json.textMap("environment") : Map.of())
         .withOkStatuses(json.has("okStatuses") ? json.integers("okStatuses") : List.of());
   }
@@ -69,7 +77,7 @@ final class ProgramJson {
     if (json.has("command")) {
       return new Program.Executable(
           json.text("command"),
-          json.has("cut") ? cut(json.object("cut")) : Cut.LINES,
+          json.has("cut") ? cut(json.object("cut")) : Cut.AUTO,
           json.optionalText("reduce"),
           json.has("files") && json.flag("files"),
           json.has("shipped") ? json.objects("shipped", ProgramJson::shipped) : List.of());
@@ -77,18 +85,39 @@ final class ProgramJson {
     return new Program.Instruction(json.text("instruction"), json.texts("arguments"));
   }
 
+  /// Clients of release 0.1 can't list a job whose unit they don't know, so the others are formats.
   private static JsonObject of(Cut cut) {
-    return new JsonObject()
-        .with("unit", cut.unit().name().toLowerCase(Locale.ROOT))
-        .with("headerLines", cut.headerLines())
-        .with("recordEnd", cut.recordEnd());
+    Cut.Unit unit =
+        switch (cut.unit()) {
+          case BYTES, LINES, RECORDS, WHOLE -> cut.unit();
+          case AUTO -> Cut.Unit.LINES;
+          case CSV, FASTA, FASTQ -> Cut.Unit.RECORDS;
+        };
+    JsonObject json =
+        new JsonObject()
+            .with("unit", unit.name().toLowerCase(Locale.ROOT))
+            .with("headerLines", cut.headerLines())
+            .with("recordEnd", cut.recordEnd());
+    if (unit != cut.unit()) {
+      json.with("format", cut.unit().name().toLowerCase(Locale.ROOT));
+    }
+    if (!cut.recordStart().isEmpty()) {
+      json.with("recordStart", cut.recordStart());
+    }
+    if (cut.recordLines() != 0) {
+      json.with("recordLines", cut.recordLines());
+    }
+    return json;
   }
 
   private static Cut cut(JsonObject json) {
+    String field = json.has("format") ? "format" : "unit";
     return new Cut(
-        json.parsed("unit", text -> parse(Cut.Unit.values(), "way to cut", text)),
+        json.parsed(field, text -> parse(Cut.Unit.values(), "way to cut", text)),
         json.has("headerLines") ? json.integer("headerLines") : 0,
-        json.optionalText("recordEnd").orElse(""));
+        json.optionalText("recordEnd").orElse(""),
+        json.optionalText("recordStart").orElse(""),
+        json.has("recordLines") ? json.integer("recordLines") : 0);
   }
 
   private static JsonObject of(Shipped shipped) {

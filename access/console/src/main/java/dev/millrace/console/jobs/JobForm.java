@@ -13,6 +13,8 @@ import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
+import dev.millrace.model.Program.Cut.Unit;
+import dev.millrace.model.ProgramSettings;
 import dev.millrace.plugin.Option;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,22 +68,58 @@ public final class JobForm {
       request = request(visit, command, command.files());
     } else {
       InstructionInfo instruction = jobs.instruction(name);
-      var program = new Program.Instruction(name, arguments(form, instruction));
+      var program = new Program.Instruction(name, arguments(form, instruction), settings(form));
       request = request(visit, program, instruction.files());
     }
     visit.redirect(JobPages.url(jobs.submit(request).job().id()));
   }
 
   private static Program.Executable command(Form form) {
+    String record = form.text("record");
     Program.Cut cut =
-        form.checked("whole") ? new Program.Cut(Program.Cut.Unit.WHOLE, 0, "") : Program.Cut.LINES;
+        switch (form.optional("split").orElse("auto")) {
+          case "record-start" ->
+              new Program.Cut(Unit.RECORDS, number(form, "header"), "", record, 0);
+          case "record-end" -> new Program.Cut(Unit.RECORDS, number(form, "header"), record);
+          case "record-lines" ->
+              new Program.Cut(Unit.RECORDS, number(form, "header"), "", "", number(form, "record"));
+          case String word -> new Program.Cut(unit(word, record), number(form, "header"), "");
+        };
     // Browsers send line breaks as CRLF, and a shell takes the CR for a part of a word.
     return new Program.Executable(
         form.required("command").replace("\r\n", "\n"),
         cut,
         form.optional("reduce"),
         form.checked("files"),
-        List.of());
+        List.of(),
+        settings(form).withKeepHeader(form.checked("keep-header")));
+  }
+
+  private static ProgramSettings settings(Form form) {
+    return ProgramSettings.NONE.withUnpack(form.checked("unpack"));
+  }
+
+  private static Unit unit(String word, String record) {
+    if (!record.isEmpty()) {
+      throw Form.invalid(
+          "record: the input is not cut between records: choose that, or empty the field");
+    }
+    return Stream.of(Unit.values())
+        .filter(unit -> unit.name().equalsIgnoreCase(word))
+        .findFirst()
+        .orElseThrow(() ->
+            Form.invalid(
+                "way to cut '" + Text.printable(word) + "': unknown: choose one of the list"));
+  }
+
+  /// 0 for an empty field.
+  private static int number(Form form, String field) {
+    String text = form.optional(field).orElse("0").strip();
+    if (!text.matches("\\d{1,9}")) {
+      throw Form.invalid(
+          field + " '" + Text.printable(text) + "': not a number of lines: write one, such as 4");
+    }
+    return Integer.parseInt(text);
   }
 
   /// The arguments as a person would type them. A value can't be taken for an option.

@@ -48,6 +48,8 @@ public final class ProgramCodec {
     ProgramRow.Settings.Builder row =
         ProgramRow.Settings.newBuilder()
             .setEach(settings.each())
+            .setUnpack(settings.unpack())
+            .setKeepHeader(settings.keepHeader())
             .addAllOkStatuses(settings.okStatuses());
     settings.environment().forEach((name, value) -> row.addEnvironment(name + "=" + value));
     return row.build();
@@ -64,6 +66,8 @@ public final class ProgramCodec {
     }
     return ProgramSettings.NONE
         .withEach(row.getEach())
+        .withUnpack(row.getUnpack())
+        .withKeepHeader(row.getKeepHeader())
         .withEnvironment(environment)
         .withOkStatuses(row.getOkStatusesList());
   }
@@ -92,9 +96,15 @@ public final class ProgramCodec {
                   case LINES -> CutUnitRow.CUT_UNIT_LINES;
                   case RECORDS -> CutUnitRow.CUT_UNIT_RECORDS;
                   case WHOLE -> CutUnitRow.CUT_UNIT_WHOLE;
+                  case AUTO -> CutUnitRow.CUT_UNIT_AUTO;
+                  case CSV -> CutUnitRow.CUT_UNIT_CSV;
+                  case FASTA -> CutUnitRow.CUT_UNIT_FASTA;
+                  case FASTQ -> CutUnitRow.CUT_UNIT_FASTQ;
                 })
             .setHeaderLines(executable.cut().headerLines())
             .setRecordEnd(executable.cut().recordEnd())
+            .setRecordStart(executable.cut().recordStart())
+            .setRecordLines(executable.cut().recordLines())
             .setFiles(executable.files());
     executable.reduce().ifPresent(row::setReduce);
     for (Shipped shipped : executable.shipped()) {
@@ -136,12 +146,21 @@ public final class ProgramCodec {
           case CUT_UNIT_LINES -> Cut.Unit.LINES;
           case CUT_UNIT_RECORDS -> Cut.Unit.RECORDS;
           case CUT_UNIT_WHOLE -> Cut.Unit.WHOLE;
+          case CUT_UNIT_AUTO -> Cut.Unit.AUTO;
+          case CUT_UNIT_CSV -> Cut.Unit.CSV;
+          case CUT_UNIT_FASTA -> Cut.Unit.FASTA;
+          case CUT_UNIT_FASTQ -> Cut.Unit.FASTQ;
           case CUT_UNIT_UNSPECIFIED, UNRECOGNIZED ->
               throw NounCodec.newer("how a job's input is cut");
         };
     return new Program.Executable(
         row.getCommand(),
-        new Cut(unit, row.getHeaderLines(), row.getRecordEnd()),
+        new Cut(
+            unit,
+            row.getHeaderLines(),
+            row.getRecordEnd(),
+            row.getRecordStart(),
+            row.getRecordLines()),
         row.hasReduce() ? Optional.of(row.getReduce()) : Optional.empty(),
         row.getFiles(),
         row.getShippedList().stream()

@@ -216,6 +216,10 @@ public final class ResultKey {
         number(settings.size());
         settings.forEach(this::text);
       }
+      if (program instanceof Program.Executable command && command.cut().extended()) {
+        text(command.cut().recordStart());
+        number(command.cut().recordLines());
+      }
     }
 
     void digest(Sha256 value) {

@@ -8,7 +8,6 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.Program;
-import dev.millrace.model.Program.Cut;
 import dev.millrace.model.Program.Shipped;
 import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.ProgramShape;
@@ -17,10 +16,13 @@ import dev.millrace.program.Call;
 import dev.millrace.program.Combine;
 import dev.millrace.program.Instructions;
 import dev.millrace.program.Programs;
+import dev.millrace.program.Unpacker;
 import dev.millrace.sandbox.Sandbox;
 import dev.millrace.sandbox.SandboxOrder;
 import dev.millrace.sandbox.SandboxReport;
 import dev.millrace.wire.task.ResultKey;
+import dev.millrace.worker.cut.InputCutter;
+import dev.millrace.worker.cut.UnpackingCall;
 import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.each.EachCall;
 import java.lang.ref.WeakReference;
@@ -32,9 +34,13 @@ import java.util.WeakHashMap;
 
 /// What this node can run. Thread-safe.
 public final class LocalPrograms implements Programs {
-  private static final int MOST_HEADER_LINES = 1000;
+  private static final String UNPACKER = "decompress";
 
   private final Instructions instructions;
+
+  /// Has the instruction that unpacks, also when `instructions` are those of a foreign worker.
+  private final Instructions builtIn;
+
   private final Sandbox sandbox;
   private final ShippedFiles files;
 
@@ -44,14 +50,20 @@ public final class LocalPrograms implements Programs {
   private final Map<Program.Instruction, WeakReference<Call>> calls = new WeakHashMap<>();
 
   public LocalPrograms(Instructions instructions, Sandbox sandbox, ShippedFiles files) {
+    this(instructions, instructions, sandbox, files);
+  }
+
+  private LocalPrograms(
+      Instructions instructions, Instructions builtIn, Sandbox sandbox, ShippedFiles files) {
     this.instructions = instructions;
+    this.builtIn = builtIn;
     this.sandbox = sandbox;
     this.files = files;
   }
 
   /// The same machine with other instructions.
   public LocalPrograms with(Instructions others) {
-    return new LocalPrograms(others, sandbox, files);
+    return new LocalPrograms(others, builtIn, sandbox, files);
   }
 
   @Override
@@ -85,6 +97,7 @@ public final class LocalPrograms implements Programs {
           case Program.Instruction instruction -> call(instruction);
           case Program.Executable executable -> call(executable, options);
         };
+    call = unpacking(program, call);
     if (program.settings().each()) {
       call = new EachCall(program, call, files.folder());
     }
@@ -103,7 +116,20 @@ public final class LocalPrograms implements Programs {
           "program '" + Text.printable(instruction.name()) + "'",
           "only a command has variables and exit statuses");
     }
+    if (settings.keepHeader()) {
+      throw invalid("--keep-header", "it works only with a command");
+    }
     return instructions.find(instruction.name()).parse(instruction.arguments());
+  }
+
+  private Call unpacking(Program program, Call call) {
+    if (!program.settings().unpack()) {
+      return call;
+    }
+    if (program instanceof Program.Instruction named && named.name().equals(UNPACKER)) {
+      throw invalid("--unpack", "'decompress' does that itself");
+    }
+    return new UnpackingCall(call, (Unpacker) builtIn.find(UNPACKER));
   }
 
   /// Brings the files of a program to this machine, and returns the program that a task can run.
@@ -133,7 +159,11 @@ public final class LocalPrograms implements Programs {
   }
 
   private Call call(Program.Executable executable, JobOptions options) {
-    check(executable.cut());
+    boolean keepHeader = executable.settings().keepHeader();
+    InputCutter cutter = new InputCutter(executable.cut(), keepHeader);
+    if (keepHeader && (executable.files() || executable.settings().each())) {
+      throw invalid("--keep-header", "it is for an answer that is one file");
+    }
     checkLength("command", executable.command());
     executable.reduce().ifPresent(reduce -> checkLength("reduce command", reduce));
     if (executable.files() && executable.reduce().isPresent()) {
@@ -152,7 +182,7 @@ public final class LocalPrograms implements Programs {
       notLimited = report.notLimited();
     }
     return new ExecutableCall(
-        executable, new Shell(sandbox, files, executable.shipped(), options), notLimited);
+        executable, cutter, new Shell(sandbox, files, executable.shipped(), options), notLimited);
   }
 
   private static void checkLength(String what, String command) {
@@ -176,26 +206,6 @@ public final class LocalPrograms implements Programs {
     }
     if (!names.add(name)) {
       throw invalid("shipped file '" + Text.printable(name) + "'", "two have this name");
-    }
-  }
-
-  private static void check(Cut cut) {
-    boolean headed =
-        switch (cut.unit()) {
-          case LINES, RECORDS -> true;
-          case BYTES, WHOLE -> false;
-        };
-    if (cut.headerLines() < 0 || cut.headerLines() > MOST_HEADER_LINES) {
-      throw invalid("header", "not a number of lines from 0 to " + MOST_HEADER_LINES);
-    }
-    if (cut.headerLines() > 0 && !headed) {
-      throw invalid("header", "only allowed when the input is split into lines or records");
-    }
-    if (cut.recordEnd().isEmpty() == (cut.unit() == Cut.Unit.RECORDS)
-        || cut.recordEnd().indexOf('\n') >= 0) {
-      throw invalid(
-          "record end",
-          "must be one line of text when the input is split into records, and empty otherwise");
     }
   }
 

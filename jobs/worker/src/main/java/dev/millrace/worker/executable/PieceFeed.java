@@ -2,6 +2,8 @@ package dev.millrace.worker.executable;
 
 import dev.millrace.program.PieceInput;
 import dev.millrace.program.Segment;
+import dev.millrace.worker.cut.InputBytes;
+import dev.millrace.worker.cut.Portion;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -9,20 +11,16 @@ import java.util.List;
 /// A piece as a program's standard input. Belongs to one thread.
 final class PieceFeed implements ProgramRun.Feed {
   private final PieceInput input;
-  private final List<Segment> segments;
-  private final Header header;
+  private final List<Portion> portions;
   private final int closedInputs;
   private final byte[] buffer;
   private volatile boolean closed;
 
-  /// @param header the header of the only segment's input, or none
-  /// @param closedInputs the number of the job's first inputs that must end with a line feed. It is
-  ///   added where it is missing, so that lines are not joined
-  PieceFeed(
-      PieceInput input, List<Segment> segments, Header header, int closedInputs, byte[] buffer) {
+  /// @param closedInputs the number of the job's first inputs that must end with a line feed, if
+  ///   they consist of lines. It is added where it is missing, so that lines are not joined
+  PieceFeed(PieceInput input, List<Portion> portions, int closedInputs, byte[] buffer) {
     this.input = input;
-    this.segments = segments;
-    this.header = header;
+    this.portions = portions;
     this.closedInputs = closedInputs;
     this.buffer = buffer;
   }
@@ -30,14 +28,14 @@ final class PieceFeed implements ProgramRun.Feed {
   @Override
   public void to(OutputStream stdin) throws IOException {
     int last = '\n';
-    for (Segment segment : segments) {
+    for (Portion portion : portions) {
+      Segment segment = portion.segment();
       if (segment.lengthBytes() == 0) {
         continue;
       }
-      stdin.write(header.bytes());
-      // An input may be its header alone, whose last line has no line feed.
-      last = copy(segment, header.endIn(segment), header.lastByte(), stdin);
-      if (segment.input() < closedInputs && last != '\n') {
+      last = copy(portion, stdin);
+      portion.check().ifPresent(check -> check.end(new InputBytes(input, segment, buffer)));
+      if (portion.lines() && segment.input() < closedInputs && last != '\n') {
         stdin.write('\n');
       }
     }
@@ -50,12 +48,23 @@ final class PieceFeed implements ProgramRun.Feed {
     return closed;
   }
 
-  /// @return the last byte, or `before` when there was none
-  private int copy(Segment segment, long from, int before, OutputStream stdin) throws IOException {
-    int last = before;
-    long position = from;
-    while (position < segment.lengthBytes()) {
-      int n = input.read(segment, position, buffer, 0, buffer.length);
+  /// @return the last byte, or a line feed when there was none
+  private int copy(Portion portion, OutputStream stdin) throws IOException {
+    Segment segment = portion.segment();
+    // An input may be its header alone, whose last line has no line feed.
+    int last = '\n';
+    for (int at = 0; at < portion.headerBytes(); ) {
+      int n = input.readInput(segment, at, buffer, 0, portion.headerBytes() - at);
+      stdin.write(buffer, 0, n);
+      last = buffer[n - 1];
+      at += n;
+    }
+    long position = Math.clamp(portion.headerBytes() - segment.offset(), 0, segment.lengthBytes());
+    int n;
+    while ((n = input.read(segment, position, buffer, 0, buffer.length)) > 0) {
+      if (portion.check().isPresent()) {
+        portion.check().get().take(buffer, n);
+      }
       stdin.write(buffer, 0, n);
       last = buffer[n - 1];
       position += n;

@@ -1,0 +1,101 @@
+package dev.millrace.balancer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Priority;
+import dev.millrace.model.Program;
+import dev.millrace.model.TaskLimits;
+import dev.millrace.model.catalog.CatalogCommand;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Commands without `--split`, and commands without a sandbox.
+@Timeout(60)
+final class AutoCutTest {
+  private final JobHouse house = new JobHouse();
+
+  @AfterEach
+  void close() {
+    house.close();
+  }
+
+  private JobProgress run(
+      String command, Program.Cut cut, boolean unsandboxed, ObjectRef... inputs) {
+    var request =
+        new JobRequest(
+            new Program.Executable(command, cut, Optional.empty(), false, List.of()),
+            List.of(inputs),
+            Stream.of(inputs).map(ref -> ref.key().value()).toList(),
+            Optional.empty(),
+            Optional.empty(),
+            new JobOptions(TaskLimits.USUAL, unsandboxed, Priority.NORMAL),
+            JobRequest.Reuse.ALLOWED,
+            List.of());
+    return house.awaitEnd(house.jobs().submit(request).job().id());
+  }
+
+  private String output(JobProgress ended) {
+    return new String(house.output(ended.job().id()), UTF_8);
+  }
+
+  @Test
+  void aJobSaysHowItsInputsWereCut() {
+    ObjectRef table = house.put("table", "1,\"first\nsecond\"\n".repeat(200_000));
+    ObjectRef binary = house.put("binary", "\0\1\n".repeat(1_000_000));
+
+    JobProgress ended = run("wc -c", Program.Cut.AUTO, false, binary, table, binary);
+
+    assertThat(ended.notes())
+        .containsExactly(
+            "1 input: a table, cut between the rows of CSV", "2 inputs: binary, not cut");
+    assertThat(output(ended)).startsWith("3000000\n").endsWith("\n3000000\n");
+  }
+
+  @Test
+  void untilAnUpgradeIsFinishedOnlyTheDefaultFallsBackToLines() {
+    ObjectRef input = house.put("in", "a\n");
+    house.catalog.beforeCommand(command -> {
+      if (command instanceof CatalogCommand.AcceptJob accept
+          && accept.spec().program().extended()) {
+        throw new MillraceException(ErrorCode.UNSUPPORTED, "catalog: too new: finish the upgrade");
+      }
+    });
+
+    JobProgress ended = run("cat", Program.Cut.AUTO, false, input);
+
+    assertThat(output(ended)).isEqualTo("a\n");
+    assertThat(((Program.Executable) ended.job().spec().program()).cut())
+        .isEqualTo(Program.Cut.LINES);
+    assertThatThrownBy(() -> run("cat", new Program.Cut(Program.Cut.Unit.CSV, 0, ""), false, input))
+        .hasMessageContaining("finish the upgrade");
+  }
+
+  @Test
+  void anUnsandboxedCommandNeitherTakesNorLeavesAnAnswer(@TempDir Path folder) throws IOException {
+    ObjectRef input = house.put("in", "a\n");
+    Path tool = folder.resolve("tool");
+    for (boolean unsandboxed : List.of(true, true, false, true)) {
+      String now = (Files.exists(tool) ? Files.readString(tool) : "") + "x";
+      Files.writeString(tool, now);
+
+      assertThat(output(run("cat - " + tool, Program.Cut.AUTO, unsandboxed, input)))
+          .isEqualTo("a\n" + now);
+    }
+  }
+}

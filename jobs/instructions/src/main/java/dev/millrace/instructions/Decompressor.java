@@ -1,0 +1,101 @@
+package dev.millrace.instructions;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.program.PieceInput;
+import dev.millrace.program.Segment;
+import dev.millrace.program.TaskContext;
+import dev.millrace.program.Unpacker;
+import java.util.zip.Inflater;
+
+/// Reads the plaintext of one input. It can have any number of zstd frames and gzip members, also
+/// mixed, and skippable frames. Not thread-safe.
+final class Decompressor implements Unpacker.Reader {
+  private static final long ZSTD_MAGIC = 0xFD2FB528L;
+  private static final long SKIPPABLE_MAGIC = 0x184D2A50L;
+  private static final long SKIPPABLE_MASK = 0xFFFFFFF0L;
+
+  /// The first bytes of frames from zstd 0.1, and from 0.2 to 0.7, which had other formats.
+  private static final long OLDEST_MAGIC = 0x1EB52FFDL;
+
+  private static final long LEGACY_MAGIC = 0xFD2FB522L;
+  private static final int GZIP_MAGIC = 0x8b1f;
+  private static final Unpacker.Reader NOTHING = (_, _, _) -> 0;
+
+  /// What a slot keeps for its tasks.
+  private static final class Tools implements AutoCloseable {
+    private final byte[] buffer = new byte[(int) ByteUnits.MIB];
+    private final Inflater inflater = new Inflater(true);
+
+    @Override
+    public void close() {
+      inflater.close();
+    }
+  }
+
+  private final CompressedSource source;
+  private final TaskContext context;
+  private final Inflater inflater;
+
+  /// The current frame or member.
+  private Unpacker.Reader part = NOTHING;
+
+  private boolean any;
+
+  Decompressor(PieceInput input, Segment segment, TaskContext context) {
+    Tools tools = context.kept(Tools.class, Tools::new);
+    this.source = new CompressedSource(input, segment, tools.buffer);
+    this.context = context;
+    this.inflater = tools.inflater;
+  }
+
+  @Override
+  public int read(byte[] target, int offset, int length) {
+    while (true) {
+      context.check();
+      int n = part.read(target, offset, length);
+      if (n > 0 || (any && source.require(1) == 0)) {
+        return n;
+      }
+      part = nextPart();
+      any = true;
+    }
+  }
+
+  private Unpacker.Reader nextPart() {
+    int there = source.require(Integer.BYTES);
+    long four = there < Integer.BYTES ? -1 : source.peek32();
+    if (four == ZSTD_MAGIC) {
+      return context.kept(ZstdFrames.class, ZstdFrames::new).open(source);
+    } else if ((four & SKIPPABLE_MASK) == SKIPPABLE_MAGIC) {
+      source.skip(Integer.BYTES, "skippable frame");
+      source.skip(source.read32("skippable frame"), "skippable frame");
+      return NOTHING;
+    } else if (four == OLDEST_MAGIC || (four >= LEGACY_MAGIC && four < ZSTD_MAGIC)) {
+      throw source.bad(
+          "it was made by zstd 0.1 to 0.7, which had other formats",
+          "run --exec 'zstd -dc' --split whole with a zstd that still reads it, and compress"
+              + " it again");
+    } else if (there >= 2 && source.peek16() == GZIP_MAGIC) {
+      return new GzipMember(source, inflater);
+    }
+    throw unknown(there == 0);
+  }
+
+  private MillraceException unknown(boolean empty) {
+    if (any) {
+      return source.bad(
+          "what follows the compressed data, from byte "
+              + source.position()
+              + " on, is neither zstd nor gzip",
+          "if these bytes do not belong to it, remove them with 'head -c "
+              + source.position()
+              + "'; otherwise store the file again");
+    }
+    return source.bad(
+        empty
+            ? "it is empty"
+            : "it is neither zstd nor gzip data (it begins with " + source.peekHex() + ")",
+        "use a file that zstd or gzip made");
+  }
+}

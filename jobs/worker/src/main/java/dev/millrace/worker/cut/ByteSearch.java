@@ -1,0 +1,48 @@
+package dev.millrace.worker.cut;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
+/// Finds and counts one byte value, eight bytes at a step (Warren, Hacker's Delight, section 6-1).
+final class ByteSearch {
+  private static final VarHandle WORDS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final long ONES = 0x0101010101010101L;
+  private static final long LOW_BITS = 0x7f7f7f7f7f7f7f7fL;
+
+  private ByteSearch() {}
+
+  /// The first index of `value`, or `to`.
+  static int indexOf(byte[] bytes, int from, int to, char value) {
+    int at = from;
+    for (; at <= to - Long.BYTES; at += Long.BYTES) {
+      long found = matches(bytes, at, value);
+      if (found != 0) {
+        return at + Long.numberOfTrailingZeros(found) / Byte.SIZE;
+      }
+    }
+    while (at < to && bytes[at] != value) {
+      at++;
+    }
+    return at;
+  }
+
+  static int count(byte[] bytes, int length, char value) {
+    int count = 0;
+    int at = 0;
+    for (; at <= length - Long.BYTES; at += Long.BYTES) {
+      count += Long.bitCount(matches(bytes, at, value));
+    }
+    for (; at < length; at++) {
+      count += bytes[at] == value ? 1 : 0;
+    }
+    return count;
+  }
+
+  /// Has the highest bit of each byte set that equals `value`.
+  private static long matches(byte[] bytes, int at, char value) {
+    long word = (long) WORDS.get(bytes, at) ^ (ONES * value);
+    return ~(((word & LOW_BITS) + LOW_BITS) | word | LOW_BITS);
+  }
+}

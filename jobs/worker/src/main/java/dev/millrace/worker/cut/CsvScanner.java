@@ -1,0 +1,104 @@
+package dev.millrace.worker.cut;
+
+/// Follows the quotes of CSV (RFC 4180), to tell the end of a row from a line break in a cell.
+///
+/// Cells are separated by commas, semicolons, tabs or `|`. Valid CSV has an opening quote only
+/// after its own separator, so it need not be known which one that is. A quote in the middle of a
+/// cell is an ordinary character, as in Python's `csv`. Not thread-safe.
+final class CsvScanner {
+  private static final byte[] BYTE_ORDER_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
+
+  private enum State {
+    CELL_START,
+    PLAIN,
+    QUOTED,
+
+    /// After a quote that ends the cell, unless another one follows.
+    CLOSED
+  }
+
+  private State state;
+  private boolean malformed;
+  private boolean wasOutside;
+
+  /// How many bytes of a byte order mark have come; all of them when none can come any more.
+  private int markBytes = BYTE_ORDER_MARK.length;
+
+  private CsvScanner(State state) {
+    this.state = state;
+  }
+
+  /// At the beginning of a row, which may have a byte order mark.
+  static CsvScanner atRow() {
+    CsvScanner scanner = new CsvScanner(State.CELL_START);
+    scanner.markBytes = 0;
+    return scanner;
+  }
+
+  /// Before a byte that is not a quote.
+  static CsvScanner within(boolean quoted) {
+    return new CsvScanner(quoted ? State.QUOTED : State.PLAIN);
+  }
+
+  boolean quoted() {
+    return state == State.QUOTED;
+  }
+
+  /// Whether text has followed a closing quote.
+  boolean malformed() {
+    return malformed;
+  }
+
+  /// Whether what it saw was valid, and was not all within one quoted cell.
+  boolean plausible() {
+    return wasOutside && !malformed;
+  }
+
+  void scan(byte[] bytes, int length) {
+    int at = 0;
+    while (at < length && markBytes < BYTE_ORDER_MARK.length) {
+      step(bytes[at++]);
+    }
+    while (at < length) {
+      int quote = ByteSearch.indexOf(bytes, at, length, '"');
+      if (quote > at) { // Between two quotes, only the first and the last byte count.
+        step(bytes[at]);
+        step(bytes[quote - 1]);
+      }
+      if (quote < length) {
+        step(bytes[quote]);
+      }
+      at = quote + 1;
+    }
+  }
+
+  /// Takes one byte.
+  ///
+  /// @return whether it ends a row
+  boolean step(byte next) {
+    if (markBytes < BYTE_ORDER_MARK.length) {
+      if (next == BYTE_ORDER_MARK[markBytes++]) {
+        return false;
+      }
+      markBytes = BYTE_ORDER_MARK.length;
+    }
+    if (next == '"') {
+      state =
+          switch (state) {
+            case CELL_START, CLOSED -> State.QUOTED;
+            case PLAIN -> State.PLAIN;
+            case QUOTED -> State.CLOSED;
+          };
+      return false;
+    }
+    if (state == State.QUOTED) {
+      return false;
+    }
+    boolean separates =
+        next == ',' || next == '\n' || next == ';' || next == '\t' || next == '|' || next == '\r';
+    malformed |= state == State.CLOSED && !separates;
+    wasOutside = true;
+    state = separates ? State.CELL_START : State.PLAIN;
+    return next == '\n';
+  }
+}

@@ -1,0 +1,50 @@
+package dev.millrace.worker.cut;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+
+/// Finds the end of the first lines, or of the first rows of CSV. Not thread-safe.
+public final class HeaderScanner {
+  /// The longest header.
+  public static final int MOST_BYTES = (int) ByteUnits.MIB;
+
+  private final CsvScanner rows = CsvScanner.atRow();
+  private final boolean csv;
+  private int left;
+
+  public HeaderScanner(int lines, boolean csv) {
+    this.left = lines;
+    this.csv = csv;
+  }
+
+  public boolean ended() {
+    return left == 0;
+  }
+
+  /// Takes the next byte of the header.
+  public void take(byte next) {
+    if (csv ? rows.step(next) : next == '\n') {
+      left--;
+    }
+  }
+
+  /// The length of the header of an input.
+  int length(InputBytes input) {
+    int length = 0;
+    while (!ended() && input.at(length) != InputBytes.END) {
+      if (length == MOST_BYTES) {
+        throw new MillraceException(
+            ErrorCode.BAD_INPUT,
+            "'"
+                + Text.printable(input.label())
+                + "': its header is longer than "
+                + ByteUnits.format(MOST_BYTES)
+                + ": name fewer lines with --header");
+      }
+      take((byte) input.at(length++));
+    }
+    return length;
+  }
+}

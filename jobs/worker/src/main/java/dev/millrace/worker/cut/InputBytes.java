@@ -1,0 +1,134 @@
+package dev.millrace.worker.cut;
+
+import dev.millrace.base.Check;
+import dev.millrace.base.Limits;
+import dev.millrace.program.PieceInput;
+import dev.millrace.program.Segment;
+import java.io.ByteArrayOutputStream;
+import java.util.function.ObjIntConsumer;
+
+/// The bytes and lines of one whole input, by position. It keeps one frame in a buffer that no one
+/// else may use meanwhile. Its reads don't count as progress. Not thread-safe.
+public final class InputBytes {
+  /// What [#at] returns after the last byte.
+  static final int END = -1;
+
+  private final PieceInput input;
+  private final Segment segment;
+  private final byte[] buffer;
+  private long start;
+  private int filled;
+
+  /// @param segment any part of the input
+  /// @param buffer has room for a frame at least
+  public InputBytes(PieceInput input, Segment segment, byte[] buffer) {
+    this.input = input;
+    this.segment = segment;
+    this.buffer = buffer;
+  }
+
+  /// Its position in the job.
+  int number() {
+    return segment.input();
+  }
+
+  String label() {
+    return segment.label();
+  }
+
+  /// The byte as 0 to 255, or [#END].
+  int at(long position) {
+    return hold(position) ? buffer[(int) (position - start)] & 0xff : END;
+  }
+
+  /// Whether no byte is at this position. It reads nothing.
+  boolean endsAt(long position) {
+    return position >= sizeBytes();
+  }
+
+  long sizeBytes() {
+    return input.inputBytes(segment);
+  }
+
+  /// Up to `length` bytes, and fewer at the end of the input.
+  byte[] copy(long from, int length) {
+    ByteArrayOutputStream copy = new ByteArrayOutputStream();
+    while (copy.size() < length && hold(from + copy.size())) {
+      int index = (int) (from + copy.size() - start);
+      copy.write(buffer, index, Math.min(length - copy.size(), filled - index));
+    }
+    return copy.toByteArray();
+  }
+
+  boolean startsWith(long position, byte[] text) {
+    for (int i = 0; i < text.length; i++) {
+      if (at(position + i) != (text[i] & 0xff)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// The position after the next `value`, or the end of the input.
+  long after(char value, long from) {
+    long position = from;
+    while (hold(position)) {
+      int found = ByteSearch.indexOf(buffer, (int) (position - start), filled, value);
+      if (found < filled) {
+        return start + found + 1;
+      }
+      position = start + filled;
+    }
+    return position;
+  }
+
+  /// Where the line of this byte ends, with its line feed.
+  long lineEnd(long position) {
+    return after('\n', position);
+  }
+
+  /// The beginning of the line before the one that begins at `line`; 0 for the first line.
+  long lineBefore(long line) {
+    long position = line - 1;
+    while (position > 0 && at(position - 1) != '\n') {
+      position--;
+    }
+    return Math.max(0, position);
+  }
+
+  /// Passes a range of the input in blocks, each with its length.
+  void scan(long from, long to, ObjIntConsumer<byte[]> use) {
+    filled = 0;
+    for (long position = from; position < to; ) {
+      int n =
+          input.readInput(
+              segment, position, buffer, 0, (int) Math.min(buffer.length, to - position));
+      Check.that(n > 0, "the input ends at %d, before %d", position, to);
+      use.accept(buffer, n);
+      position += n;
+    }
+  }
+
+  private boolean holds(long position) {
+    return position >= start && position < start + filled;
+  }
+
+  private boolean hold(long position) {
+    if (holds(position)) {
+      return true;
+    }
+    long frame = position - position % Limits.FRAME_BYTES;
+    if (frame != start) {
+      start = frame;
+      filled = 0;
+    }
+    while (!holds(position)) {
+      int n = input.readInput(segment, start + filled, buffer, filled, Limits.FRAME_BYTES - filled);
+      if (n == 0) {
+        return false;
+      }
+      filled += n;
+    }
+    return true;
+  }
+}

@@ -1,0 +1,188 @@
+package dev.millrace.worker.cut;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.Program.Cut;
+import dev.millrace.plugin.Split;
+import dev.millrace.program.InputKind;
+import dev.millrace.program.PieceInput;
+import dev.millrace.program.Segment;
+import dev.millrace.program.TaskContext;
+import java.util.Optional;
+
+/// Turns the segments of a command's pieces into whole records. An input that can't be cut belongs
+/// to the piece with its first byte, like one large record. One object serves the tasks of one job.
+/// Thread-safe.
+public final class InputCutter {
+  private static final int MOST_HEADER_LINES = 1000;
+  private static final int MOST_RECORD_LINES = 1_000_000;
+  private static final long LEAST_BYTES = ByteUnits.MIB;
+  private static final Edges FASTA = Edges.beforeLine(">");
+  private static final Edges FASTQ = new FastqEdges();
+  private static final Edges SDF = Edges.afterLine("$$$$");
+
+  private final Cut cut;
+
+  private final Edges records;
+
+  /// @throws MillraceException INVALID_ARGUMENT for options that don't go together
+  public InputCutter(Cut cut, boolean keepHeader) {
+    checkHeader(cut, keepHeader);
+    checkRecords(cut);
+    this.cut = cut;
+
+    this.records =
+        cut.recordLines() > 0
+            ? new CountedEdges(cut.headerLines(), cut.recordLines())
+            : Edges.beforeLine(cut.recordStart());
+  }
+
+  private static void checkHeader(Cut cut, boolean keep) {
+    if (cut.headerLines() < 0 || cut.headerLines() > MOST_HEADER_LINES) {
+      throw invalid("header", "not a number of lines from 0 to " + MOST_HEADER_LINES);
+    }
+    boolean whole = cut.unit() == Cut.Unit.WHOLE;
+    if (cut.headerLines() > 0 && (cut.unit() == Cut.Unit.BYTES || (whole && !keep))) {
+      throw invalid("header", "only allowed when the input is split into lines or records");
+    }
+    if (keep && !whole && cut.headerLines() == 0) {
+      throw invalid("--keep-header", "it needs --header N, or --split whole");
+    }
+  }
+
+  private static void checkRecords(Cut cut) {
+    if (cut.recordLines() < 0 || cut.recordLines() > MOST_RECORD_LINES) {
+      throw invalid("record lines", "not a number from 1 to " + MOST_RECORD_LINES);
+    }
+    int rules =
+        (cut.recordEnd().isEmpty() ? 0 : 1)
+            + (cut.recordStart().isEmpty() ? 0 : 1)
+            + (cut.recordLines() == 0 ? 0 : 1);
+    if (rules > 1) {
+      throw invalid("records", "only one of their start, their end and their lines may be given");
+    }
+    if ((rules == 1) != (cut.unit() == Cut.Unit.RECORDS)
+        || (cut.recordEnd() + cut.recordStart()).indexOf('\n') >= 0) {
+      throw cut.recordLines() > 0
+          ? invalid("record lines", "only allowed when the input is split into records")
+          : invalid(
+              cut.recordStart().isEmpty() ? "record end" : "record start",
+              "must be one line of text when the input is split into records, and empty otherwise");
+    }
+  }
+
+  private static MillraceException invalid(String what, String why) {
+    return new MillraceException(
+        ErrorCode.INVALID_ARGUMENT, what + ": " + why + ": see 'millrace help run'");
+  }
+
+  /// How the worker cuts the input, before [#portion] does the rest.
+  public Split split() {
+    return switch (cut.unit()) {
+      case LINES -> new Split.Lines();
+      case WHOLE -> new Split.WholeFile();
+      case RECORDS ->
+          cut.recordEnd().isEmpty()
+              ? new Split.Bytes(LEAST_BYTES)
+              : new Split.Records(cut.recordEnd());
+      case BYTES, AUTO, CSV, FASTA, FASTQ -> new Split.Bytes(LEAST_BYTES);
+    };
+  }
+
+  /// What the command gets of a segment. Uses the task's buffer, and counts the kind of the input.
+  public Portion portion(PieceInput input, Segment segment, TaskContext context) {
+    InputBytes bytes = new InputBytes(input, segment, context.buffer());
+    if (cut.unit() == Cut.Unit.BYTES || cut.unit() == Cut.Unit.WHOLE) {
+      boolean alone = cut.unit() == Cut.Unit.WHOLE;
+      return new Portion(
+          segment,
+          0,
+          Optional.empty(),
+          false,
+          alone,
+          alone || segment.lengthBytes() > 0,
+          Optional.empty());
+    }
+    if (!(split() instanceof Split.Bytes)) {
+      return ofText(segment, bytes, Optional.empty(), Optional.empty());
+    }
+    InputKind kind = kind(segment, bytes);
+    Portion portion = portion(segment, bytes, kind);
+    if (segment.offset() == 0) {
+      told(segment, portion, bytes).ifPresent(found -> context.add(found.counter(), 1));
+    }
+    return portion;
+  }
+
+  private InputKind kind(Segment segment, InputBytes bytes) {
+    boolean rowsMatter = cut.headerLines() > 0 || !bytes.endsAt(segment.lengthBytes());
+    InputKind found = KindDetector.of(bytes, rowsMatter);
+    if (!found.text()) {
+      return found;
+    }
+    return switch (cut.unit()) {
+      case AUTO -> found;
+      case CSV -> InputKind.CSV;
+      case FASTA -> InputKind.FASTA;
+      case FASTQ -> InputKind.FASTQ;
+      case BYTES, LINES, RECORDS, WHOLE -> InputKind.LINES;
+    };
+  }
+
+  private Portion portion(Segment segment, InputBytes bytes, InputKind kind) {
+    return switch (kind) {
+      case LINES ->
+          moved(segment, bytes, kind, cut.unit() == Cut.Unit.RECORDS ? records : Edges.LINES);
+      case FASTA -> moved(segment, bytes, kind, FASTA);
+      case FASTQ -> moved(segment, bytes, kind, FASTQ);
+      case SDF -> moved(segment, bytes, kind, SDF);
+      case CSV -> rows(segment, bytes);
+      case ONE_RECORD, DOCUMENT, WIDE_TEXT, COMPRESSED, ARCHIVE, BINARY ->
+          uncut(segment, bytes, kind);
+    };
+  }
+
+  private Portion moved(Segment segment, InputBytes bytes, InputKind kind, Edges edges) {
+    return ofText(edges.move(segment, bytes), bytes, Optional.of(kind), Optional.empty());
+  }
+
+  private Portion rows(Segment segment, InputBytes bytes) {
+    CsvEdges.Rows rows = CsvEdges.move(segment, bytes);
+    Optional<RowCheck> check =
+        rows.certain()
+            ? Optional.empty()
+            : Optional.of(new RowCheck(rows.segment(), cut.unit() == Cut.Unit.AUTO));
+    return ofText(rows.segment(), bytes, Optional.of(InputKind.CSV), check);
+  }
+
+  private Portion ofText(
+      Segment segment, InputBytes bytes, Optional<InputKind> kind, Optional<RowCheck> check) {
+    boolean headed = cut.headerLines() > 0;
+    int header =
+        new HeaderScanner(cut.headerLines(), kind.equals(Optional.of(InputKind.CSV))).length(bytes);
+    boolean hasRecords = segment.lengthBytes() > Math.max(0, header - segment.offset());
+    boolean onlyHeader = headed && segment.offset() == 0 && bytes.at(header) == InputBytes.END;
+    return new Portion(segment, header, kind, true, headed, hasRecords || onlyHeader, check);
+  }
+
+  private Portion uncut(Segment segment, InputBytes bytes, InputKind kind) {
+    long length = segment.offset() > 0 ? 0 : bytes.sizeBytes();
+    Segment all = new Segment(segment.input(), segment.label(), segment.offset(), length);
+    return new Portion(all, 0, Optional.of(kind), kind.text(), true, length > 0, Optional.empty());
+  }
+
+  /// What people are told of an input, by the task with its first bytes. Text within one piece is
+  /// not worth a word, nor is text that is cut as they have asked.
+  private Optional<InputKind> told(Segment segment, Portion portion, InputBytes bytes) {
+    InputKind kind = portion.kind().orElseThrow();
+    if (!kind.text()) {
+      return Optional.of(kind);
+    } else if (bytes.endsAt(segment.lengthBytes())) {
+      return Optional.empty();
+    } else if (kind != InputKind.DOCUMENT && bytes.endsAt(portion.segment().lengthBytes())) {
+      return Optional.of(InputKind.ONE_RECORD);
+    }
+    return Optional.of(kind).filter(_ -> cut.unit() == Cut.Unit.AUTO);
+  }
+}

@@ -1,0 +1,121 @@
+package dev.millrace.worker.cut;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.program.InputKind;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Tells the kind of an input from its name and its first bytes. Every task of a job comes to the
+/// same kind. Pure.
+final class KindDetector {
+  private static final int HEAD_BYTES = (int) (64 * ByteUnits.KIB);
+  private static final int MAGIC_BYTES = 16;
+
+  /// gzip, zstd, and a skippable frame of zstd. The patterns read bytes as ISO 8859-1.
+  private static final Pattern COMPRESSED =
+      Pattern.compile("\\x1f\\x8b|\\x28\\xb5\\x2f\\xfd|[\\x50-\\x5f]\\x2a\\x4d\\x18");
+
+  /// bzip2, xz, zip, lz4, 7z, lzip, and the old `compress`.
+  private static final Pattern ARCHIVE =
+      Pattern.compile(
+          "BZh[1-9](1AY&SY|\\x17rE8P)|\\xfd7zXZ\\x00|PK\\x03\\x04|\\x04\\x22\\x4d\\x18"
+              + "|7z\\xbc\\xaf|LZIP\\x01|\\x1f\\x9d");
+
+  private static final Pattern WIDE_TEXT =
+      Pattern.compile("\\xff\\xfe|\\xfe\\xff|\\x00\\x00\\xfe\\xff|\\x00?([\\x09-\\x7e]\\x00){7}");
+  private static final Pattern DOCUMENT =
+      Pattern.compile(
+          "(\\xef\\xbb\\xbf)?\\s*+(<\\?xml|(?i:<!doctype|<html)|[{\\[] *+\\r?\\n"
+              + "|(\\{ *+\"|\\[ *+[{\\[\"])[^\\n]*[,{\\[] *+\\r?\\n)");
+  private static final Pattern FASTA =
+      Pattern.compile("(>[^\\n]*+\\n)++[A-Za-z*.-]++\\r?(\\n|\\z)");
+  private static final Pattern FASTQ =
+      Pattern.compile("@[^\\n]*+\\n[A-Za-z*.\\r\\n-]*+((?<=\\n)\\+|\\z)");
+  private static final Pattern TABLE_NAME = Pattern.compile("(?is).*\\.[ct]sv");
+
+  /// Text has less than one control character in so many bytes. Random data has one in ten.
+  private static final int CONTROL_SHARE = 25;
+
+  private static final String SEPARATORS = ",;\t|";
+  private static final int ROWS = 50;
+
+  private KindDetector() {}
+
+  /// [InputKind#COMPRESSED] or [InputKind#ARCHIVE]; absent for all other inputs.
+  static Optional<InputKind> compression(InputBytes input) {
+    String magic = new String(input.copy(0, MAGIC_BYTES), ISO_8859_1);
+    if (COMPRESSED.matcher(magic).lookingAt()) {
+      return Optional.of(InputKind.COMPRESSED);
+    }
+    return ARCHIVE.matcher(magic).lookingAt() ? Optional.of(InputKind.ARCHIVE) : Optional.empty();
+  }
+
+  /// @param tables whether it is worth the time to tell a table from other lines
+  static InputKind of(InputBytes input, boolean tables) {
+    return compression(input).orElseGet(() -> of(input.label(), input.copy(0, HEAD_BYTES), tables));
+  }
+
+  private static InputKind of(String label, byte[] bytes, boolean tables) {
+    String head = new String(bytes, ISO_8859_1);
+    if (WIDE_TEXT.matcher(head).lookingAt()) {
+      return InputKind.WIDE_TEXT;
+    } else if (head.startsWith("%PDF-") || isBinary(bytes)) {
+      return InputKind.BINARY;
+    } else if (TABLE_NAME.matcher(label).matches()) {
+      return InputKind.CSV;
+    } else if (FASTA.matcher(head).lookingAt()) {
+      return InputKind.FASTA;
+    } else if (FASTQ.matcher(head).lookingAt()) {
+      return InputKind.FASTQ;
+    } else if (DOCUMENT.matcher(head).lookingAt()) {
+      return InputKind.DOCUMENT;
+    } else if (head.contains("\nM  END") && head.contains("\n$$$$")) {
+      return InputKind.SDF;
+    }
+    return tables && isTable(bytes) ? InputKind.CSV : InputKind.LINES;
+  }
+
+  private static boolean isBinary(byte[] head) {
+    int controls = 0;
+    boolean ascii = true;
+    for (byte next : head) {
+      if (next == 0) {
+        return true;
+      }
+      ascii &= next > 0;
+      controls += next > 0 && next < ' ' && (next < '\b' || next > '\r') && next != 0x1b ? 1 : 0;
+    }
+    return !ascii && controls * CONTROL_SHARE > head.length;
+  }
+
+  /// Whether it is valid CSV with a line break in a cell, or most of its first rows have the same
+  /// number of one separator.
+  private static boolean isTable(byte[] head) {
+    CsvScanner scanner = CsvScanner.atRow();
+    int[][] counts = new int[SEPARATORS.length()][ROWS];
+    int rows = 0;
+    boolean breaks = false;
+    for (byte next : head) {
+      if (scanner.step(next)) {
+        rows++;
+      } else if (next == '\n') {
+        breaks = true;
+      } else if (rows < ROWS && !scanner.quoted() && SEPARATORS.indexOf(next) >= 0) {
+        counts[SEPARATORS.indexOf(next)][rows]++;
+      }
+    }
+    int seen = Math.min(rows, ROWS);
+    return (breaks && !scanner.malformed())
+        || (seen > 0 && Arrays.stream(counts).anyMatch(ofRows -> mostlyEqual(ofRows, seen)));
+  }
+
+  /// A value that most rows have is their median.
+  private static boolean mostlyEqual(int[] counts, int rows) {
+    Arrays.sort(counts, 0, rows);
+    int median = counts[rows / 2];
+    return median > 0 && 2 * Arrays.stream(counts, 0, rows).filter(n -> n == median).count() > rows;
+  }
+}

@@ -1,0 +1,28 @@
+package dev.millrace.worker.cut;
+
+import dev.millrace.program.InputKind;
+import dev.millrace.program.Segment;
+import java.util.Optional;
+
+/// What a command gets of one input.
+///
+/// @param segment whole records
+/// @param headerBytes the length of the input's header, which comes before them
+/// @param kind absent when the input was not looked at
+/// @param lines whether it consists of lines. Its last one then needs a line feed before another
+///   input
+/// @param alone whether it needs a run of its own
+/// @param needsRun whether the command has anything to do with it
+/// @param check confirms its end, when that is not certain
+public record Portion(
+    Segment segment,
+    int headerBytes,
+    Optional<InputKind> kind,
+    boolean lines,
+    boolean alone,
+    boolean needsRun,
+    Optional<RowCheck> check) {
+  public boolean csv() {
+    return kind.equals(Optional.of(InputKind.CSV));
+  }
+}

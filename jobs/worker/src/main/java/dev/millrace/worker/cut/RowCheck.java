@@ -1,0 +1,47 @@
+package dev.millrace.worker.cut;
+
+import dev.millrace.program.Segment;
+
+/// Confirms that a segment ends with a row of CSV, from the bytes that go to the command anyway.
+/// Not thread-safe.
+public final class RowCheck {
+  private final CsvScanner scanner = CsvScanner.atRow();
+  private final Segment segment;
+  private final boolean guessed;
+
+  /// @param guessed whether the input only looks like CSV. A quote that opens no valid cell is then
+  ///   an ordinary character
+  RowCheck(Segment segment, boolean guessed) {
+    this.segment = segment;
+    this.guessed = guessed;
+  }
+
+  /// Takes the next bytes of the segment.
+  public void take(byte[] bytes, int length) {
+    scanner.scan(bytes, length);
+  }
+
+  /// Ends the segment.
+  ///
+  /// @throws MillraceException BAD_INPUT when the segment ends within a cell
+  public void end(InputBytes input) {
+    long end = segment.offset() + segment.lengthBytes();
+    if (scanner.quoted() && (!guessed || isClosedAfter(input, end))) {
+      throw CsvEdges.noRow(segment.label(), end);
+    }
+  }
+
+  private static boolean isClosedAfter(InputBytes input, long position) {
+    long after = input.after('"', position);
+    while (input.at(after) == '"') {
+      after = input.after('"', after + 1);
+    }
+    int next = input.at(after);
+    if (next == InputBytes.END) {
+      return input.at(after - 1) == '"';
+    }
+    CsvScanner cell = CsvScanner.within(true);
+    cell.scan(new byte[] {'"', (byte) next}, 2);
+    return !cell.malformed();
+  }
+}

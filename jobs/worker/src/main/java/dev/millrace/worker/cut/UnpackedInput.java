@@ -1,0 +1,151 @@
+package dev.millrace.worker.cut;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.program.InputKind;
+import dev.millrace.program.PieceInput;
+import dev.millrace.program.Segment;
+import dev.millrace.program.TaskContext;
+import dev.millrace.program.Unpacker;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Whole inputs with their decompressed bytes. Nothing is stored: reading an earlier position
+/// decompresses the input again from its beginning. An input that is not compressed stays as it is.
+/// Not thread-safe.
+final class UnpackedInput implements PieceInput {
+  /// Longer than any input. [#read] finds the real end.
+  private static final long UNKNOWN_BYTES = 1L << 50;
+
+  /// How often one input may be decompressed.
+  private static final int MOST_PASSES = 16;
+
+  /// A compressed input.
+  private static final class Packed {
+    private final Segment stored;
+    private long sizeBytes = UNKNOWN_BYTES;
+    private int passes;
+
+    Packed(Segment stored) {
+      this.stored = stored;
+    }
+  }
+
+  private final PieceInput input;
+  private final Unpacker unpacker;
+  private final TaskContext context;
+  private final Map<Integer, Packed> packed = new LinkedHashMap<>();
+  private final List<Segment> segments = new ArrayList<>();
+  private final byte[] skipped = new byte[Limits.FRAME_BYTES];
+  private Unpacker.Reader reader = (_, _, _) -> 0;
+  private int opened = -1;
+  private long position;
+
+  /// @param measure whether the segments need their true lengths
+  /// @throws MillraceException BAD_INPUT for an input that it can't decompress
+  UnpackedInput(PieceInput input, Unpacker unpacker, boolean measure, TaskContext context) {
+    this.input = input;
+    this.unpacker = unpacker;
+    this.context = context;
+    input.willRead((measure ? 2 : 1) * input.sizeBytes());
+    for (Segment stored : input.segments()) {
+      Optional<InputKind> kind = KindDetector.compression(new InputBytes(input, stored, skipped));
+      if (kind.isEmpty()) {
+        segments.add(stored);
+      } else if (kind.get() == InputKind.COMPRESSED) {
+        Packed one = new Packed(stored);
+        packed.put(stored.input(), one);
+        segments.add(
+            new Segment(stored.input(), stored.label(), 0, measure ? measure(one) : UNKNOWN_BYTES));
+      } else {
+        throw bad(
+            stored,
+            "it is compressed, but not by gzip or zstd: leave --unpack out, and begin the command"
+                + " with its own tool, such as --exec 'xz -dc | …'");
+      }
+    }
+  }
+
+  /// The decompressed size of each compressed input, by its position in the job.
+  Map<Integer, Long> sizesBytes() {
+    Map<Integer, Long> sizes = new LinkedHashMap<>();
+    packed.forEach((number, one) -> sizes.put(number, measure(one)));
+    return sizes;
+  }
+
+  private long measure(Packed one) {
+    if (one.sizeBytes == UNKNOWN_BYTES) {
+      seek(one, UNKNOWN_BYTES);
+    }
+    return one.sizeBytes;
+  }
+
+  @Override
+  public List<Segment> segments() {
+    return Collections.unmodifiableList(segments);
+  }
+
+  @Override
+  public long sizeBytes() {
+    return segments.stream().mapToLong(Segment::lengthBytes).sum();
+  }
+
+  @Override
+  public int read(Segment segment, long at, byte[] target, int offset, int length) {
+    return packed.containsKey(segment.input())
+        ? readInput(segment, at, target, offset, length)
+        : input.read(segment, at, target, offset, length);
+  }
+
+  @Override
+  public int readInput(Segment segment, long at, byte[] target, int offset, int length) {
+    Packed one = packed.get(segment.input());
+    if (one == null) {
+      return input.readInput(segment, at, target, offset, length);
+    }
+    if (length == 0 || at >= one.sizeBytes) {
+      return 0;
+    }
+    seek(one, at);
+    return next(one, target, offset, length);
+  }
+
+  /// Stops at the end of the input.
+  private void seek(Packed one, long to) {
+    if (opened != one.stored.input() || to < position) {
+      if (++one.passes > MOST_PASSES) {
+        throw bad(
+            one.stored,
+            "the program reads it back and forth, which --unpack can't do: store it with 'run"
+                + " decompress' first");
+      }
+      reader = unpacker.open(input, one.stored, context);
+      opened = one.stored.input();
+      position = 0;
+    }
+    while (position < Math.min(to, one.sizeBytes)) {
+      next(one, skipped, 0, (int) Math.min(skipped.length, to - position));
+    }
+  }
+
+  private int next(Packed one, byte[] target, int offset, int length) {
+    int n = reader.read(target, offset, length);
+    position += n;
+    if (n == 0) {
+      one.sizeBytes = position;
+    }
+    return n;
+  }
+
+  private static MillraceException bad(Segment segment, String whyAndRemedy) {
+    String name = segment.label().isEmpty() ? "standard input" : segment.label();
+    return new MillraceException(
+        ErrorCode.BAD_INPUT, "--unpack '" + Text.printable(name) + "': " + whyAndRemedy);
+  }
+}

@@ -1,0 +1,132 @@
+package dev.millrace.worker.cut;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.model.TaskResult;
+import dev.millrace.plugin.Split;
+import dev.millrace.program.Call;
+import dev.millrace.program.Combine;
+import dev.millrace.program.PieceInput;
+import dev.millrace.program.TaskContext;
+import dev.millrace.program.Unpacker;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/// A call over the decompressed bytes of its inputs. No input is cut.
+///
+/// A reduction is told the sizes of the inputs, and only the tasks learn those. So the state of a
+/// piece that is aggregated has them in front:
+///
+/// ```
+/// how many (4) | input (4), decompressed size (8) … | the state of the call
+/// ```
+public record UnpackingCall(Call call, Unpacker unpacker) implements Call {
+  private static final int SIZE_BYTES = Integer.BYTES + Long.BYTES;
+
+  @Override
+  public Split split() {
+    return new Split.WholeFile();
+  }
+
+  @Override
+  public Combine combine() {
+    return call.combine() instanceof Combine.Aggregate(Combine.Reduction reduction)
+        ? new Combine.Aggregate(
+            (inputs, results, answer) -> reduce(reduction, inputs, results, answer))
+        : call.combine();
+  }
+
+  private boolean aggregates() {
+    return call.combine() instanceof Combine.Aggregate;
+  }
+
+  @Override
+  public Optional<Bytes> moved(Bytes state, int by) {
+    if (!aggregates() || state.length() == 0) {
+      return call.moved(state, by);
+    }
+    Map<Integer, Long> sizes = new LinkedHashMap<>();
+    Bytes inner = read(state, (input, size) -> sizes.put(input + by, size));
+    return call.moved(inner, by).map(moved -> write(sizes, moved));
+  }
+
+  @Override
+  public boolean tellsOneInputFromSeveral() {
+    return call.tellsOneInputFromSeveral();
+  }
+
+  @Override
+  public boolean readsInputsTogether() {
+    return call.readsInputsTogether();
+  }
+
+  @Override
+  public int mostInputs() {
+    return call.mostInputs();
+  }
+
+  @Override
+  public List<String> notLimited() {
+    return call.notLimited();
+  }
+
+  @Override
+  public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
+    UnpackedInput unpacked = new UnpackedInput(input, unpacker, !call.readsUntilEnd(), context);
+    Bytes state = call.run(unpacked, output, context);
+    return aggregates() ? write(unpacked.sizesBytes(), state) : state;
+  }
+
+  private static void reduce(
+      Combine.Reduction reduction,
+      List<Combine.InputFile> stored,
+      List<TaskResult> results,
+      OutputStream answer)
+      throws IOException {
+    List<Combine.InputFile> inputs = new ArrayList<>(stored);
+    List<TaskResult> inner = new ArrayList<>();
+    for (TaskResult result : results) {
+      Bytes state =
+          read(
+              result.state(),
+              (input, size) ->
+                  inputs.set(input, new Combine.InputFile(stored.get(input).label(), size)));
+      inner.add(
+          new TaskResult(
+              result.id(),
+              result.inputOffset(),
+              result.inputBytes(),
+              result.output(),
+              result.counters(),
+              state,
+              result.node(),
+              result.elapsedMillis()));
+    }
+    reduction.reduce(inputs, inner, answer);
+  }
+
+  private static Bytes write(Map<Integer, Long> sizes, Bytes state) {
+    ByteBuffer buffer =
+        ByteBuffer.allocate(Integer.BYTES + sizes.size() * SIZE_BYTES + state.length());
+    buffer.putInt(sizes.size());
+    sizes.forEach((input, size) -> buffer.putInt(input).putLong(size));
+    return Bytes.copyOf(buffer.put(state.toArray()).array());
+  }
+
+  /// @return the state of the call
+  private static Bytes read(Bytes state, BiConsumer<Integer, Long> sizes) {
+    byte[] bytes = state.toArray();
+    ByteBuffer buffer = ByteBuffer.wrap(bytes);
+    for (int left = buffer.getInt(); left > 0; left--) {
+      sizes.accept(buffer.getInt(), buffer.getLong());
+    }
+    return Bytes.copyOf(Arrays.copyOfRange(bytes, buffer.position(), bytes.length));
+  }
+}

@@ -1,0 +1,140 @@
+package dev.millrace.worker.executable;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.TaskResult;
+import dev.millrace.worker.cut.HeaderScanner;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Joins the outputs of a task's runs, each of which begins with a header. The first header stays,
+/// and the others are left out. They must be equal, so that no data is taken for a header. A run
+/// without output needs none. The output of each run ends with a line feed. Not thread-safe.
+///
+/// The state of the task describes its header, for the stage that joins the pieces:
+///
+/// ```
+/// length (4) | SHA-256 (32) | its beginning, for messages        empty without any output
+/// ```
+final class KeptHeader extends OutputStream {
+  private static final int SHOWN_BYTES = 60;
+  private static final int SHOWN_FROM = Integer.BYTES + 32;
+
+  private final OutputStream output;
+  private final int lines;
+  private final ByteArrayOutputStream header = new ByteArrayOutputStream();
+  private HeaderScanner scanner = new HeaderScanner(0, false);
+  private int last = '\n';
+  private Bytes state = Bytes.EMPTY;
+
+  KeptHeader(OutputStream output, int lines) {
+    this.output = output;
+    this.lines = lines;
+  }
+
+  /// @param csv whether a line break within quotes belongs to the line
+  void beginRun(boolean csv) {
+    scanner = new HeaderScanner(lines, csv);
+    header.reset();
+  }
+
+  @Override
+  public void write(int next) throws IOException {
+    write(new byte[] {(byte) next}, 0, 1);
+  }
+
+  @Override
+  public void write(byte[] bytes, int offset, int length) throws IOException {
+    int at = offset;
+    int end = offset + length;
+    while (at < end && !scanner.ended()) {
+      if (bytes[at] == 0 || header.size() == HeaderScanner.MOST_BYTES) {
+        throw refusal(
+            "the output does not begin with lines of text of at most "
+                + ByteUnits.format(HeaderScanner.MOST_BYTES));
+      }
+      header.write(bytes[at]);
+      scanner.take(bytes[at++]);
+      if (scanner.ended()) {
+        endHeader();
+      }
+    }
+    output.write(bytes, at, end - at);
+    last = length > 0 ? bytes[end - 1] : last;
+  }
+
+  void endRun() throws IOException {
+    if (last != '\n') {
+      write('\n');
+    }
+    if (!scanner.ended() && header.size() > 0) {
+      endHeader();
+    }
+  }
+
+  Bytes state() {
+    return state;
+  }
+
+  private void endHeader() throws IOException {
+    byte[] bytes = header.toByteArray();
+    int shown = Math.min(bytes.length, SHOWN_BYTES);
+    ByteBuffer described = ByteBuffer.allocate(SHOWN_FROM + shown).putInt(bytes.length);
+    described.put(Sha256.of(bytes).value().toArray()).put(bytes, 0, shown);
+    if (state.length() == 0) {
+      state = Bytes.copyOf(described.array());
+      output.write(bytes);
+    }
+    requireSame(state, Bytes.copyOf(described.array()));
+  }
+
+  /// How many bytes to leave out at the beginning of each piece's output.
+  ///
+  /// @throws MillraceException BAD_INPUT when the headers differ
+  static List<Integer> skippedBytes(List<TaskResult> pieces) {
+    List<Integer> skipped = new ArrayList<>();
+    Bytes first = Bytes.EMPTY;
+    for (TaskResult piece : pieces) {
+      if (first.length() == 0 || piece.state().length() == 0) {
+        first = first.length() == 0 ? piece.state() : first;
+        skipped.add(0);
+      } else {
+        requireSame(first, piece.state());
+        skipped.add(ByteBuffer.wrap(first.toArray()).getInt());
+      }
+    }
+    return skipped;
+  }
+
+  private static void requireSame(Bytes first, Bytes other) {
+    if (!first.equals(other)) {
+      throw refusal(
+          "one run begins its output with '"
+              + shown(first)
+              + "', and another with '"
+              + shown(other)
+              + "'");
+    }
+  }
+
+  private static String shown(Bytes state) {
+    String text = new String(state.toArray(), SHOWN_FROM, state.length() - SHOWN_FROM, UTF_8);
+    return Text.printable(text.endsWith("\n") ? text.substring(0, text.length() - 1) : text);
+  }
+
+  private static MillraceException refusal(String why) {
+    return new MillraceException(
+        ErrorCode.BAD_INPUT,
+        "--keep-header: " + why + ": let each run print the same header, or leave the option out");
+  }
+}
