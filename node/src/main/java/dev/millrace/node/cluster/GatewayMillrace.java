@@ -58,7 +58,7 @@ public final class GatewayMillrace implements Millrace {
   /// that leader fails, the search for the next one has its full time.
   private <T> T atLeader(Function<Member, T> call) {
     Clock clock = Clock.system();
-    Optional<NodeId> leader = view.map().leader();
+    Optional<NodeId> leader = view.map().leader().filter(id -> !view.unreachable().contains(id));
     long startNanos = clock.nanoTime();
     try {
       if (leader.isPresent()) {
