@@ -87,19 +87,17 @@ final class ProgramWordsTest {
   void theValueOfAnOptionThatIsLackingIsNoFile() {
     String lacking = "' is not built in: the tool itself has it: run ";
     assertRefused(
-        "uniq: option '-f" + lacking + "--exec 'uniq -f 1' --split whole FILE",
-        "uniq",
-        "-f",
+        "split: option '-n" + lacking + "--exec 'split -n 1 -' --files --split whole FILE",
+        "split",
+        "-n",
         "1",
         "FILE");
     assertRefused(
-        "uniq: option '--skip-fields"
-            + lacking
-            + "--exec 'uniq -c --skip-fields=1' --split whole a b",
+        "uniq: option '--group" + lacking + "--exec 'uniq -c --group=both' --split whole a b",
         "uniq",
         "a",
         "-c",
-        "--skip-fields=1",
+        "--group=both",
         "b");
     assertRefused(
         "grep: option '-A"
@@ -165,7 +163,7 @@ final class ProgramWordsTest {
         "--r");
     assertRefused(
         "uniq: option '--count=1': it takes no value: use uniq [-c]", "uniq", "--count=1");
-    assertThatThrownBy(() -> sort("uniq", "-f")).hasMessageContaining("needs a value");
+    assertThatThrownBy(() -> sort("split", "-n")).hasMessageContaining("needs a value");
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.millrace.instructions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.Bytes;
+import dev.millrace.base.Text;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.plugin.Option;
 import dev.millrace.plugin.Options;
@@ -19,18 +20,21 @@ import java.io.OutputStream;
 /// Prints the beginning of each input. The answer is the same as that of GNU `head`. It reads at
 /// most one buffer more than it prints.
 public final class HeadInstruction implements Instruction {
+  private static final int USUAL_LINES = 10;
+
   private static final InstructionInfo INFO =
       new InstructionInfo(
           "head",
           "The first lines or bytes of each input, as head does.",
           "head -n 20 mr://lab/nci",
-          Option.number("lines", 0, Integer.MAX_VALUE, "The number of lines")
+          Option.text("lines", "COUNT", "The number of lines")
               .letter("n")
-              .called("COUNT")
-              .usual("10"),
-          Option.number("bytes", 0, Integer.MAX_VALUE, "The number of bytes, instead of lines")
-              .letter("c")
-              .called("COUNT"));
+              .usual(Integer.toString(USUAL_LINES)),
+          Option.text(
+                  "bytes",
+                  "COUNT",
+                  "The number of bytes, instead of lines: 500, 4K (4096), 2MB (2000000)")
+              .letter("c"));
 
   /// The size of a read. It is small, because printing a few lines should not read a whole MiB.
   private static final int STEP_BYTES = 64 << 10;
@@ -43,12 +47,22 @@ public final class HeadInstruction implements Instruction {
   /// The last option decides.
   @Override
   public Call call(Options options) {
-    boolean lines =
-        options.given().isEmpty() || !options.given().getLast().option().name().equals("bytes");
-    return new HeadCall(lines, options.number(lines ? "lines" : "bytes"));
+    HeadCall call = new HeadCall(true, USUAL_LINES);
+    for (Options.Given given : options.given()) {
+      call = new HeadCall(given.option().name().equals("lines"), count(given));
+    }
+    return call;
   }
 
-  private record HeadCall(boolean lines, int count) implements Call {
+  private static long count(Options.Given given) {
+    return SplitSize.parse(given.value(), 0)
+        .orElseThrow(() ->
+            INFO.invalid(
+                given.typed() + " '" + Text.printable(given.value()) + "'",
+                "not a whole number, or one with a suffix such as K or MB"));
+  }
+
+  private record HeadCall(boolean lines, long count) implements Call {
     @Override
     public Split split() {
       return new Split.WholeFile();
@@ -80,9 +94,9 @@ public final class HeadInstruction implements Instruction {
     private void copy(PieceInput input, Segment segment, byte[] buffer, OutputStream output)
         throws IOException {
       long position = 0;
-      int left = count;
+      long left = count;
       while (left > 0) {
-        int wanted = lines ? STEP_BYTES : Math.min(left, buffer.length);
+        int wanted = lines ? STEP_BYTES : (int) Math.min(left, buffer.length);
         int read = input.read(segment, position, buffer, 0, wanted);
         if (read == 0) {
           return;

@@ -5,8 +5,8 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Parses the sizes of GNU `split`: `7`, `4K`, `2MB`, `b` for 512. `K` and `KiB` mean 1024, and
-/// `KB` means 1000. A letter without a number means 1 of this unit.
+/// Parses the sizes of GNU `split` and `head`: `7`, `4K`, `2MB`, `b` for 512. `K` and `KiB` mean
+/// 1024, and `KB` means 1000. A letter without a number means 1 of this unit.
 final class SplitSize {
   private static final Pattern SIZE =
       Pattern.compile("\\+?(\\d{0,19})(?:(b)|([kKmMGTPEZY])(iB|B|D)?)?");
@@ -17,6 +17,11 @@ final class SplitSize {
 
   /// The size, at least 1. Absent when the text is not a size, or when it is above 2^63-1.
   static OptionalLong parse(String text) {
+    return parse(text, 1);
+  }
+
+  /// The same with another least size.
+  static OptionalLong parse(String text, int least) {
     Matcher matcher = SIZE.matcher(text);
     if (!matcher.matches() || text.isEmpty() || text.equals("+")) {
       return OptionalLong.empty();
@@ -30,7 +35,7 @@ final class SplitSize {
       int power = POWERS.indexOf(matcher.group(3).toUpperCase(java.util.Locale.ROOT));
       size = size.multiply(BigInteger.valueOf(decimal ? 1000 : 1024).pow(power));
     }
-    return size.signum() > 0 && size.bitLength() < Long.SIZE
+    return size.compareTo(BigInteger.valueOf(least)) >= 0 && size.bitLength() < Long.SIZE
         ? OptionalLong.of(size.longValueExact())
         : OptionalLong.empty();
   }

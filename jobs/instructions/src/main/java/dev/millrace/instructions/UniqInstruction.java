@@ -27,7 +27,17 @@ public final class UniqInstruction implements Instruction {
           "uniq -c sorted.txt",
           Option.flag("count", "Print the length of the run before each line").letter("c"),
           Option.flag("repeated", "Print only lines that are repeated").letter("d"),
-          Option.flag("unique", "Print only lines that are not repeated").letter("u"));
+          Option.flag("unique", "Print only lines that are not repeated").letter("u"),
+          Option.flag("all-repeated", "Print all lines of each run of repeated lines").letter("D"),
+          Option.flag("ignore-case", "Compare letters without their case").letter("i"),
+          Option.flag("zero-terminated", "Lines end with a NUL, not with a line feed").letter("z"),
+          count("skip-fields", "f", "Don't compare the first N fields"),
+          count("skip-chars", "s", "Don't compare the first N bytes, after the skipped fields"),
+          count("check-chars", "w", "Compare at most N bytes"));
+
+  private static Option count(String name, String letter, String description) {
+    return Option.number(name, 0, Integer.MAX_VALUE, description).letter(letter);
+  }
 
   @Override
   public InstructionInfo info() {
@@ -36,10 +46,75 @@ public final class UniqInstruction implements Instruction {
 
   @Override
   public Call call(Options options) {
-    return new UniqCall(options.has("count"), options.has("repeated"), options.has("unique"));
+    boolean all = options.has("all-repeated");
+    if (all && options.has("count")) {
+      throw INFO.invalid("-D and -c", "all lines of a run have no count of their own");
+    }
+    return new UniqCall(
+        options.has("count"),
+        new Printed(!all && !options.has("repeated"), !options.has("unique"), all),
+        new Key(
+            number(options, "skip-fields", 0),
+            number(options, "skip-chars", 0),
+            number(options, "check-chars", Integer.MAX_VALUE),
+            options.has("ignore-case")),
+        (byte) (options.has("zero-terminated") ? 0 : '\n'));
   }
 
-  private record UniqCall(boolean count, boolean repeated, boolean single) implements Call {
+  private static int number(Options options, String name, int usual) {
+    return options.has(name) ? options.number(name) : usual;
+  }
+
+  /// The lines that are printed.
+  ///
+  /// @param single a line that is not repeated
+  /// @param one one line of a longer run: its last with `others`, and else its first
+  /// @param others the other lines of such a run
+  private record Printed(boolean single, boolean one, boolean others) {}
+
+  /// The part of a line that is compared.
+  private record Key(int skippedFields, int skippedBytes, int mostBytes, boolean anyCase) {
+    boolean equal(byte[] kept, byte[] bytes, int start, int end) {
+      int left = start(kept, 0, kept.length);
+      int right = start(bytes, start, end);
+      int length = Math.min(mostBytes, kept.length - left);
+      if (length != Math.min(mostBytes, end - right)) {
+        return false;
+      }
+      if (!anyCase) {
+        return Arrays.equals(kept, left, left + length, bytes, right, right + length);
+      }
+      for (int i = 0; i < length; i++) {
+        if (upper(kept[left + i]) != upper(bytes[right + i])) {
+          return false;
+        }
+      }
+      return true;
+    }
+
+    private int start(byte[] bytes, int start, int end) {
+      int at = start;
+      for (int field = 0; field < skippedFields && at < end; field++) {
+        while (at < end && isBlank(bytes[at])) {
+          at++;
+        }
+        while (at < end && !isBlank(bytes[at])) {
+          at++;
+        }
+      }
+      return at + Math.min(skippedBytes, end - at);
+    }
+
+    private static boolean isBlank(byte value) {
+      return value == ' ' || value == '\t' || value == '\n';
+    }
+
+    private static int upper(byte value) {
+      return value >= 'a' && value <= 'z' ? value - 'a' + 'A' : value;
+    }
+  }
+
+  private record UniqCall(boolean count, Printed printed, Key key, byte lineEnd) implements Call {
     /// A run of equal lines can be longer than any piece.
     @Override
     public Split split() {
@@ -62,14 +137,11 @@ public final class UniqInstruction implements Instruction {
       LineBuffer lines = context.kept(LineBuffer.class, LineBuffer::new);
       for (Segment segment : input.segments()) {
         Run run = new Run(this, output);
-        lines.forEach(input, segment, (bytes, start, end, _) -> run.line(bytes, start, end));
+        lines.forEach(
+            input, segment, lineEnd, (bytes, start, end, _) -> run.line(bytes, start, end));
         run.end();
       }
       return Bytes.EMPTY;
-    }
-
-    boolean wants(long lines) {
-      return lines > 0 && !(repeated && lines == 1) && !(single && lines > 1);
     }
   }
 
@@ -86,22 +158,29 @@ public final class UniqInstruction implements Instruction {
     }
 
     void line(byte[] bytes, int start, int end) throws IOException {
-      if (!Arrays.equals(text, 0, text.length, bytes, start, end)) {
+      if (lines == 0 || !call.key().equal(text, bytes, start, end)) {
         end();
         text = Arrays.copyOfRange(bytes, start, end);
         lines = 0;
+      } else if (call.printed().others()) {
+        print();
+        text = Arrays.copyOfRange(bytes, start, end);
       }
       lines++;
     }
 
     void end() throws IOException {
-      if (call.wants(lines)) {
-        if (call.count()) {
-          output.write(String.format("%7d ", lines).getBytes(US_ASCII));
-        }
-        output.write(text);
-        output.write('\n');
+      if (lines > 0 && (lines == 1 ? call.printed().single() : call.printed().one())) {
+        print();
       }
+    }
+
+    private void print() throws IOException {
+      if (call.count()) {
+        output.write(String.format("%7d ", lines).getBytes(US_ASCII));
+      }
+      output.write(text);
+      output.write(call.lineEnd());
     }
   }
 }

@@ -76,7 +76,7 @@ final class InstructionsTest {
             "grep", "grep [-i] [-v] [-c] [-n] [-o] [-F] [-e PATTERN]… PATTERN",
             "head", "head [-n COUNT] [-c COUNT]",
             "sample", "sample -p P [--seed N]",
-            "uniq", "uniq [-c] [-d] [-u]");
+            "uniq", "uniq [-c] [-d] [-u] [-D] [-i] [-z] [-f N] [-s N] [-w N]");
     usages.forEach(
         (name, usage) -> assertThat(instructions.find(name).info().usage()).isEqualTo(usage));
     assertThat(instructions.find("split").info().files()).isTrue();

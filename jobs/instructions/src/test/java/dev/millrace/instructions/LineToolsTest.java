@@ -80,6 +80,10 @@ final class LineToolsTest {
           List.of("head", "-n", "300"),
           List.of("head", "-c", "0"),
           List.of("head", "-c", "17"),
+          List.of("head", "-c", "1K"),
+          List.of("head", "-c2kB"),
+          List.of("head", "-n", "1b"),
+          List.of("head", "-c", "5G"),
           List.of("head", "--bytes=100000"));
 
   private static final List<List<String>> UNIQS =
@@ -89,6 +93,13 @@ final class LineToolsTest {
           List.of("uniq", "-d"),
           List.of("uniq", "-u"),
           List.of("uniq", "-cd"),
+          List.of("uniq", "-cf", "1"),
+          List.of("uniq", "-2", "-s1"),
+          List.of("uniq", "-w", "0"),
+          List.of("uniq", "-ciw2", "-s", "1"),
+          List.of("uniq", "-Di", "-w1"),
+          List.of("uniq", "-Du", "-w1"),
+          List.of("uniq", "-zc", "-f1", "-w1"),
           List.of("uniq", "-du"));
 
   @TempDir private Path folder;
@@ -124,7 +135,7 @@ final class LineToolsTest {
   }
 
   private byte[] lines() {
-    byte[] letters = "aab \t.\n\n".getBytes(UTF_8);
+    byte[] letters = "aaAb \t.\n\n\0".getBytes(UTF_8);
     byte[] bytes = new byte[random.nextInt(5_000)];
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = letters[random.nextInt(letters.length)];
@@ -280,11 +291,13 @@ final class LineToolsTest {
         List.of("head", "-n", "-1"),
         "head: option '-n' is not built in: the tool itself has it: run --exec 'head -n -1'"
             + " --split whole");
-    assertRefused(List.of("head", "-c", "1K"), "run --exec 'head -c 1K' --split whole");
+    assertRefused(List.of("head", "-c", "1X"), "head: -c '1X': not a whole number");
     assertRefused(List.of("head", "-n", "x"), "head: -n 'x': not a whole number");
     assertRefused(List.of("cut", "-b", "1" + ",3".repeat(50_000)), "more than 50000 positions");
     assertRefused(List.of("uniq", "-x"), "argument '-x': not known");
-    assertRefused(List.of("uniq", "-cf", "1"), "run --exec 'uniq -cf 1' --split whole");
+    assertRefused(List.of("uniq", "--group"), "run --exec 'uniq --group' --split whole");
+    assertRefused(List.of("uniq", "--all-repeated=separate"), "is not built in");
+    assertRefused(List.of("uniq", "-Dc"), "-D and -c");
     assertRefused(List.of("sample"), "option --percent: missing");
     assertRefused(List.of("sample", "-p", "101"), "not a number from 0 to 100");
   }

@@ -180,10 +180,10 @@ public final class KnownOptions {
   /// Whether the tool supports this value and the instruction does not.
   private boolean lacks(String option, String value) {
     return switch (instruction + " " + option) {
-      case "head lines", "head bytes" -> value.matches("-.+|\\d+(b|[kKmMGTPEZY](iB|B)?)");
+      case "head lines", "head bytes" -> value.matches("-.+");
       case "sort sort" -> Set.of("month", "random", "version").contains(value);
       case "sort check" -> Set.of("quiet", "silent").contains(value);
-      case "split numeric-suffixes" -> true;
+      case "split numeric-suffixes", "uniq all-repeated" -> true;
       default -> false;
     };
   }

@@ -52,8 +52,7 @@ final class ToolTable {
           "split",
           SPLIT,
           "uniq",
-          "| D all-repeated? #,f,skip-fields= group? i,ignore-case s,skip-chars= z,zero-terminated"
-              + " w,check-chars=");
+          "all-repeated? #,skip-fields= | group?");
 
   private ToolTable() {}
 }
