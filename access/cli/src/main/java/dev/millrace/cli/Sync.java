@@ -13,16 +13,22 @@ import dev.millrace.model.KeyFilter;
 import dev.millrace.model.Listed;
 import dev.millrace.model.Missing;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// One call of `sync`. It first copies everything that is missing or different. A second pass over
 /// both sides then finds what the target has and the source doesn't. It runs only when nothing
-/// failed, because an entry that could not be read may still exist.
+/// failed, because an entry that could not be read may still exist. A file whose place is taken by
+/// a local folder, or the other way round, is downloaded after this pass has made room.
 final class Sync {
   private final Session session;
   private final Files files;
@@ -115,6 +121,7 @@ final class Sync {
     try (GetReport report = new GetReport(session, "sync", how.dryRun());
         Parallel parallel = new Parallel(session.stop())) {
       FolderDownload download = new FolderDownload(session, folder);
+      List<SideBySide.Step.Pair> blocked = new ArrayList<>();
       SideBySide sides = sides(local(target), source, how.filter());
       while (sides.hasNext()) {
         switch (sides.next()) {
@@ -122,6 +129,7 @@ final class Sync {
           case SideBySide.Step.Reserved(Path path, String why) ->
               session.remark(PathNames.shown(path) + ": " + why + ": skipped");
           case SideBySide.Step.Failed failed -> report.failed(failed.error());
+          case SideBySide.Step.Pair pair when isBlocked(pair, target) -> blocked.add(pair);
           case SideBySide.Step.Pair pair -> {
             if (pair.stored().isPresent()) {
               read(download, source, pair, parallel, report);
@@ -133,8 +141,69 @@ final class Sync {
       download.makeLinks(report);
       if (mayDelete(report.failures())) {
         removeLocal(target, source, report);
+        blocked.stream()
+            .map(pair -> PathNames.parse(target, pair.path()))
+            .filter(path -> isBelowFolders(path, target))
+            .forEach(Sync::removeEmptyFolders);
       }
+      download(blocked, source, target, report);
       report.summarise();
+    }
+  }
+
+  /// Whether a local folder is in the place of a stored file, or anything else in the place of a
+  /// folder above it.
+  private boolean isBlocked(SideBySide.Step.Pair pair, Path target) {
+    if (!delete || how.dryRun() || pair.local().isPresent() || !KeyFolder.isPath(pair.path())) {
+      return false;
+    }
+    Path path = target;
+    for (Iterator<String> names = List.of(pair.path().split("/", -1)).iterator();
+        names.hasNext(); ) {
+      path = PathNames.parse(path, names.next());
+      if (!java.nio.file.Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+        return names.hasNext() && java.nio.file.Files.exists(path, LinkOption.NOFOLLOW_LINKS);
+      }
+    }
+    return true;
+  }
+
+  private void download(
+      List<SideBySide.Step.Pair> pairs, ObjectName source, Path target, GetReport report) {
+    if (pairs.isEmpty()) {
+      return;
+    }
+    FolderDownload download = new FolderDownload(session, new KeyFolder(target));
+    try (Parallel parallel = new Parallel(session.stop())) {
+      pairs.forEach(pair -> read(download, source, pair, parallel, report));
+      parallel.finish();
+    }
+    download.makeLinks(report);
+  }
+
+  /// Whether no link is on the way from `root` to `path`.
+  private static boolean isBelowFolders(Path path, Path root) {
+    Path parent = path.getParent();
+    return parent == null
+        || parent.equals(root)
+        || (!java.nio.file.Files.isSymbolicLink(parent) && isBelowFolders(parent, root));
+  }
+
+  /// Removes a folder if it has only folders. One with an excluded file stays.
+  private static void removeEmptyFolders(Path folder) {
+    if (!java.nio.file.Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
+      return;
+    }
+    try (Stream<Path> walk = java.nio.file.Files.walk(folder)) {
+      List<Path> all = walk.toList();
+      if (all.stream()
+          .allMatch(path -> java.nio.file.Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS))) {
+        for (Path path : all.reversed()) {
+          java.nio.file.Files.delete(path);
+        }
+      }
+    } catch (IOException | UncheckedIOException _) {
+      // The download then reports that a folder is in its place.
     }
   }
 

@@ -114,6 +114,33 @@ final class SyncTest {
   }
 
   @Test
+  void aFileThatBecameAFolderAndTheReverseAreMadeEqual() throws IOException {
+    shell.run("sync", "dir", "mr://lab");
+    shell.write("back/a/deep/x", "a folder in the place of a file");
+    Files.createDirectories(folder.resolve("back/a/empty/too"));
+    shell.write("back/sub", "a file in the place of a folder");
+    assertThat(shell.run("sync", "mr://lab", "back").status()).isEqualTo(1);
+
+    assertThat(shell.run("sync", "--delete", "mr://lab", "back").status()).isZero();
+    assertThat(local("back")).containsExactly("a", "sub/b.log", "sub/c");
+    assertThat(folder.resolve("back/a")).hasContent("1");
+  }
+
+  @Test
+  void makingRoomSparesExcludedFilesAndWhatLinksLeadTo() throws IOException {
+    shell.run("sync", "dir", "mr://lab");
+    shell.write("back/a/x.keep", "excluded");
+    Files.createDirectories(folder.resolve("outside/c"));
+    Files.createSymbolicLink(folder.resolve("back/sub"), folder.resolve("outside"));
+
+    Outcome down = shell.run("sync", "--delete", "--exclude", "*.keep", "mr://lab", "back");
+
+    assertThat(down.err()).contains("key 'a': there is a folder");
+    assertThat(local("back")).containsExactly("a/x.keep", "sub/b.log", "sub/c");
+    assertThat(folder.resolve("outside/c")).isEmptyDirectory();
+  }
+
+  @Test
   void nothingIsRemovedAfterAFailure() throws IOException {
     shell.run("sync", "dir", "lab");
     Files.delete(folder.resolve("dir/a"));

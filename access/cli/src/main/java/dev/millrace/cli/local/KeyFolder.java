@@ -9,6 +9,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// A folder into which keys are written as paths. A key is refused when its path would leave the
 /// folder or enter a home or disk of Millrace, or when no file can have this name. Keys must come
@@ -70,6 +72,12 @@ public final class KeyFolder {
     }
     begunWith.addLast(key);
     return target;
+  }
+
+  /// Whether a key consists of plain names.
+  public static boolean isPath(String key) {
+    return key.indexOf('\0') < 0
+        && Stream.of(key.split("/", -1)).noneMatch(Set.of("", ".", "..")::contains);
   }
 
   /// Forgets which folders were checked, because links were created in the meantime.
