@@ -31,7 +31,8 @@
     @template.jobs.options(visit = visit, view = view)
     @template.frame.field(label = "Store the result as", name = "output", required = false, hint = "A file as bucket/name, or bucket/folder/ if the program makes files. A result without a name stays for a while, and longer with each download.")
     <label class="check"><input type="checkbox" name="unpack">Decompress gzip and zstd inputs first</label>
-      <label class="check"><input type="checkbox" name="replace">Replace what has this name</label>
+    <label class="check"><input type="checkbox" name="each">One output for each input; those that are up to date stay</label>
+    <label class="check"><input type="checkbox" name="replace">Replace what has this name</label>
     <label class="check"><input type="checkbox" name="fresh">Compute again, even if the result is known</label>
     <div class="row"><button class="button button--primary" type="submit">@template.frame.icon("run")Start the job</button></div>
   </form>

@@ -32,5 +32,11 @@
     @template.frame.field(label = "Lines of the header", name = "header", required = false, hint = "Each piece begins with so many first lines of its file.")
     <label class="check"><input type="checkbox" name="keep-header">Each run prints a header: keep only one</label>
     <label class="check"><input type="checkbox" name="files">The result is the files in its output folder</label>
+    <div class="field">
+      <label for="environment">Variables</label>
+      <textarea class="input" id="environment" name="environment" rows="2" autocapitalize="none" spellcheck="false" aria-describedby="environment-hint"></textarea>
+      <p class="field__hint" id="environment-hint">NAME=VALUE, one in each line. They are shown with the job.</p>
+    </div>
+    @template.frame.field(label = "Exit statuses that mean success", name = "ok-status", required = false, hint = "For example 0,1 for grep, which ends with 1 when it finds nothing.")
   @endif
 </div>

@@ -15,13 +15,17 @@ import dev.millrace.node.home.Home;
 import dev.millrace.program.Instructions;
 import dev.millrace.sandbox.BubblewrapSandbox;
 import dev.millrace.sandbox.Sandbox;
+import dev.millrace.sandbox.SharedFolders;
 import dev.millrace.worker.LocalWorker;
 import dev.millrace.worker.data.CatalogTaskData;
 import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.executable.LocalPrograms;
 import dev.millrace.worker.executable.ShippedFiles;
 import dev.millrace.worker.plugin.Plugins;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// What a node needs to run jobs: its plug-ins, its sandbox and its slots.
 final class Compute implements AutoCloseable {
@@ -41,7 +45,10 @@ final class Compute implements AutoCloseable {
     this.ids = ids;
     this.clock = clock;
     this.slots = Slots.ofThisProcess().configured(config.slots());
-    this.sandbox = new BubblewrapSandbox(home.sandbox(), clock);
+    List<Path> secret = Stream.concat(Stream.of(home.folder()), config.disks().stream()).toList();
+    this.sandbox =
+        new BubblewrapSandbox(
+            home.sandbox(), clock, new SharedFolders(config.sandboxFolders(), secret));
     sandbox.removeRemains();
     this.plugins = Plugins.load(home.plugins(), Instructions.load());
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.http.Route;
+import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpec;
@@ -253,6 +254,34 @@ class ConsoleJobsTest {
         admin.post(
             "/jobs", Stream.concat(fields.stream(), Stream.of("two")).toArray(String[]::new));
     assertThat(wrong.text()).contains("not a number of lines");
+  }
+
+  @Test
+  void offersOneOutputForEachInputWithVariablesAndStatuses() {
+    console.put("admin", "logs/sub/1", "a\nb\n");
+    console.put("admin", "logs/2", "c\n");
+    assertThat(admin.get("/jobs/new?program=--exec").html().select("form [name]").eachAttr("name"))
+        .contains("each", "environment", "ok-status");
+
+    String page =
+        run(
+            admin,
+            "program",
+            "--exec",
+            "command",
+            "grep $WORD",
+            "path",
+            "admin/logs/",
+            "output",
+            "admin/found/",
+            "each",
+            "on",
+            "environment",
+            "WORD=b\r\nOTHER=\r\n",
+            "ok-status",
+            "0, 1");
+
+    assertThat(awaitEnd(page).job().files()).contains(new JobFiles(2, 2));
   }
 
   @Test

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ final class ManyFilesTest {
   }
 
   @Test
+  @Tag("full")
   void eachInputGetsTheAnswerThatItWouldGetAlone() {
     put("raw/mon/app.log", "b\na\nb");
     put("raw/empty", "");
@@ -64,6 +66,8 @@ final class ManyFilesTest {
     run(0, "run --each mr://lab/raw/ -o mr://lab/last/ --exec sort --reduce", "tail -n 1");
 
     assertThat(stored("packed/")).containsOnlyKeys("empty.zst", "mon/app.log.zst", "tue.zst");
+    run(0, "run --each --unpack count -l mr://lab/packed/tue.zst -o mr://lab/unpacked/");
+    assertThat(stored("unpacked/")).isEqualTo(Map.of("tue.zst", "2 tue.zst\n"));
     assertThat(stored("back/")).isEqualTo(stored("raw/"));
     assertThat(stored("sorted/"))
         .isEqualTo(Map.of("empty", "", "mon/app.log", "a\nb\n", "tue", "y\nz\n"));
@@ -77,7 +81,7 @@ final class ManyFilesTest {
     List.of("a", "b", "c", "d", "e").forEach(name -> put("raw/" + name, name + "\n"));
     String sort = "run --each sort mr://lab/raw/ -o mr://lab/out/";
     run(0, sort);
-    run(0, sort);
+    assertThat(run(0, sort)).contains("5 outputs are up to date", "--fresh");
     assertThat(computed()).isEmpty();
 
     put("raw/b", "changed\n");
@@ -109,6 +113,7 @@ final class ManyFilesTest {
   }
 
   @Test
+  @Tag("full")
   void aCommandOverWholeInputsHasAPieceForEach() {
     List.of("a", "b", "bad", "c").forEach(name -> put("raw/" + name, name));
 
@@ -118,6 +123,7 @@ final class ManyFilesTest {
   }
 
   @Test
+  @Tag("full")
   void localFoldersAreInputsAndOutputs() throws IOException {
     Files.createDirectories(folder.resolve("in/sub"));
     Files.writeString(folder.resolve("in/sub/x"), "2\n1\n");
@@ -140,6 +146,7 @@ final class ManyFilesTest {
   }
 
   @Test
+  @Tag("full")
   void outputsThatWouldReplaceInputsOrEachOtherAreRefused() throws IOException {
     Files.createDirectories(folder.resolve("in"));
     Files.writeString(folder.resolve("in/x"), "2\n1\n");
@@ -159,6 +166,32 @@ final class ManyFilesTest {
 
     run(0, "run --each compress --exclude *.zst mr://lab/raw/ -o mr://lab/raw/");
     assertThat(stored("raw/")).containsOnlyKeys("x", "x.zst");
+  }
+
+  @Test
+  @Tag("full")
+  void aCommandGetsItsFolderItsVariablesAndItsStatuses() throws IOException {
+    Files.createDirectories(folder.resolve("kit/bin"));
+    Files.writeString(folder.resolve("kit/words"), "b\n");
+    Files.writeString(
+        folder.resolve("kit/bin/pick"), "#!/bin/sh\ngrep $HOW -f /program/kit/words /dev/stdin\n");
+    put("raw/x", "a\nB\n");
+    put("raw/y", "c\n");
+    String pick = "run --each mr://lab/raw/ -o mr://lab/out/ --exec pick --ship kit --env HOW=-i";
+
+    assertThat(run(1, pick)).contains("over 'y': exit code 1", "--ok-status 0,1");
+    run(0, pick + " --ok-status 0,1");
+    assertThat(stored("out/")).isEqualTo(Map.of("x", "B\n", "y", ""));
+
+    run(0, "run --files --ok-status 3 mr://lab/raw/y -o mr://lab/made/ --exec", "cat > z; exit 3");
+    assertThat(stored("made/")).isEqualTo(Map.of("z", "c\n"));
+    assertThat(run(1, "run mr://lab/raw/y --exec", folder.resolve("kit/bin/pick").toString()))
+        .contains("check the command's name");
+    assertThat(folder.resolve("kit/bin/pick").toFile().setExecutable(true)).isTrue();
+    assertThat(run(1, "run mr://lab/raw/y --exec", folder.resolve("kit/bin/pick").toString()))
+        .contains("but the sandbox hides it");
+    assertThat(run(2, "run mr://lab/raw/y --exec cat --env A")).contains("write NAME=VALUE");
+    assertThat(run(2, "run mr://lab/raw/y --exec cat --ok-status 256")).contains("from 0 to 255");
   }
 
   private JobInfo lastJob() {

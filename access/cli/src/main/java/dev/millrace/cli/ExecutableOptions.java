@@ -32,6 +32,8 @@ final class ExecutableOptions {
           "--reduce",
           "--files",
           "--ship",
+          "--env",
+          "--ok-status",
           "--memory",
           "--processes",
           "--cores",
@@ -65,7 +67,12 @@ final class ExecutableOptions {
                 + " objects under -o mr://BUCKET/PREFIX/. Each name may occur only once;"
                 + " $MILLRACE_PIECE is the number of the piece",
             "--files")
-        .values("FILE", "Ship a file with the command, which finds it on its PATH", "--ship")
+        .values(
+            "FILE",
+            "Ship a file or a folder with the command. It lies in /program, and is on the PATH",
+            "--ship")
+        .values("NAME=VALUE", "Set a variable for the command", "--env")
+        .value("LIST", "The exit statuses that mean success, such as 0,1 for grep", "--ok-status")
         .value(
             "SIZE", "Memory of each run, including its files in /tmp (default: 1GiB)", "--memory")
         .value("N", "Processes and threads of each run (default: 64)", "--processes")
@@ -144,6 +151,8 @@ final class ExecutableOptions {
 
   private ProgramSettings settings() {
     return ProgramSettings.NONE
+        .withVariables(arguments.values("--env"))
+        .withOkStatuses(arguments.value("--ok-status"))
         .withEach(arguments.flag(RunWords.EACH))
         .withUnpack(arguments.flag(UNPACK))
         .withKeepHeader(arguments.flag(CutOptions.KEEP_HEADER));

@@ -238,6 +238,9 @@ final class RunCommand implements Command {
       session.stop().check();
       JobProgress begun = jobs.submit(request);
       RunNotices.atStart(ready, begun.job(), session);
+      if (running.each()) {
+        begun.notes().forEach(session::remark);
+      }
       if (!running.detach()) {
         follow(jobs, begun.job(), sink, words, session, running.json());
       } else if (running.json()) {

@@ -18,7 +18,7 @@ import java.util.Optional;
 ///   answer that consists of files: all bytes, once they are published
 /// @param spread absent on one machine
 /// @param notes how the inputs of a command were cut, for people. The balancer that ran the job has
-///   them from its end on
+///   them from its end on. The answer to a request says which outputs were up to date
 public record JobProgress(
     JobInfo job,
     long revision,

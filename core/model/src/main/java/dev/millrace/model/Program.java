@@ -1,5 +1,6 @@
 package dev.millrace.model;
 
+import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import java.util.List;
@@ -91,7 +92,9 @@ public sealed interface Program {
 
     @Override
     public boolean extended() {
-      return Program.super.extended() || cut.extended();
+      return Program.super.extended()
+          || cut.extended()
+          || shipped.stream().anyMatch(Shipped::folder);
     }
 
     @Override
@@ -170,11 +173,27 @@ public sealed interface Program {
     }
   }
 
-  /// A file that is shipped with an executable.
+  /// A file or a folder that is shipped with an executable.
   ///
   /// @param name of the file for the program, without a folder
   /// @param content where it is stored, under its digest
-  record Shipped(String name, ObjectRef content) {}
+  record Shipped(String name, ObjectRef content) {
+    /// The most files of a folder.
+    public static final int FOLDER_FILES = 20_000;
+
+    /// The most bytes of a folder's files together.
+    public static final long FOLDER_BYTES = 2 * ByteUnits.GIB;
+
+    /// Whether it is a folder: then its name ends with `/`, and its content is a ZIP archive.
+    public boolean folder() {
+      return name.endsWith("/");
+    }
+
+    /// The name without the `/` of a folder.
+    public String plainName() {
+      return folder() ? name.substring(0, name.length() - 1) : name;
+    }
+  }
 
   private static String spaced(List<String> words) {
     return words.isEmpty() ? "" : " " + String.join(" ", words);

@@ -5,8 +5,10 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -15,7 +17,7 @@ import java.util.stream.Collectors;
 ///
 /// @param each whether each input gets an output of its own, below the job's output
 /// @param environment variables of a command
-/// @param okStatuses the exit statuses with which a command has succeeded; empty for 0 alone
+/// @param okStatuses the exit statuses with which a command has succeeded, besides 0
 /// @param unpack whether the program gets the decompressed bytes of compressed inputs
 /// @param keepHeader whether each run of a command prints a header, which the answer has once
 public record ProgramSettings(
@@ -80,9 +82,36 @@ public record ProgramSettings(
     return new ProgramSettings(each, environment, okStatuses, unpack, other);
   }
 
+  /// The same with variables as people type them: `NAME=VALUE`. Of two with one name the last
+  /// counts.
+  public ProgramSettings withVariables(List<String> typed) {
+    Map<String, String> variables = new HashMap<>();
+    for (String variable : typed) {
+      String[] parts = variable.split("=", 2);
+      if (parts.length < 2) {
+        throw invalid(
+            "variable '" + Text.printable(variable) + "': it has no value: write NAME=VALUE");
+      }
+      variables.put(parts[0], parts[1]);
+    }
+    return withEnvironment(variables);
+  }
+
+  /// The same with statuses as people type them: `0,1`.
+  public ProgramSettings withOkStatuses(Optional<String> typed) {
+    List<String> words = typed.map(list -> List.of(list.split(",", -1))).orElse(List.of());
+    if (!words.stream().allMatch(word -> word.strip().matches("\\d{1,9}"))) {
+      throw invalid(
+          "exit statuses '"
+              + Text.printable(typed.orElse(""))
+              + "': not a list of numbers: write one such as 0,1");
+    }
+    return withOkStatuses(words.stream().map(String::strip).map(Integer::valueOf).toList());
+  }
+
   /// Whether a command that ends with this status has succeeded.
   public boolean accepts(int status) {
-    return okStatuses.isEmpty() ? status == 0 : okStatuses.contains(status);
+    return status == 0 || okStatuses.contains(status);
   }
 
   /// The settings as options of `run`. Different settings have different words, and [#NONE] has

@@ -310,7 +310,8 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       return accept(id, request, asked);
     }
     EachInputs.Remaining rest = each.remaining(asked, request.reuse() == JobRequest.Reuse.ALLOWED);
-    return accept(id, request, rest.asked());
+    JobProgress begun = accept(id, request, rest.asked());
+    return rest.upToDate() == 0 ? begun : begun.withNotes(List.of(rest.note()));
   }
 
   private JobProgress accept(JobId id, JobRequest request, Asked asked) {

@@ -55,7 +55,12 @@ final class EachInputs {
   /// The job for the inputs that have to be computed.
   ///
   /// @param upToDate how many inputs were left out
-  record Remaining(Asked asked, int upToDate) {}
+  record Remaining(Asked asked, int upToDate) {
+    String note() {
+      return (upToDate == 1 ? "1 output is" : upToDate + " outputs are")
+          + " up to date: --fresh computes all again";
+    }
+  }
 
   /// @param reuse whether outputs that are up to date will do
   /// @throws MillraceException INVALID_ARGUMENT, INVALID_KEY when an output can't have its name

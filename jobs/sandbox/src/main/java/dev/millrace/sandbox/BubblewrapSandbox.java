@@ -30,6 +30,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   private final Path folder;
   private final Clock clock;
   private final MachineFacts facts;
+  private final SharedFolders shared;
   private final UnaryOperator<List<String>> weakened;
 
   @GuardedBy("this")
@@ -52,12 +53,27 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   /// @param folder the folder for the sandbox's own files; no other sandbox may use it at the same
   ///   time
   public BubblewrapSandbox(Path folder, Clock clock) {
-    this(folder, clock, new SystemFacts(), UnaryOperator.identity());
+    this(folder, clock, SharedFolders.NONE);
+  }
+
+  /// A sandbox whose programs can read further folders.
+  public BubblewrapSandbox(Path folder, Clock clock, SharedFolders shared) {
+    this(folder, clock, new SystemFacts(), UnaryOperator.identity(), shared);
   }
 
   /// @param weakened changes bubblewrap's options, so that a test can see the self-test fail
   BubblewrapSandbox(
       Path folder, Clock clock, MachineFacts facts, UnaryOperator<List<String>> weakened) {
+    this(folder, clock, facts, weakened, SharedFolders.NONE);
+  }
+
+  private BubblewrapSandbox(
+      Path folder,
+      Clock clock,
+      MachineFacts facts,
+      UnaryOperator<List<String>> weakened,
+      SharedFolders shared) {
+    this.shared = shared;
     this.folder = folder;
     this.clock = clock;
     this.facts = facts;
@@ -79,6 +95,16 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
       LOG.warn("event=sandbox-incomplete reason=\"{}\"", made.refusal());
     }
     return made;
+  }
+
+  @Override
+  public List<Path> sharedFolders() {
+    return shared.folders();
+  }
+
+  @Override
+  public Optional<Path> hidden(String tool) {
+    return shared.hidden(tool);
   }
 
   /// The result of the last self-test, if there was one. Does not block.
@@ -106,6 +132,11 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
           "no filter for the architecture " + facts.architecture(),
           "run programs on a node with x86-64 or AArch64");
     }
+    Optional<String> unfit = shared.problem(facts.root());
+    if (unfit.isPresent()) {
+      return stopped(
+          Trait.HOST_FILES, unfit.get(), "correct it, or change compute.sandbox-folders");
+    }
     Site open = site();
     if (open.shown().isEmpty()) {
       return stopped(
@@ -124,7 +155,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
 
   private SandboxedStart sandboxed(Site open, ShownFiles shown, Path shell, Tools tools) {
     try {
-      HostView view = HostView.of(Path.of("/"));
+      HostView view = HostView.of(Path.of("/")).with(shared.folders());
       return new SandboxedStart(open, shown, view, open.shells(shell), tools, weakened);
     } catch (IOException e) {
       throw new MillraceException(

@@ -41,6 +41,9 @@ final class BwrapOptions {
     add(options, temporary("/dev/shm", Math.min(scratch, MOST_SHARED_MEMORY_BYTES)));
     add(options, temporary("/tmp", scratch));
     add(options, "--dir /tmp/out --symlink tmp/out /out");
+    view.shared()
+        .forEach(
+            folder -> options.addAll(List.of("--ro-bind", folder.toString(), folder.toString())));
     for (int i = 0; i < files.size(); i++) {
       options.addAll(List.of("--ro-bind", files.get(i).toString(), order.files().get(i).inside()));
     }

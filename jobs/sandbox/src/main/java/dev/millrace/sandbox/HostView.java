@@ -5,17 +5,35 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// The machine's own files that sandboxed programs see, as options of bubblewrap. These are `/usr`,
 /// the folders beside it that belong to it, such as `/bin` and `/lib`, and the few files of `/etc`
 /// that the dynamic linker and the commands of a distribution need.
-record HostView(List<String> options) {
+///
+/// @param shared further folders, which an administrator has named
+record HostView(List<String> options, List<Path> shared) {
   private static final List<String> BESIDE_USR =
       List.of("bin", "sbin", "lib", "lib32", "lib64", "libx32");
   private static final List<String> ETC = List.of("ld.so.cache", "alternatives");
 
   HostView {
     options = List.copyOf(options);
+    shared = List.copyOf(shared);
+  }
+
+  HostView with(List<Path> folders) {
+    return new HostView(options, folders);
+  }
+
+  /// Whether programs see this path. Links are not followed.
+  static boolean shows(Path path, List<Path> shared) {
+    return Stream.of(
+            Stream.of(Path.of("/usr")),
+            BESIDE_USR.stream().map(Path.of("/")::resolve),
+            shared.stream())
+        .flatMap(folders -> folders)
+        .anyMatch(path::startsWith);
   }
 
   /// @param root the root of the machine's files
@@ -35,7 +53,7 @@ record HostView(List<String> options) {
         show(options, root, "etc/" + name);
       }
     }
-    return new HostView(options);
+    return new HostView(options, List.of());
   }
 
   private static void show(List<String> options, Path root, String name) {

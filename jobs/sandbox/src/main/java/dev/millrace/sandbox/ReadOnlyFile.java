@@ -9,7 +9,8 @@ import java.nio.file.Path;
 ///
 /// @param host the absolute path of a regular file. The program can execute it if its owner can
 /// @param inside the path at which the program sees it: a normal path under `/program/`
-public record ReadOnlyFile(Path host, String inside) {
+/// @param folder whether `host` is a folder instead, whose content never changes
+public record ReadOnlyFile(Path host, String inside, boolean folder) {
   /// The folder for shipped files inside the sandbox.
   public static final String FOLDER = "/program/";
 
@@ -23,6 +24,11 @@ public record ReadOnlyFile(Path host, String inside) {
         || !Path.of(inside).normalize().toString().equals(inside)) {
       throw refused(inside, "not a normal path under " + FOLDER, "name it " + FOLDER + "NAME");
     }
+  }
+
+  /// A regular file.
+  public ReadOnlyFile(Path host, String inside) {
+    this(host, inside, false);
   }
 
   private static MillraceException refused(String what, String why, String remedy) {

@@ -1,5 +1,9 @@
 package dev.millrace.sandbox;
 
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
 /// Runs foreign programs isolated from everything else on this machine. Thread-safe.
 public interface Sandbox {
   /// The result of the sandbox's self-test on this machine. The first call runs the test, which
@@ -17,4 +21,16 @@ public interface Sandbox {
   ///   report is incomplete and the order requires a sandbox; NO_SUCH_FILE, ACCESS_DENIED when a
   ///   file of the order cannot be shown; IO_ERROR when the machine cannot start a process
   Running start(SandboxOrder order);
+
+  /// The folders of this machine that programs can read in addition to the system's.
+  default List<Path> sharedFolders() {
+    return List.of();
+  }
+
+  /// Where this machine has a tool that the sandbox hides from programs.
+  ///
+  /// @param tool a name, or an absolute path
+  default Optional<Path> hidden(String tool) {
+    return Optional.empty();
+  }
 }

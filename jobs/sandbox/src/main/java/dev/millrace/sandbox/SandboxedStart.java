@@ -58,11 +58,14 @@ final class SandboxedStart {
         .orUndo(() -> {
           List<Path> files = new ArrayList<>();
           for (ReadOnlyFile file : order.files()) {
-            Path open = shown.show(file.host());
+            Path open = shown.show(file.host(), file.folder());
             shell.undo().add(() -> shown.release(open));
             files.add(open);
           }
           List<String> options = weakened.apply(BwrapOptions.of(view, shown, order, files));
+          if (tools.setpriv().isPresent()) {
+            handOverStreams(shell.process());
+          }
           shell.go(order.limits(), separated(options), command(order));
           return site.watch(
               new Attempt.Parts(
@@ -73,6 +76,18 @@ final class SandboxedStart {
                   () -> {},
                   shell.undo()));
         });
+  }
+
+  /// A program that opens `/dev/stdin` opens its pipe again, which only the owner may do.
+  private static void handOverStreams(Process shell) {
+    try {
+      for (int stream = 0; stream <= 2; stream++) {
+        Files.setAttribute(
+            Path.of("/proc/" + shell.pid() + "/fd/" + stream), "unix:uid", RunAs.OUTSIDE);
+      }
+    } catch (IOException _) {
+      // The shell has ended, and says why. Or root lacks the right, and only these names fail.
+    }
   }
 
   private List<String> command(SandboxOrder order) {

@@ -99,8 +99,13 @@ final class ShownFiles {
   /// The path at which the program's user can open `host`, until [#release] is called with it.
   ///
   /// @throws MillraceException NO_SUCH_FILE, ACCESS_DENIED, INVALID_ARGUMENT, IO_ERROR
-  synchronized Path show(Path host) {
-    Map<String, Object> facts = check(host);
+  Path show(Path host) {
+    return show(host, false);
+  }
+
+  /// The same for a file or a folder.
+  synchronized Path show(Path host, boolean isFolder) {
+    Map<String, Object> facts = check(host, isFolder);
     int mode = facts.get("mode") instanceof Integer bits ? bits : 0;
     try {
       if (!copies || isOpenToAll(host, mode)) {
@@ -108,7 +113,9 @@ final class ShownFiles {
       }
       Path copy = folder.resolve(nameOf(facts));
       Copy known = copied.get(copy);
-      if (known == null) {
+      if (known == null && isFolder) {
+        copyFolder(host, copy);
+      } else if (known == null) {
         copy(host, copy, (mode & 0100) != 0);
       }
       copied.put(copy, new Copy(known == null ? 1 : known.users() + 1, ++uses));
@@ -124,20 +131,20 @@ final class ShownFiles {
   /// target with the rights of this process.
   ///
   /// @throws MillraceException NO_SUCH_FILE, ACCESS_DENIED, INVALID_ARGUMENT, IO_ERROR
-  static Map<String, Object> check(Path host) {
+  static Map<String, Object> check(Path host, boolean isFolder) {
     Map<String, Object> facts;
     try {
       facts =
           Files.readAttributes(
               host,
-              "unix:dev,ino,size,mode,lastModifiedTime,ctime,isRegularFile",
+              "unix:dev,ino,size,mode,lastModifiedTime,ctime,isRegularFile,isDirectory",
               LinkOption.NOFOLLOW_LINKS);
     } catch (NoSuchFileException e) {
       throw gone(host, e);
     } catch (IOException e) {
       throw failure(ErrorCode.IO_ERROR, host, String.valueOf(e.getMessage()), "check the disk", e);
     }
-    if (!Boolean.TRUE.equals(facts.get("isRegularFile"))) {
+    if (!Boolean.TRUE.equals(facts.get(isFolder ? "isDirectory" : "isRegularFile"))) {
       throw failure(ErrorCode.INVALID_ARGUMENT, host, "not a regular file", "ship a file", null);
     }
     if (!Files.isReadable(host)) {
@@ -196,6 +203,20 @@ final class ShownFiles {
     Files.move(fresh, copy, StandardCopyOption.ATOMIC_MOVE);
   }
 
+  private void copyFolder(Path host, Path copy) throws IOException {
+    Folders.remove(copy);
+    try (Stream<Path> walk = Files.walk(host)) {
+      for (Path path : walk.toList()) {
+        Path target = copy.resolve(host.relativize(path));
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+          open(Files.createDirectory(target), "rwxr-x---");
+        } else {
+          copy(path, target, Files.isExecutable(path));
+        }
+      }
+    }
+  }
+
   /// Ends a use of a path that [#show] returned.
   synchronized void release(Path shown) {
     Copy copy = copied.get(shown);
@@ -212,6 +233,7 @@ final class ShownFiles {
               .orElseThrow()
               .getKey();
       copied.remove(oldest);
+      Folders.remove(oldest);
       try {
         Files.deleteIfExists(oldest);
       } catch (IOException e) {

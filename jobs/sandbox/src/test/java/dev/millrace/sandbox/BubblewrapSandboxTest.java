@@ -51,6 +51,53 @@ final class BubblewrapSandboxTest {
   }
 
   @Test
+  void theStandardStreamsCanBeOpenedByTheirNames() {
+    Outcome outcome =
+        run(sandbox, "cat /dev/stdin && echo out > /dev/stdout && echo err > /dev/stderr");
+
+    assertThat(outcome.end()).isEqualTo(new SandboxEnd.Exited(0));
+    assertThat(outcome.out() + outcome.err()).isEqualTo("out\nerr\n");
+  }
+
+  @Test
+  void aSharedFolderCanBeReadAndNotWritten() throws IOException {
+    Path tools = Files.createDirectory(temp.resolve("tools"));
+    Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.setPosixFilePermissions(tools, PosixFilePermissions.fromString("rwxrwxrwx"));
+    Path tool = file(tools.resolve("tool"), "rwxr-xr-x", "#!/bin/sh\necho here\n");
+    Path other = file(temp.resolve("other"), "rwxr-xr-x", "");
+    var folders = new SharedFolders(List.of(tools), List.of());
+
+    try (var wider = new BubblewrapSandbox(temp.resolve("sandbox"), Clock.system(), folders)) {
+      Outcome outcome = run(wider, tool + "; touch " + tools + "/new; ls " + temp);
+
+      assertThat(outcome.out()).isEqualTo("here\ntools\n");
+      assertThat(outcome.err()).contains("Read-only file system");
+      assertThat(wider.hidden(tool.toString())).isEmpty();
+      assertThat(wider.hidden(other.toString())).contains(other);
+      assertThat(wider.hidden("/usr/bin/cat")).isEmpty();
+    }
+  }
+
+  @Test
+  void aFolderOfTheSystemOrOfTheNodeIsNotShared() throws IOException {
+    Path home = Files.createDirectories(temp.resolve("above/home/keys")).resolve("..");
+    Files.createSymbolicLink(temp.resolve("link"), home);
+    Map<Path, String> refused =
+        Map.of(
+            Path.of("/"), "belongs to the system",
+            Path.of("/etc"), "belongs to the system",
+            Path.of("/proc/sys"), "belongs to the system",
+            temp.resolve("above"), "would show files of Millrace",
+            temp.resolve("link/keys"), "would show files of Millrace",
+            temp.resolve("missing"), "does not exist");
+
+    refused.forEach((folder, why) ->
+        assertThat(new SharedFolders(List.of(folder), List.of(home)).problem(false).orElse(""))
+            .contains(why));
+  }
+
+  @Test
   void aShippedProgramRunsThoughOnlyRootCanSeeItOutside() throws IOException {
     Path program =
         file(temp.resolve("tool"), "rwx------", "#!/bin/sh\necho \"$0 $1\"; cat /program/it\n");

@@ -103,6 +103,13 @@ enum ConfigKey {
       0,
       1024,
       "The number of tasks that run at the same time; 0 for one per processor, or as many as [fit into memory](install.md#memory)."),
+  SANDBOX_FOLDERS(
+      "compute.sandbox-folders",
+      Unit.PATHS,
+      "[]",
+      0,
+      0,
+      "Folders of this machine that commands can [read in their sandbox](sandbox.md#further-folders)."),
   KEEP_RESULTS(
       "compute.keep-results",
       Unit.DAYS,

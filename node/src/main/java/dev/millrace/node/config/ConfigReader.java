@@ -143,6 +143,7 @@ public final class ConfigReader {
         number(ConfigKey.HEAD_ROOM),
         number(ConfigKey.VOLUME_SIZE),
         (int) number(ConfigKey.SLOTS),
+        paths(ConfigKey.SANDBOX_FOLDERS),
         Duration.ofDays(number(ConfigKey.SCRUB_EVERY)),
         number(ConfigKey.SCRUB_RATE),
         Duration.ofDays(number(ConfigKey.KEEP_RESULTS)),

@@ -13,6 +13,7 @@ import java.util.List;
 /// @param headRoomBytes kept free on every disk; 0 for the default share of the disk
 /// @param volumeBytes a volume is sealed at this size
 /// @param slots tasks that run at the same time; 0 for as many as suit the machine
+/// @param sandboxFolders folders that commands can read
 /// @param scrubEvery every chunk is verified once in this time
 /// @param scrubBytesPerSecond the rate of scrubbing
 /// @param keepResults how long objects in `.results` and `.inputs` are kept
@@ -25,6 +26,7 @@ public record NodeConfig(
     long headRoomBytes,
     long volumeBytes,
     int slots,
+    List<Path> sandboxFolders,
     Duration scrubEvery,
     long scrubBytesPerSecond,
     Duration keepResults,
@@ -33,6 +35,7 @@ public record NodeConfig(
     SiteConfig web) {
   public NodeConfig {
     disks = List.copyOf(disks);
+    sandboxFolders = List.copyOf(sandboxFolders);
   }
 
   /// The address that people should use once `millrace up` runs with these settings on one machine.

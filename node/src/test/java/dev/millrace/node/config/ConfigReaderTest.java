@@ -63,6 +63,7 @@ final class ConfigReaderTest {
                 ByteUnits.GIB,
                 128 * ByteUnits.MIB,
                 4,
+                List.of(),
                 Duration.ofDays(3),
                 64 * ByteUnits.MIB,
                 Duration.ofDays(30),

@@ -9,7 +9,9 @@ import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Stored;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
@@ -24,6 +26,7 @@ import dev.millrace.wire.peer.Service;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -61,6 +64,22 @@ final class BalancerRightsTest {
       assertFails(ErrorCode.ACCESS_DENIED, () -> catalog.execute(retry));
       assertFails(
           ErrorCode.ACCESS_DENIED, () -> catalog.execute(new CatalogCommand.Fenced<>(2, put)));
+      Stored bytes = put.stored();
+      var output =
+          new CatalogCommand.CommitVersion(
+              put.bucket(),
+              put.key(),
+              JobVersions.ofFile(retry.id(), 0, 1, 0),
+              new Stored(
+                  bytes.sizeBytes(),
+                  bytes.etag(),
+                  bytes.content(),
+                  bytes.key(),
+                  Map.of(),
+                  Optional.of(retry.id())),
+              put.precondition());
+      assertFails(
+          ErrorCode.NO_SUCH_BUCKET, () -> catalog.execute(new CatalogCommand.Fenced<>(2, output)));
       assertFails(ErrorCode.ACCESS_DENIED, () -> catalog.query(new CatalogQuery.GetRegistry()));
       assertThat(catalog.query(new CatalogQuery.GetRecord("job-owner", "a"))).isEmpty();
       assertFails(

@@ -7,6 +7,7 @@ import dev.millrace.client.Jobs.PrefixInput;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Visit;
+import dev.millrace.model.EachNames;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.ListRequest;
@@ -65,19 +66,24 @@ public final class JobForm {
     JobRequest request;
     if (name.equals(COMMAND)) {
       Program.Executable command = command(form);
-      request = request(visit, command, command.files());
+      request = request(visit, command, command.files() || form.checked("each"));
     } else {
       InstructionInfo instruction = jobs.instruction(name);
       var program = new Program.Instruction(name, arguments(form, instruction), settings(form));
-      request = request(visit, program, instruction.files());
+      request = request(visit, program, instruction.files() || form.checked("each"));
     }
     visit.redirect(JobPages.url(jobs.submit(request).job().id()));
   }
 
   private static Program.Executable command(Form form) {
     String record = form.text("record");
+    String split = form.optional("split").orElse("auto");
+    if (form.checked("each") && !split.equals("auto") && !split.equals("whole")) {
+      throw Form.invalid(
+          "way to cut: with one output for each input no file is cut: choose the first way");
+    }
     Program.Cut cut =
-        switch (form.optional("split").orElse("auto")) {
+        switch (form.checked("each") ? "whole" : split) {
           case "record-start" ->
               new Program.Cut(Unit.RECORDS, number(form, "header"), "", record, 0);
           case "record-end" -> new Program.Cut(Unit.RECORDS, number(form, "header"), record);
@@ -96,7 +102,11 @@ public final class JobForm {
   }
 
   private static ProgramSettings settings(Form form) {
-    return ProgramSettings.NONE.withUnpack(form.checked("unpack"));
+    return ProgramSettings.NONE
+        .withEach(form.checked("each"))
+        .withUnpack(form.checked("unpack"))
+        .withVariables(form.text("environment").lines().filter(line -> !line.isBlank()).toList())
+        .withOkStatuses(form.optional("ok-status"));
   }
 
   private static Unit unit(String word, String record) {
@@ -170,7 +180,10 @@ public final class JobForm {
         folders.add(new PrefixInput(files.size(), input.bucket(), input.path(), head));
       } else {
         files.add(input.ref());
-        labels.add(Location.SCHEME + input);
+        labels.add(
+            program.settings().each()
+                ? EachNames.label(input.path(), input.path())
+                : Location.SCHEME + input);
       }
     }
     Optional<Location> output = output(form, inputs, makesFiles);

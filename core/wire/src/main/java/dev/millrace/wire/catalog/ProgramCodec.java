@@ -20,8 +20,6 @@ import dev.millrace.wire.proto.JobOwnerRow;
 import dev.millrace.wire.proto.LimitsRow;
 import dev.millrace.wire.proto.PriorityRow;
 import dev.millrace.wire.proto.ProgramRow;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 
 /// Converts programs, their limits and their failures to messages, and back. Reading throws the
@@ -59,16 +57,11 @@ public final class ProgramCodec {
     if (!row.getUnknownFields().asMap().isEmpty()) {
       throw NounCodec.newer("an option of a job's program");
     }
-    Map<String, String> environment = new HashMap<>();
-    for (String variable : row.getEnvironmentList()) {
-      String[] parts = variable.split("=", 2);
-      environment.put(parts[0], parts.length == 2 ? parts[1] : "");
-    }
     return ProgramSettings.NONE
         .withEach(row.getEach())
         .withUnpack(row.getUnpack())
         .withKeepHeader(row.getKeepHeader())
-        .withEnvironment(environment)
+        .withVariables(row.getEnvironmentList())
         .withOkStatuses(row.getOkStatusesList());
   }
 

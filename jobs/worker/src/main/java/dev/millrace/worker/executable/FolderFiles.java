@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// Turns the files that a command left in its output folder into files of the job's answer.
 ///
@@ -41,7 +42,8 @@ final class FolderFiles implements ProgramRun.Sink {
       cd -P -- "$MILLRACE_OUT" || exit
       export MILLRACE_OUT=$PWD
       out=$PWD
-      /usr/bin/bash -e -u -o pipefail -c "$1" >&2 || exit
+      /usr/bin/bash -e -u -o pipefail -c "$1" >&2 ||
+        { status=$?; [[ $2 = *" $status "* ]] || exit $status; }
       PATH=/usr/bin:/bin
       cd / && cd -P -- "$out" 2> /dev/null && [ "$PWD" = "$out" ] || { printf '.\\0'; exit; }
       find . -type s -printf %P -quit && printf '\\0' &&
@@ -62,8 +64,12 @@ final class FolderFiles implements ProgramRun.Sink {
   }
 
   /// The words that run `command` and send its folder.
-  static List<String> words(String command) {
-    return List.of("/usr/bin/bash", "-c", SCRIPT, "bash", command);
+  ///
+  /// @param okStatuses with which the folder is sent, besides 0
+  static List<String> words(String command, List<Integer> okStatuses) {
+    String statuses =
+        okStatuses.stream().map(String::valueOf).collect(Collectors.joining(" ", " ", " "));
+    return List.of("/usr/bin/bash", "-c", SCRIPT, "bash", command, statuses);
   }
 
   @Override

@@ -137,10 +137,7 @@ public final class LocalPrograms implements Programs {
     if (!(program instanceof Program.Executable given)) {
       return program;
     }
-    List<Shipped> here =
-        given.shipped().stream()
-            .map(file -> new Shipped(file.name(), files.fetch(file.content(), data)))
-            .toList();
+    List<Shipped> here = given.shipped().stream().map(file -> files.fetch(file, data)).toList();
     return given.withShipped(here);
   }
 
@@ -182,7 +179,10 @@ public final class LocalPrograms implements Programs {
       notLimited = report.notLimited();
     }
     return new ExecutableCall(
-        executable, cutter, new Shell(sandbox, files, executable.shipped(), options), notLimited);
+        executable,
+        cutter,
+        new Shell(sandbox, files, executable.shipped(), executable.settings(), options),
+        notLimited);
   }
 
   private static void checkLength(String what, String command) {
@@ -200,7 +200,7 @@ public final class LocalPrograms implements Programs {
   }
 
   private static void check(Shipped shipped, Set<String> names) {
-    String name = shipped.name();
+    String name = shipped.plainName();
     if (!name.matches("[^/\\p{Cntrl}]{1,255}") || name.equals(".") || name.equals("..")) {
       throw invalid("shipped file '" + Text.printable(name) + "'", "not a file name");
     }

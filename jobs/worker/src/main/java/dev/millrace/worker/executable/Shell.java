@@ -6,6 +6,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.Program.Shipped;
+import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskLimits;
 import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.ReadOnlyFile;
@@ -18,6 +19,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Runs the commands of one job, each in its own sandbox, and reports why they fail.
 final class Shell {
@@ -25,7 +30,13 @@ final class Shell {
   private static final List<String> BASH =
       List.of("/usr/bin/bash", "-e", "-u", "-o", "pipefail", "-c");
 
-  private static final String PATH = "/program:/usr/local/bin:/usr/bin:/bin";
+  private static final String SYSTEM_PATH = "/usr/local/bin:/usr/bin:/bin";
+
+  /// How bash and `env` name a tool that they can't find.
+  private static final Pattern NOT_FOUND =
+      Pattern.compile(
+          "(?:.*: )?['‘]?([^:'‘’]+)['’]?: (?:command not found|No such file or directory)");
+
   private static final double MILLI = 1000;
 
   /// What the C library calls the two limits that do not end a program, which then says so itself.
@@ -36,9 +47,16 @@ final class Shell {
   private final Sandbox sandbox;
   private final ShippedFiles files;
   private final List<Shipped> shipped;
+  private final ProgramSettings settings;
   private final JobOptions options;
 
-  Shell(Sandbox sandbox, ShippedFiles files, List<Shipped> shipped, JobOptions options) {
+  Shell(
+      Sandbox sandbox,
+      ShippedFiles files,
+      List<Shipped> shipped,
+      ProgramSettings settings,
+      JobOptions options) {
+    this.settings = settings;
     this.sandbox = sandbox;
     this.files = files;
     this.shipped = List.copyOf(shipped);
@@ -73,7 +91,13 @@ final class Shell {
     FolderFiles files = new FolderFiles(what(input), context, output);
     Map<String, String> environment = environment(input);
     environment.put("MILLRACE_PIECE", Integer.toString(context.task()));
-    run(FolderFiles.words(command), environment, what(input), feed, files, context);
+    run(
+        FolderFiles.words(command, settings.okStatuses()),
+        environment,
+        what(input),
+        feed,
+        files,
+        context);
     files.requireWhole();
   }
 
@@ -83,13 +107,26 @@ final class Shell {
 
   /// The environment of a command. Other jobs can reuse its answer, so the environment contains
   /// only values on which the answer may depend.
-  private static Map<String, String> environment(String input) {
-    Map<String, String> environment = new HashMap<>();
-    environment.put("PATH", PATH);
+  private Map<String, String> environment(String input) {
+    Map<String, String> environment = new HashMap<>(settings.environment());
+    environment.put("PATH", path());
     if (!input.isEmpty()) {
       environment.put("MILLRACE_INPUT", input);
     }
     return environment;
+  }
+
+  /// What was shipped comes first. The machine's further folders come last, so that they don't
+  /// replace a tool of the system for all jobs.
+  private String path() {
+    StringJoiner path = new StringJoiner(":").add("/program");
+    shipped.stream()
+        .filter(Shipped::folder)
+        .map(folder -> ReadOnlyFile.FOLDER + folder.plainName())
+        .forEach(folder -> path.add(folder).add(folder + "/bin"));
+    path.add(settings.environment().getOrDefault("PATH", SYSTEM_PATH));
+    sandbox.sharedFolders().forEach(folder -> path.add(folder + "/bin").add(folder.toString()));
+    return path.toString();
   }
 
   private void run(
@@ -109,7 +146,8 @@ final class Shell {
           "it wrote more than " + ByteUnits.format(limits.outputBytes()) + " to its output",
           "--max-output");
     }
-    check(what, ended, limits);
+    // The script that sends files accepts the command's status itself. Its own must be 0.
+    check(what, ended, limits, sink instanceof FolderFiles ? ProgramSettings.NONE : settings);
   }
 
   private SandboxOrder order(
@@ -119,7 +157,8 @@ final class Shell {
         environment,
         shipped.stream()
             .map(file ->
-                new ReadOnlyFile(files.at(file.content()), ReadOnlyFile.FOLDER + file.name()))
+                new ReadOnlyFile(
+                    files.at(file), ReadOnlyFile.FOLDER + file.plainName(), file.folder()))
             .toList(),
         new SandboxLimits(
             limits.memoryBytes(),
@@ -130,10 +169,10 @@ final class Shell {
         options.unsandboxed());
   }
 
-  private static void check(String what, ProgramRun.Ended ended, TaskLimits limits) {
+  private void check(String what, ProgramRun.Ended ended, TaskLimits limits, ProgramSettings rule) {
     switch (ended.end()) {
       case SandboxEnd.Exited(int code) -> {
-        if (code != 0) {
+        if (!rule.accepts(code)) {
           throw failed(what, said("exit code " + code, ended), remedy(code, ended));
         }
       }
@@ -167,7 +206,7 @@ final class Shell {
     return ended.lastLine().isEmpty() ? end : end + ", '" + ended.lastLine() + "'";
   }
 
-  private static String remedy(int code, ProgramRun.Ended ended) {
+  private String remedy(int code, ProgramRun.Ended ended) {
     if (ended.lastLine().endsWith(NO_SPACE)) {
       return "write less to /tmp, or allow more with --scratch";
     }
@@ -176,9 +215,26 @@ final class Shell {
     }
     return switch (code) {
       case 126 -> "ship a file that can be executed on this machine";
-      case 127 -> "check the command's name, or ship it with --ship FILE";
-      default -> "correct the command or its input";
+      case 127 -> hidden(ended).orElse("check the command's name, or ship it with --ship FILE");
+      default ->
+          code == 1 && ended.lastLine().isEmpty()
+              ? "correct the command or its input, or add --ok-status 0,1 if 1 only means that nothing was found"
+              : "correct the command or its input";
     };
+  }
+
+  private Optional<String> hidden(ProgramRun.Ended ended) {
+    Matcher missing = NOT_FOUND.matcher(ended.lastLine());
+    if (options.unsandboxed() || !missing.matches()) {
+      return Optional.empty();
+    }
+    return sandbox
+        .hidden(missing.group(1))
+        .map(tool ->
+            "this machine has "
+                + Text.printable(tool.toString())
+                + ", but the sandbox hides it: ship it with --ship, or let an administrator add its"
+                + " folder to compute.sandbox-folders");
   }
 
   private static MillraceException failed(String what, String why, String remedy) {

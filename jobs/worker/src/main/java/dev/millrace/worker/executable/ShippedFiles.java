@@ -3,6 +3,7 @@ package dev.millrace.worker.executable;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program.Shipped;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.worker.data.TaskData;
 import java.io.IOException;
@@ -31,6 +32,21 @@ public final class ShippedFiles {
   /// Where a file is that [#fetch] has returned.
   Path at(ObjectRef fetched) {
     return folder.resolve(fetched.version().orElseThrow().toString());
+  }
+
+  /// Where a file or a folder is that [#fetch(Shipped, TaskData)] has returned.
+  Path at(Shipped fetched) {
+    Path file = at(fetched.content());
+    return fetched.folder() ? file.resolveSibling(file.getFileName() + ".folder") : file;
+  }
+
+  /// Copies a file, or unpacks a folder, unless it is here.
+  Shipped fetch(Shipped shipped, TaskData data) {
+    Shipped exact = new Shipped(shipped.name(), fetch(shipped.content(), data));
+    if (exact.folder() && !Files.exists(at(exact))) {
+      ShippedFolder.unpack(shipped.name(), at(exact.content()), at(exact));
+    }
+    return exact;
   }
 
   /// Copies a file unless it is here, and returns its exact version.

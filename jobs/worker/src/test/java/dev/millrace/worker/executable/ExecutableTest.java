@@ -289,7 +289,7 @@ final class ExecutableTest {
     assertFails(
         "false | cat",
         ErrorCode.PROGRAM_FAILED,
-        "program over 'file 0': exit code 1: correct the command or its input");
+        "program over 'file 0': exit code 1: correct the command or its input, or add --ok-status 0,1 if 1 only means that nothing was found");
   }
 
   @Test

@@ -1,0 +1,112 @@
+package dev.millrace.sandbox;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The folders of a machine that an administrator lets programs read, at their own paths.
+public final class SharedFolders {
+  public static final SharedFolders NONE = new SharedFolders(List.of(), List.of());
+
+  /// The sandbox has its own of these, or they lead to the processes and services of the machine.
+  private static final List<Path> NEVER_WITHIN =
+      Stream.of("/proc", "/sys", "/dev", "/run", "/program", "/input", "/with", "/out", "/tmp/out")
+          .map(Path::of)
+          .toList();
+
+  private static final Path ACCOUNTS = Path.of("/etc/passwd");
+
+  /// Where people install tools, besides the folders on the node's `PATH`.
+  private static final List<String> BELOW_HOME =
+      List.of(
+          "bin", ".local/bin", ".cargo/bin", "miniconda3/bin", "miniforge3/bin", "anaconda3/bin");
+
+  private final List<Path> folders;
+  private final List<Path> secret;
+
+  /// @param secret the node's home and disks, which no program may see
+  public SharedFolders(List<Path> folders, List<Path> secret) {
+    this.folders = folders.stream().map(Path::normalize).toList();
+    this.secret = List.copyOf(secret);
+  }
+
+  List<Path> folders() {
+    return folders;
+  }
+
+  /// Why one of the folders can't be shown; absent when all can.
+  ///
+  /// @param root whether programs run as another user than this process
+  Optional<String> problem(boolean root) {
+    return folders.stream()
+        .flatMap(
+            folder -> problem(folder, root).map(why -> "folder " + folder + " " + why).stream())
+        .findFirst();
+  }
+
+  private Optional<String> problem(Path folder, boolean root) {
+    try {
+      if (!Files.isDirectory(folder)) {
+        return Optional.of("does not exist");
+      }
+      Path real = folder.toRealPath();
+      if (ACCOUNTS.startsWith(real)
+          || NEVER_WITHIN.stream().anyMatch(own -> overlap(own, real) || overlap(own, folder))) {
+        return Optional.of("belongs to the system");
+      }
+      for (Path own : secret) {
+        if (overlap(Files.exists(own) ? own.toRealPath() : own, real)) {
+          return Optional.of("would show files of Millrace in " + own);
+        }
+      }
+      return root && !ShownFiles.othersMayEnter(real)
+          ? Optional.of("can't be entered by all users, and programs run without rights")
+          : Optional.empty();
+    } catch (IOException e) {
+      return Optional.of("can't be read: " + e.getMessage());
+    }
+  }
+
+  private static boolean overlap(Path one, Path other) {
+    return one.startsWith(other) || other.startsWith(one);
+  }
+
+  /// Where this machine has a tool that programs can't see.
+  ///
+  /// @param tool a name, or an absolute path
+  Optional<Path> hidden(String tool) {
+    try {
+      Stream<Path> places =
+          tool.contains("/")
+              ? Stream.of(Path.of(tool).normalize())
+              : toolFolders().map(folder -> folder.resolve(tool));
+      for (Path place : places.filter(Path::isAbsolute).toList()) {
+        if (Files.isRegularFile(place) && Files.isExecutable(place)) {
+          Path real = place.toRealPath();
+          if (!HostView.shows(place, folders)) {
+            return Optional.of(place);
+          }
+          if (!HostView.shows(real, folders)) {
+            return Optional.of(real);
+          }
+        }
+      }
+    } catch (IOException | InvalidPathException _) {
+      // Then there is no hint.
+    }
+    return Optional.empty();
+  }
+
+  private static Stream<Path> toolFolders() {
+    String path =
+        System.getenv().getOrDefault("PATH", "")
+            + ":/usr/local/bin:/usr/bin:/snap/bin:/opt/conda/bin";
+    Path home = Path.of(System.getProperty("user.home"));
+    return Stream.concat(
+        Stream.of(path.split(":", -1)).map(Path::of), BELOW_HOME.stream().map(home::resolve));
+  }
+}

@@ -1,0 +1,127 @@
+package dev.millrace.worker.executable;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.Program.Shipped;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collections;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
+
+/// Unpacks the ZIP archive in which a folder is shipped. It creates only folders and plain files.
+/// All can be executed, like a single shipped file.
+final class ShippedFolder {
+  private static final Set<PosixFilePermission> FILE = PosixFilePermissions.fromString("r-xr-xr-x");
+  private static final Set<PosixFilePermission> FOLDER =
+      PosixFilePermissions.fromString("rwxr-xr-x");
+  private static final int BUFFER_BYTES = (int) (64 * ByteUnits.KIB);
+
+  private final String name;
+  private final byte[] buffer = new byte[BUFFER_BYTES];
+  private long leftBytes = Shipped.FOLDER_BYTES;
+
+  private ShippedFolder(String name) {
+    this.name = name;
+  }
+
+  /// Makes `target` appear with all its files, or not at all. Several threads may do so at once.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT for a wrong archive; IO_ERROR
+  static void unpack(String name, Path archive, Path target) {
+    ShippedFolder folder = new ShippedFolder(name);
+    try (ZipFile zip = new ZipFile(archive.toFile())) {
+      Path part = Files.createTempDirectory(archive.toAbsolutePath().getParent(), "part");
+      try {
+        folder.write(zip, part);
+        Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
+      } finally {
+        remove(part);
+      }
+    } catch (ZipException | FileAlreadyExistsException | InvalidPathException e) {
+      throw folder.refused(
+          "it is no ZIP archive of a folder ("
+              + Text.printable(String.valueOf(e.getMessage()))
+              + ")");
+    } catch (IOException e) {
+      if (!Files.isDirectory(target)) { // else another thread was first
+        throw new MillraceException(
+            ErrorCode.IO_ERROR,
+            "shipped folder '"
+                + target
+                + "': "
+                + e.getMessage()
+                + ": free space or repair its folder",
+            e);
+      }
+    }
+  }
+
+  private void write(ZipFile zip, Path root) throws IOException {
+    if (zip.size() > Shipped.FOLDER_FILES) {
+      throw refused("it has more than " + Shipped.FOLDER_FILES + " files");
+    }
+    for (ZipEntry entry : Collections.list(zip.entries())) {
+      Path path = root.resolve(entry.getName()).normalize();
+      if (!path.startsWith(root)) {
+        throw refused("'" + Text.printable(entry.getName()) + "' leads out of it");
+      }
+      if (entry.isDirectory()) {
+        Files.createDirectories(path);
+      } else {
+        Files.createDirectories(Objects.requireNonNull(path.getParent()));
+        copy(zip, entry, path);
+      }
+    }
+    try (Stream<Path> all = Files.walk(root)) {
+      for (Path path : all.toList()) {
+        Files.setPosixFilePermissions(path, Files.isDirectory(path) ? FOLDER : FILE);
+      }
+    }
+  }
+
+  /// Counts the bytes itself, because an archive can lie about them.
+  private void copy(ZipFile zip, ZipEntry entry, Path path) throws IOException {
+    try (InputStream in = zip.getInputStream(entry);
+        OutputStream out = Files.newOutputStream(path, StandardOpenOption.CREATE_NEW)) {
+      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+        leftBytes -= count;
+        if (leftBytes < 0) {
+          throw refused("it has more than " + ByteUnits.format(Shipped.FOLDER_BYTES));
+        }
+        out.write(buffer, 0, count);
+      }
+    }
+  }
+
+  private static void remove(Path part) throws IOException {
+    if (Files.exists(part)) {
+      try (Stream<Path> all = Files.walk(part)) {
+        for (Path path : all.toList().reversed()) {
+          Files.delete(path);
+        }
+      }
+    }
+  }
+
+  private MillraceException refused(String why) {
+    return new MillraceException(
+        ErrorCode.INVALID_ARGUMENT,
+        "shipped folder '" + Text.printable(name) + "': " + why + ": ship another one");
+  }
+}
