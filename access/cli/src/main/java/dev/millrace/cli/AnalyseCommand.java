@@ -119,7 +119,8 @@ final class AnalyseCommand implements Command {
   private void finishOldest(AnalysisFolder folder, Session session) {
     Started oldest = running.getFirst();
     Jobs jobs = session.millrace().jobs();
-    JobProgress progress = jobs.progress(oldest.job());
+    // A caller who waits is carried through an election, and one who asks for the progress is not.
+    JobProgress progress = jobs.await(oldest.job(), 0, Duration.ZERO);
     while (!progress.job().state().ended()) {
       session.stop().check();
       progress = jobs.await(oldest.job(), progress.revision(), POLL);
