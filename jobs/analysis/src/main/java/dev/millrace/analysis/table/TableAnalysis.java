@@ -42,32 +42,7 @@ public final class TableAnalysis {
             output,
             SORT_BYTES);
     var reader = new RowReader(layout, template, clock, trace);
-    long earliest = Long.MAX_VALUE;
-    try (Rows rows = table.open()) {
-      for (Rows.Line row; (row = Layout.nextFilled(rows, output::check)) != null; ) {
-        if (row.number() > layout.header().lastLine()) {
-          Reading reading = reader.read(row);
-          if (reading != null) {
-            earliest = Math.min(earliest, reading.micros());
-            sort.add(reading);
-          }
-        } else {
-          trace.note(row.number(), "", "title or header", row.text());
-        }
-      }
-    }
-    if (earliest == Long.MAX_VALUE) {
-      trace.finish();
-      throw trace
-          .firstReject()
-          .map(first ->
-              new BadRecording(
-                  file,
-                  "it has no valid row, and " + first,
-                  "see rejects.csv, and check the clock of the template"))
-          .orElseGet(
-              () -> new BadRecording(file, "it has no row after the header", "export it again"));
-    }
+    long earliest = read(file, table, layout, reader, trace, sort::add, output::check);
     layout.fields().checkRequired();
     if (clock.hasCalendar()) {
       findings.start(clock.write(earliest));
@@ -108,5 +83,44 @@ public final class TableAnalysis {
               + CsvWriter.plain(template.damageThreshold()),
           "see rejects.csv and changes.csv, or raise maxDamaged");
     }
+  }
+
+  /// Passes the valid rows on, and returns their earliest time.
+  private static long read(
+      String file,
+      Rows.Opener table,
+      Layout layout,
+      RowReader reader,
+      Trace trace,
+      ExternalSort.Sink sink,
+      Runnable check)
+      throws IOException {
+    long earliest = Long.MAX_VALUE;
+    try (Rows rows = table.open()) {
+      for (Rows.Line row; (row = Layout.nextFilled(rows, check)) != null; ) {
+        if (row.number() > layout.header().lastLine()) {
+          Reading reading = reader.read(row);
+          if (reading != null) {
+            earliest = Math.min(earliest, reading.micros());
+            sink.add(reading);
+          }
+        } else {
+          trace.note(row.number(), "", "title or header", row.text());
+        }
+      }
+    }
+    if (earliest == Long.MAX_VALUE) {
+      trace.finish();
+      throw trace
+          .firstReject()
+          .map(first ->
+              new BadRecording(
+                  file,
+                  "it has no valid row, and " + first,
+                  "see rejects.csv, and check the clock of the template"))
+          .orElseGet(
+              () -> new BadRecording(file, "it has no row after the header", "export it again"));
+    }
+    return earliest;
   }
 }
