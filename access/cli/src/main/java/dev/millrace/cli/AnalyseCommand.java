@@ -64,8 +64,7 @@ final class AnalyseCommand implements Command {
         arguments
             .value("--output")
             .filter(typed -> !typed.isEmpty())
-            .orElseThrow(
-                () -> new UsageException("analyse: no folder for the results: add -o DIR"));
+            .orElseThrow(() -> new UsageException("no folder for the results: add -o DIR"));
     Template template = AnalysisWords.template(arguments, session);
     List<Recordings.Found> recordings = AnalysisWords.recordings(arguments.words(), session);
     AnalysisFolder folder = AnalysisFolder.of(output, session);

@@ -5,6 +5,7 @@ import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.run.Analyses;
 import dev.millrace.analysis.run.StoredSource;
 import dev.millrace.analysis.template.Template;
+import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -107,12 +108,17 @@ sealed interface AnalysisFolder {
       Path target = folder.resolve(name);
       Set<String> received = new HashSet<>();
       boolean replaces = Files.exists(target.resolve(Report.FILE));
+      Optional<Bytes> before = read(target.resolve(Report.FILE));
       for (StoredSource file : StoredSource.under(files, BucketName.RESULTS, job + "/")) {
         String path = file.ref().key().value().substring((job + "/").length());
         received.add(path);
         write(target.resolve(path), out -> files.get(file.ref(), ByteRange.whole(), out));
       }
       if (replaces) {
+        if (!before.equals(read(target.resolve(Report.FILE)))) {
+          session.remark(
+              Text.printable(target.toString()) + ": it had another result, which was replaced");
+        }
         OPTIONAL.stream()
             .filter(path -> !received.contains(path))
             .forEach(path -> remove(target.resolve(path)));
@@ -143,6 +149,14 @@ sealed interface AnalysisFolder {
         }
       } catch (IOException e) {
         throw LocalErrors.writing(path, e);
+      }
+    }
+
+    private static Optional<Bytes> read(Path path) {
+      try {
+        return Optional.of(Bytes.copyOf(Files.readAllBytes(path)));
+      } catch (IOException _) {
+        return Optional.empty();
       }
     }
 

@@ -133,7 +133,7 @@ public final class Recordings {
   }
 
   /// The recordings, by name. Those whose names would be equal keep their endings, and if that is
-  /// not enough, their whole paths.
+  /// not enough, the folders in which they differ.
   public List<Found> found() {
     Set<String> parts = new HashSet<>();
     for (Candidate one : candidates.values()) {
@@ -162,10 +162,26 @@ public final class Recordings {
               ? stem
               : paths.getOrDefault(one.path(), 0) == 1
                   ? one.path()
-                  : one.place().replaceFirst("^/", "");
+                  : one.place().substring(sharedFolder(one, mains));
       found.add(new Found(name, one.files()));
     }
     found.sort(Comparator.comparing(Found::name));
     return found;
+  }
+
+  /// The length of the folder that holds all candidates with the path of this one.
+  private static int sharedFolder(Candidate one, List<Candidate> all) {
+    List<String> places =
+        all.stream()
+            .filter(other -> other.path().equals(one.path()))
+            .map(Candidate::place)
+            .toList();
+    int end = one.place().lastIndexOf('/') + 1;
+    for (String place : places) {
+      while (!place.regionMatches(0, one.place(), 0, end)) {
+        end = one.place().lastIndexOf('/', end - 2) + 1;
+      }
+    }
+    return end;
   }
 }

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A date and time as it is written, before the order of day, month and year is known.
@@ -30,6 +31,8 @@ record DateText(
   private static final String TIME =
       "(?<h>\\d{1,3}):(?<m>[0-5]\\d)(?::(?<s>[0-5]\\d)(?:[.,](?<f>\\d{1,9}))?)?(?: ?(?<half>[ap])\\.?m\\.?)?";
   private static final Pattern TIME_ONLY = Pattern.compile(TIME, Pattern.CASE_INSENSITIVE);
+  private static final Pattern MINUTES_AND_SECONDS =
+      Pattern.compile("(\\d{1,6}):([0-5]\\d(?:[.,]\\d{1,9})?)");
   private static final Pattern DATE =
       Pattern.compile(
           "(\\d{1,4}|[a-z]{3,9})[-/. ]{1,2}(\\d{1,2}|[a-z]{3,9})[-/., ]{1,2}(\\d{1,4})(?:(?:T|,? +)"
@@ -63,6 +66,10 @@ record DateText(
       order = Optional.of(TimeFormat.MONTH_FIRST);
     } else if (Character.isLetter(match.group(2).charAt(0))) {
       order = Optional.of(TimeFormat.DAY_FIRST);
+    }
+    if (Stream.of(match.group(1), match.group(2))
+        .anyMatch(part -> Character.isLetter(part.charAt(0)) && number(part) == 0)) {
+      return null;
     }
     long micros = match.group("h") == null ? 0 : micros(match);
     try {
@@ -109,6 +116,16 @@ record DateText(
   static long timeOfDay(String text) {
     Matcher match = TIME_ONLY.matcher(text);
     return match.matches() ? micros(match) : -1;
+  }
+
+  /// The microseconds of a time such as `3:19.5`, or -1.
+  static long minutesAndSeconds(String text) {
+    Matcher match = MINUTES_AND_SECONDS.matcher(text);
+    if (!match.matches()) {
+      return -1;
+    }
+    double seconds = Double.parseDouble(match.group(2).replace(',', '.'));
+    return Long.parseLong(match.group(1)) * 60_000_000 + Math.round(seconds * 1e6);
   }
 
   private static long micros(Matcher match) {

@@ -23,6 +23,13 @@ final class Evidence {
   /// The years 1982 to 2064, with a time of day.
   private static final Pattern SPREADSHEET_DAY = Pattern.compile("[345]\\d{4}[.,]\\d{4,}");
 
+  /// Such as `20270314080000`.
+  private static final Pattern COMPACT_DATE =
+      Pattern.compile(
+          "(?:19|20)\\d\\d(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\\d|3[01])(?:[012]\\d(?:[0-5]\\d(?:[0-5]\\d(?:\\d{3})?)?)?)?");
+
+  private static final String COMPACT_PATTERN = "yyyyMMddHHmmssSSS";
+
   private final Header header;
   private final Template template;
   private final Template.Dialect dialect;
@@ -37,6 +44,8 @@ final class Evidence {
   private final Sightings splitNumbers = new Sightings();
   private final Sightings eitherOrder = new Sightings();
   private final Sightings spreadsheetDays = new Sightings();
+  private final Sightings compactDates = new Sightings();
+  private final Sightings twoParts = new Sightings();
   private final Map<TimeFormat, Long> clocks = new EnumMap<>(TimeFormat.class);
   private final int paddedWidth;
   private long rows;
@@ -138,6 +147,11 @@ final class Evidence {
   }
 
   private void addTime(Rows.Line row, String text) {
+    if (DateText.minutesAndSeconds(text) >= 0) {
+      twoParts.add(row, text);
+    } else if (COMPACT_DATE.matcher(text).matches()) {
+      compactDates.add(row, text);
+    }
     DateText date = DateText.parse(text);
     TimeFormat seen;
     if (date != null) {
@@ -149,6 +163,8 @@ final class Evidence {
       seen = date.fixedOrder().orElse(dayFirst ? TimeFormat.DAY_FIRST : TimeFormat.MONTH_FIRST);
     } else if (DateText.timeOfDay(text) >= 0) {
       seen = TimeFormat.TIME_OF_DAY;
+    } else if (DateText.minutesAndSeconds(text) >= 0) {
+      seen = TimeFormat.MINUTES_AND_SECONDS;
     } else if (Numbers.isNumber(text)) {
       if (SPREADSHEET_DAY.matcher(text).matches()) {
         spreadsheetDays.add(row, text);
@@ -255,6 +271,12 @@ final class Evidence {
             .max(Map.Entry.comparingByValue())
             .map(Map.Entry::getKey)
             .orElse(TimeFormat.YEAR_FIRST);
+    if (seen == TimeFormat.TIME_OF_DAY && twoParts.count * 2 > rows) {
+      return hoursOrMinutes();
+    }
+    if (compactDates.count * 10 > rows * 9 && elapsedUnit().isEmpty()) {
+      return compactDate(seen);
+    }
     if (seen != TimeFormat.SECONDS) {
       return Optional.of(seen.word());
     }
@@ -272,6 +294,36 @@ final class Evidence {
     }
     warnings.accept("the time has no unit, and is read as seconds: clock.format can say otherwise");
     return Optional.of(seen.word());
+  }
+
+  /// A stopwatch begins near 0:00, and a clock seldom does.
+  private Optional<String> hoursOrMinutes() {
+    String unit = Column.fold(header.headings().get(header.time()).unit().orElse(""));
+    if (unit.matches("m+s+|minsec")) {
+      return Optional.of(TimeFormat.MINUTES_AND_SECONDS.word());
+    }
+    if (unit.matches("h+m+") || !twoParts.text.matches("0?0:.*")) {
+      return Optional.of(TimeFormat.TIME_OF_DAY.word());
+    }
+    return ask(
+        "clock.format",
+        twoParts.place() + ": the time may count hours or minutes",
+        List.of(
+            new Doubt.Choice(TimeFormat.TIME_OF_DAY.word(), "hours and minutes"),
+            new Doubt.Choice(TimeFormat.MINUTES_AND_SECONDS.word(), "minutes and seconds")));
+  }
+
+  /// With minutes, such a number would be a time before 1977 or after 2500.
+  private Optional<String> compactDate(TimeFormat asNumber) {
+    String pattern = COMPACT_PATTERN.substring(0, compactDates.text.length());
+    return pattern.contains("mm")
+        ? Optional.of(pattern)
+        : ask(
+            "clock.format",
+            compactDates.place() + ": the time may be a date without separators",
+            List.of(
+                new Doubt.Choice(pattern, "it is a date"),
+                new Doubt.Choice(asNumber.word(), "it counts seconds")));
   }
 
   private Optional<TimeFormat> elapsedUnit() {

@@ -48,7 +48,11 @@ final class Fields {
     Optional<Column> whole = template.column(heading.written());
     Optional<Column> found = whole.or(() -> template.column(heading.name()));
     if (found.isEmpty()) {
-      return Column.plain(heading.name(), heading.unit(), type);
+      return heading
+          .withUnitFromName()
+          .filter(split -> template.column(split.name()).isPresent())
+          .map(split -> rules(split, type))
+          .orElseGet(() -> Column.plain(heading.name(), heading.unit(), type));
     }
     Column column = found.get();
     Optional<String> unit = heading.unit().flatMap(Heading::knownUnit);
@@ -82,6 +86,22 @@ final class Fields {
     }
     columns.add(column.as(name, column.unit(), limit -> limit));
     return columns.size() - 1;
+  }
+
+  /// Names the signs in which an impossible value would go unnoticed.
+  void warnOfMissingRules() {
+    List<String> names =
+        columns.stream()
+            .filter(column -> column.numeric() && column.min().isEmpty() && column.max().isEmpty())
+            .map(Column::name)
+            .filter(name -> template.column(name).isEmpty())
+            .toList();
+    if (!names.isEmpty()) {
+      warnings.accept(
+          "the template has no rules for "
+              + String.join(", ", names)
+              + ", so no value is dropped there, and none counts for NEWS2: rename them, or add them to a template");
+    }
   }
 
   void checkRequired() {

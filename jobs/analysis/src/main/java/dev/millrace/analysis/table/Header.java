@@ -1,6 +1,7 @@
 package dev.millrace.analysis.table;
 
 import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Template;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,12 @@ record Header(
           + "|t|ts|elapsed|epoch|(?:milli)?seconds?|secs?|minutes?|hours?|(?:uhr)?zeit(?:stempel)?|(?:recorded|measured)at";
   private static final String DATE = "date|datum|day";
   private static final String PERSON =
-      "(?:patient|subject|person|pat|case|stay)(?:id|no|number|name)?|pid|mrn";
+      "(?:patient|subject|person|pat|case|stay|participant|proband|volunteer|encounter)(?:id|no|nr|number|nummer|code|name)?|pid|mrn";
+
+  /// These name persons only where their values repeat.
+  private static final String MAYBE_PERSON =
+      "(?:record|study|user|animal)?id|(?:full|last|sur)?name|room";
+
   private static final String DEVICE = "(?:device|bed|monitor)(?:id|no|number)?";
   private static final String CHANNEL =
       "(?:channel|param(?:eter)?|signal|sign|vital(?:sign)?|variable|measure(?:ment)?|metric|item)(?:name|type|id)?|label|type|name|code";
@@ -110,6 +116,11 @@ record Header(
         && !key.contains(column);
   }
 
+  /// Whether the name of the time's column says that it is in UTC.
+  boolean inUtc() {
+    return Column.fold(headings.get(time).written()).matches(".*(?:utc|gmt)(?:time(?:stamp)?)?");
+  }
+
   String timeOf(List<String> cells) {
     return date < 0 ? cells.get(time) : cells.get(date) + " " + cells.get(time);
   }
@@ -143,7 +154,7 @@ record Header(
               .map(this::stated)
               .orElseGet(() -> first("units?|uom|valueuom|einheit"));
       List<Integer> person = template.person().stream().map(this::stated).toList();
-      person = person.isEmpty() ? person() : person;
+      person = person.isEmpty() ? person(channel) : person;
       List<Integer> key =
           new ArrayList<>(
               template
@@ -188,14 +199,17 @@ record Header(
           : -1;
     }
 
-    /// A column `id` names persons unless it is different in every row.
-    private List<Integer> person() {
+    private List<Integer> person(int channel) {
       if (!all(PERSON).isEmpty()) {
         return all(PERSON);
       }
-      int id = first("id");
-      boolean repeats = id >= 0 && cells(id).distinct().count() * 2 <= cells(id).count();
-      return repeats ? List.of(id) : all(DEVICE);
+      List<Integer> repeating =
+          all(MAYBE_PERSON).stream()
+              .filter(i -> i != channel && cells(i).distinct().count() * 2 <= cells(i).count())
+              .filter(i -> cells(i).noneMatch(String::isEmpty))
+              .filter(i -> all(DEVICE).isEmpty() || !headings.get(i).is("room"))
+              .toList();
+      return repeating.isEmpty() ? all(DEVICE) : repeating;
     }
 
     private Stream<String> cells(int column) {

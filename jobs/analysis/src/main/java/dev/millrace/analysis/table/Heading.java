@@ -25,6 +25,18 @@ record Heading(String written, String name, Optional<String> unit) {
         : new Heading(text, text, Optional.empty());
   }
 
+  /// Takes a well-known unit from the end of the name, as in `HR_bpm`.
+  Optional<Heading> withUnitFromName() {
+    int cut = Math.max(name.lastIndexOf('_'), name.lastIndexOf(' '));
+    String suffix = name.substring(cut + 1);
+    return cut > 0
+            && unit.isEmpty()
+            && !suffix.equalsIgnoreCase("min")
+            && knownUnit(suffix).isPresent()
+        ? Optional.of(new Heading(written, name.substring(0, cut), Optional.of(suffix)))
+        : Optional.empty();
+  }
+
   Heading withUnit(String other) {
     return other.isEmpty() ? this : new Heading(written, name, Optional.of(bare(other)));
   }
@@ -51,7 +63,7 @@ record Heading(String written, String name, Optional<String> unit) {
             .replace(" ", "")
             .replaceFirst("^(?:.*/min.*|.*permin.*|min.{1,2}1|(?:b|r|br)?pm)$", "/min")
             .replaceFirst("^(?:°|o|deg)?([cf])(?:elsius|ahrenheit)?$", "°$1")
-            .replaceFirst("^percent$", "%")
+            .replaceFirst("^(?:percent|pct)$", "%")
             .replaceFirst("^(?:msec|millis(?:econds?)?)$", "ms")
             .replaceFirst("^sec(?:ond)?s?$", "s")
             .replaceFirst("^min(?:ute)?s?$", "min")

@@ -63,8 +63,9 @@ record Layout(
             : SampleClock.of(
                 header,
                 sample.stream().filter(evidence::fits).toList(),
-                clock(file, template, format.get(), decimal));
+                clock(file, header, template, format.get(), decimal));
     int lead = leadColumn(file, header, template, sampling.perSecond());
+    UnusedColumns.warn(header, template, sample.stream().filter(evidence::fits).toList(), warnings);
     Fields fields = new Fields(file, template, warnings);
     List<Integer> fieldOfColumn = new ArrayList<>();
     for (int i = 0; i < header.headings().size(); i++) {
@@ -114,9 +115,14 @@ record Layout(
         : rules;
   }
 
-  static TimeReader clock(String file, Template template, String format, Optional<String> decimal) {
+  static TimeReader clock(
+      String file, Header header, Template template, String format, Optional<String> decimal) {
     return new TimeReader(
-        file, format, template.clock().flatMap(Template.Timing::zone), mark(decimal));
+        file,
+        format,
+        template.clock().flatMap(Template.Timing::zone),
+        header.inUtc(),
+        mark(decimal));
   }
 
   static char mark(Optional<String> decimal) {

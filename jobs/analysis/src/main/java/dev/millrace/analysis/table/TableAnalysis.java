@@ -29,7 +29,8 @@ public final class TableAnalysis {
       throw new OpenDoubts(file, layout.evidence().doubts());
     }
     TimeReader clock =
-        Layout.clock(file, template, layout.timeFormat().orElseThrow(), layout.decimal());
+        Layout.clock(
+            file, layout.header(), template, layout.timeFormat().orElseThrow(), layout.decimal());
     Template.Conflict conflict =
         template
             .duplicates()
@@ -44,6 +45,9 @@ public final class TableAnalysis {
     var reader = new RowReader(layout, template, clock, trace);
     long earliest = read(file, table, layout, reader, trace, sort::add, output::check);
     layout.fields().checkRequired();
+    if (!layout.fast()) {
+      layout.fields().warnOfMissingRules();
+    }
     if (clock.hasCalendar()) {
       findings.start(clock.write(earliest));
     }

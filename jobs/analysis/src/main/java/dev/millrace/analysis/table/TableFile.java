@@ -26,11 +26,12 @@ public final class TableFile {
   private static final int HEAD_BYTES = 1 << 18;
   private static final int HEAD_LINES = 200;
   private static final Pattern NAME =
-      Pattern.compile("(?i).+\\.(?:(?:csv|tsv|tab|txt)(?:\\.gz|\\.zst)?|xlsx)");
+      Pattern.compile("(?i).+\\.(?:(?:csv|tsv|tab|txt)(?:\\.gz|\\.zst)?|xlsx?|ods)");
 
   private TableFile() {}
 
-  /// Whether a file in a folder is taken for a table.
+  /// Whether a file in a folder is taken for a table. That includes spreadsheets that can't be
+  /// read, so that they fail with a remedy and are not left out silently.
   public static boolean isTable(String fileName) {
     return NAME.matcher(fileName).matches();
   }

@@ -60,6 +60,7 @@ final class TimeReader {
   private final TimeFormat format;
   private final Optional<DateTimeFormatter> pattern;
   private final Optional<ZoneId> zone;
+  private final boolean utc;
   private final char mark;
   private final Map<String, Course> courses = new HashMap<>();
   private @Nullable Boolean zoned;
@@ -73,7 +74,9 @@ final class TimeReader {
     long step;
   }
 
-  TimeReader(String file, String format, Optional<String> zone, char mark) {
+  /// @param utc whether times without an offset are in UTC, whatever the zone is
+  TimeReader(String file, String format, Optional<String> zone, boolean utc, char mark) {
+    this.utc = utc;
     this.file = file;
     this.format = TimeFormat.of(format).orElse(TimeFormat.YEAR_FIRST);
     this.pattern =
@@ -93,7 +96,16 @@ final class TimeReader {
 
   boolean hasCalendar() {
     return switch (format) {
-      case MILLISECONDS, SECONDS, MINUTES, HOURS, TIME_OF_DAY -> false;
+      case MILLISECONDS,
+          SECONDS,
+          MINUTES,
+          HOURS,
+          MINUTES_AND_SECONDS,
+          TIME_OF_DAY,
+          TIME_OF_DAY_OLDEST_FIRST,
+          TIME_OF_DAY_NEWEST_FIRST,
+          TIME_OF_DAY_UNORDERED ->
+          false;
       case EPOCH_MILLISECONDS,
           EPOCH_SECONDS,
           SPREADSHEET_DAYS,
@@ -113,7 +125,18 @@ final class TimeReader {
       case SECONDS, EPOCH_SECONDS -> scaled(text, 1_000_000);
       case MINUTES -> scaled(text, MINUTE);
       case HOURS -> scaled(text, HOUR);
-      case SPREADSHEET_DAYS, TIME_OF_DAY, YEAR_FIRST, DAY_FIRST, MONTH_FIRST ->
+      case MINUTES_AND_SECONDS -> {
+        long micros = DateText.minutesAndSeconds(text);
+        yield micros < 0 ? NONE : micros;
+      }
+      case SPREADSHEET_DAYS,
+          TIME_OF_DAY,
+          TIME_OF_DAY_OLDEST_FIRST,
+          TIME_OF_DAY_NEWEST_FIRST,
+          TIME_OF_DAY_UNORDERED,
+          YEAR_FIRST,
+          DAY_FIRST,
+          MONTH_FIRST ->
           following(text, series, line);
     };
   }
@@ -128,8 +151,7 @@ final class TimeReader {
       throw new BadRecording(file, "it has too many persons and channels", "split the file");
     }
     Course course = courses.computeIfAbsent(series, _ -> new Course());
-    long time =
-        format == TimeFormat.TIME_OF_DAY ? timeOfDay(text, course) : date(text, course, line);
+    long time = hasCalendar() ? date(text, course, line) : timeOfDay(text, course, line);
     if (time != NONE) {
       course.step = course.last == NONE || time == course.last ? course.step : time - course.last;
       course.last = time;
@@ -137,16 +159,45 @@ final class TimeReader {
     return time;
   }
 
-  /// A step back of more than half a day passes midnight.
-  private static long timeOfDay(String text, Course course) {
+  /// Finds the day by the order of the rows. The first row is on day 0.
+  private long timeOfDay(String text, Course course, long line) {
     long time = DateText.timeOfDay(text);
-    if (time < 0 || course.last == NONE) {
+    long day = DateText.DAY_MICROS;
+    if (time < 0
+        || time >= day
+        || course.last == NONE
+        || format == TimeFormat.TIME_OF_DAY_UNORDERED) {
       return time < 0 ? NONE : time;
     }
-    long day = DateText.DAY_MICROS;
-    return time >= day
-        ? time
-        : time + Math.max(0, Math.ceilDiv(course.last - day / 2 - time, day)) * day;
+    if (format == TimeFormat.TIME_OF_DAY_NEWEST_FIRST) {
+      return time + Math.floorDiv(course.last + REPEAT - time, day) * day;
+    }
+    if (format == TimeFormat.TIME_OF_DAY_OLDEST_FIRST) {
+      return time + Math.ceilDiv(course.last - REPEAT - time, day) * day;
+    }
+    long next = time + Math.max(0, Math.ceilDiv(course.last - day / 2 - time, day)) * day;
+    long step = next - course.last;
+    if (step < -REPEAT || (step > day / 2 && course.step < 0)) {
+      throw new OpenDoubts(
+          file,
+          List.of(
+              new Doubt(
+                  "clock.format",
+                  "line "
+                      + line
+                      + " has '"
+                      + text
+                      + "' without a date, and the order of the rows does not show its day",
+                  List.of(
+                      new Doubt.Choice(
+                          TimeFormat.TIME_OF_DAY_OLDEST_FIRST.word(),
+                          "each step back begins a new day"),
+                      new Doubt.Choice(
+                          TimeFormat.TIME_OF_DAY_NEWEST_FIRST.word(), "the rows go back in time"),
+                      new Doubt.Choice(
+                          TimeFormat.TIME_OF_DAY_UNORDERED.word(), "all rows are of one day")))));
+    }
+    return next;
   }
 
   private long date(String text, Course course, long line) {
@@ -184,6 +235,9 @@ final class TimeReader {
     }
     if (local == null || Math.abs(local.getYear()) > 9999) {
       return NONE;
+    }
+    if (offset == null && utc) {
+      offset = ZoneOffset.UTC;
     }
     boolean absolute = offset != null || zone.isPresent();
     if (zoned == null) {

@@ -16,6 +16,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -61,7 +62,7 @@ public final class TemplateJson {
     Map<String, Object> fields = RecordJson.fields(template);
     String[] path = setting.split("\\.", 2);
     if (path.length == 1) {
-      fields.put(setting, value);
+      fields.put(setting, setting.equals("person") ? List.of(value) : value);
     } else {
       Map<Object, Object> inner = new LinkedHashMap<>();
       if (fields.get(path[0]) instanceof Map<?, ?> before) {

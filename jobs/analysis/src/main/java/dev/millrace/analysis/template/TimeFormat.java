@@ -15,7 +15,14 @@ public enum TimeFormat {
   EPOCH_SECONDS,
   /// Days since 30 December 1899, in local time.
   SPREADSHEET_DAYS,
+  /// Such as `3:19.5`.
+  MINUTES_AND_SECONDS,
+  /// A step back of more than half a day passes midnight. A shorter one is a question, which the
+  /// next three answer.
   TIME_OF_DAY,
+  TIME_OF_DAY_OLDEST_FIRST,
+  TIME_OF_DAY_NEWEST_FIRST,
+  TIME_OF_DAY_UNORDERED,
   YEAR_FIRST,
   DAY_FIRST,
   MONTH_FIRST;

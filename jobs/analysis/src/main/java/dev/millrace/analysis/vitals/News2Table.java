@@ -21,7 +21,8 @@ final class News2Table {
   private static final int LEAST_WRITTEN = 4;
 
   private static final Pattern AIR = Pattern.compile("(?i)(?:room )?air|ra|no?|false|0");
-  private static final Pattern OXYGEN = Pattern.compile("(?i)oxygen|o2|y(?:es)?|true|1");
+  private static final Pattern OXYGEN =
+      Pattern.compile("(?i)oxygen|o2|y(?:es)?|true|1|(?=.*[1-9])[\\d.,]+ ?l(?:pm|/min)?");
   private static final Pattern ALERT = Pattern.compile("(?i)a|alert");
   private static final Pattern NOT_ALERT =
       Pattern.compile("(?i)[cvpu]|cvpu|(?:new )?confus(?:ed|ion)|voice|pain|unresponsive");
