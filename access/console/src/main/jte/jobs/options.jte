@@ -12,6 +12,12 @@
       <textarea class="input" id="command" name="command" rows="3" required autocapitalize="none" spellcheck="false" aria-describedby="command-hint"></textarea>
       <p class="field__hint" id="command-hint">It runs in a sandbox, once for each piece of the input. It reads whole lines or records from standard input, and writes to standard output.</p>
     </div>
+    <label class="check"><input type="checkbox" name="as-file">Run once for each file, with {} as its path</label>
+    <div class="field">
+      <label for="with">Further files that it can read</label>
+      <textarea class="input" id="with" name="with" rows="2" autocapitalize="none" spellcheck="false" aria-describedby="with-hint"></textarea>
+      <p class="field__hint" id="with-hint">One bucket/name or bucket/folder/ in each line. The command finds them at /with/bucket/name.</p>
+    </div>
     @template.frame.field(label = "Command that combines the outputs", name = "reduce", required = false, hint = "It reads the output of all pieces, in order.")
     <div class="field">
       <label for="split">Cut the input</label>

@@ -74,7 +74,7 @@ final class ClusterNode implements AutoCloseable {
             storage.scrubber(),
             () -> Optional.ofNullable(master).ifPresent(MasterRole::verify),
             this::rotateKey,
-            compute.sandbox());
+            compute::checkup);
     this.admin =
         new NodeAdmin(
             basis.home().node(), storage.diskSet(), storage.disks(), tasks, compute.slots());

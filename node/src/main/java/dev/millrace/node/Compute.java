@@ -14,7 +14,7 @@ import dev.millrace.node.config.NodeConfig;
 import dev.millrace.node.home.Home;
 import dev.millrace.program.Instructions;
 import dev.millrace.sandbox.BubblewrapSandbox;
-import dev.millrace.sandbox.Sandbox;
+import dev.millrace.sandbox.SandboxReport.Property;
 import dev.millrace.sandbox.SharedFolders;
 import dev.millrace.worker.LocalWorker;
 import dev.millrace.worker.data.CatalogTaskData;
@@ -22,6 +22,7 @@ import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.executable.LocalPrograms;
 import dev.millrace.worker.executable.ShippedFiles;
 import dev.millrace.worker.plugin.Plugins;
+import dev.millrace.worker.view.Views;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +39,7 @@ final class Compute implements AutoCloseable {
   private final int slots;
   private final Plugins plugins;
   private final BubblewrapSandbox sandbox;
+  private final Views views;
   private final Closing upkeep = new Closing();
 
   Compute(Home home, NodeConfig config, IdSource ids, Clock clock) {
@@ -49,7 +51,10 @@ final class Compute implements AutoCloseable {
     this.sandbox =
         new BubblewrapSandbox(
             home.sandbox(), clock, new SharedFolders(config.sandboxFolders(), secret));
-    sandbox.removeRemains();
+    this.views = new Views(sandbox);
+    if (sandbox.removeRemains()) {
+      views.removeRemains();
+    }
     this.plugins = Plugins.load(home.plugins(), Instructions.load());
   }
 
@@ -82,8 +87,9 @@ final class Compute implements AutoCloseable {
     return programs(Instructions.load());
   }
 
-  Sandbox sandbox() {
-    return sandbox;
+  /// What `doctor` shows.
+  List<Property> checkup() {
+    return Stream.concat(sandbox.report().properties().stream(), Stream.of(views.test())).toList();
   }
 
   /// Starts a balancer with a worker of this node. It has not resumed any job yet.
@@ -115,7 +121,7 @@ final class Compute implements AutoCloseable {
 
   private LocalPrograms programs(Instructions instructions) {
     return new LocalPrograms(
-        instructions, sandbox, new ShippedFiles(home.folder().resolve("programs")));
+        instructions, sandbox, new ShippedFiles(home.folder().resolve("programs")), views);
   }
 
   /// Decides which jobs of an earlier balancer continue.
@@ -126,7 +132,8 @@ final class Compute implements AutoCloseable {
   @Override
   public void close() {
     try (plugins;
-        sandbox) {
+        sandbox;
+        views) {
       upkeep.close();
     }
   }

@@ -141,7 +141,7 @@ public final class EmbeddedNode implements Millrace {
                 upkeep.scrubber(),
                 raft::verify,
                 new KeyRotationTask(catalog, keys, keys::addKey)::run,
-                compute.sandbox()),
+                compute::checkup),
             compute.slots());
     this.newService =
         () ->

@@ -9,7 +9,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ScrubSummary;
 import dev.millrace.net.storage.DiskThreads;
-import dev.millrace.sandbox.Sandbox;
+import dev.millrace.sandbox.SandboxReport.Property;
 import dev.millrace.storage.upkeep.Scrubber;
 import dev.millrace.volumes.Disks;
 import dev.millrace.volumes.StoreUsage;
@@ -34,7 +34,10 @@ final class NodeAdmin implements Admin {
   ///
   /// @param catalogCheck reads and verifies the catalog's tables; throws CORRUPT_CATALOG
   record Tasks(
-      Scrubber scrubber, Runnable catalogCheck, Supplier<KeyRotation> rotation, Sandbox sandbox) {}
+      Scrubber scrubber,
+      Runnable catalogCheck,
+      Supplier<KeyRotation> rotation,
+      Supplier<List<Property>> checkup) {}
 
   NodeAdmin(NodeId node, DiskSet diskSet, Disks disks, Tasks tasks, int slots) {
     this.node = node;
@@ -95,7 +98,7 @@ final class NodeAdmin implements Admin {
   @Override
   public Checkup doctor() {
     return new Checkup(
-        tasks.sandbox().report().properties().stream()
+        tasks.checkup().get().stream()
             .map(property ->
                 new Finding(
                     property.name(),

@@ -285,6 +285,32 @@ class ConsoleJobsTest {
   }
 
   @Test
+  void givesACommandItsInputAndFurtherFilesByName() {
+    console.put("admin", "named.txt", "input\n");
+    console.put("admin", "reference/a", "reference\n");
+    assertThat(admin.get("/jobs/new?program=--exec").one("textarea[name=with]").text()).isEmpty();
+
+    String page =
+        run(
+            admin,
+            "program",
+            "--exec",
+            "command",
+            "cat {} /with/admin/reference/a",
+            "path",
+            "admin/named.txt",
+            "as-file",
+            "on",
+            "with",
+            "admin/reference/\r\n");
+
+    awaitEnd(page);
+    assertThat(admin.get(admin.get(page).one("#result a").attr("href")).response().body())
+        .asString(UTF_8)
+        .isEqualTo("input\nreference\n");
+  }
+
+  @Test
   void cancelsAJobAndRunsItAgainUnderTheSameName() {
     console.put("admin", "slow.txt", "x\n");
     String page =

@@ -2,13 +2,18 @@ package dev.millrace.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.Id128;
 import dev.millrace.catalog.state.EntryCodec;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.api.JobJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.model.JobSpec;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.WithFiles;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.testkit.RandomNouns;
 import dev.millrace.wire.FeatureFormat;
@@ -40,6 +45,9 @@ final class ExtendedProgramTest {
           command(new Program.Cut(Program.Cut.Unit.RECORDS, 0, "", "", 2)),
           command(new Program.Cut(Program.Cut.Unit.RECORDS, 0, "", "", 4)),
           COUNT.with(ProgramSettings.NONE.withEach(true)),
+          COMMAND.with(ProgramSettings.NONE.withAsFile(true)),
+          commandWith(1),
+          commandWith(2),
           COMMAND.with(ProgramSettings.NONE.withEach(true)),
           COMMAND.with(ProgramSettings.NONE.withEnvironment(Map.of("A", "b=c", "D", ""))),
           COMMAND.with(ProgramSettings.NONE.withEnvironment(Map.of("A", "b"))),
@@ -47,6 +55,13 @@ final class ExtendedProgramTest {
 
   private static Program command(Program.Cut cut) {
     return new Program.Executable("grep x", cut, Optional.empty(), false, List.of());
+  }
+
+  private static Program commandWith(int version) {
+    var id = Optional.of(new VersionId(new Id128(0, version)));
+    var files =
+        new WithFiles(Lab.LAB, "a/", List.of(new ObjectRef(Lab.LAB, new ObjectKey("a/b"), id)));
+    return COMMAND.with(ProgramSettings.NONE.withFiles(List.of(files)));
   }
 
   private static JobRequest request(Program program) {

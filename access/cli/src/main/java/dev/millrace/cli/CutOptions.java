@@ -37,7 +37,9 @@ final class CutOptions {
   /// @param option has each run read one whole file
   private static Cut whole(Arguments arguments, String option) {
     for (String other : ALL) {
+      boolean joinsAnswers = other.equals(KEEP_HEADER) && !option.equals(RunWords.EACH);
       if (arguments.flag(other)
+          && !joinsAnswers
           && !(other.equals(SPLIT) && arguments.value(SPLIT).orElseThrow().equals("whole"))) {
         throw new UsageException(
             other + ": with " + option + " an input is not cut: leave one out");
@@ -49,6 +51,9 @@ final class CutOptions {
   static Cut cut(Arguments arguments) {
     if (arguments.flag(RunWords.EACH)) {
       return whole(arguments, RunWords.EACH);
+    }
+    if (arguments.flag(ExecutableOptions.AS_FILE)) {
+      return whole(arguments, ExecutableOptions.AS_FILE);
     }
     List<String> rules =
         Stream.of(START, END, LINES).filter(option -> arguments.value(option).isPresent()).toList();

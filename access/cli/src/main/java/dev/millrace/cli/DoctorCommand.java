@@ -12,7 +12,8 @@ import java.util.Map;
 
 /// Shows which protections of the sandbox work on the node's machine, and what to do about the
 /// others. Fails when a required protection is missing, because programs are then refused. A
-/// protection that only keeps programs from being unfair to each other is shown as not limited.
+/// protection that only keeps programs from being unfair to each other is shown as not limited. The
+/// last row says whether commands get stored files through FUSE.
 final class DoctorCommand implements Command {
   @Override
   public void define(Syntax syntax) {}
@@ -42,7 +43,10 @@ final class DoctorCommand implements Command {
     if (finding.holds()) {
       return "yes";
     }
-    return finding.needed() ? "NO" : "not limited";
+    if (finding.needed()) {
+      return "NO";
+    }
+    return finding.name().endsWith(" limit") ? "not limited" : "no";
   }
 
   /// Prints each remedy once, under the names of all findings that it solves.

@@ -11,6 +11,7 @@ import dev.millrace.model.Program.Executable;
 import dev.millrace.model.Program.Shipped;
 import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskLimits;
+import dev.millrace.model.WithFiles;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -27,9 +28,14 @@ final class ExecutableOptions {
   /// This option is also for instructions.
   static final String MOST_OUTPUT = "--max-output";
 
+  static final String AS_FILE = "--as-file";
+  private static final String WITH = "--with";
+
   private static final List<String> REST =
       List.of(
           "--reduce",
+          AS_FILE,
+          WITH,
           "--files",
           "--ship",
           "--env",
@@ -58,6 +64,13 @@ final class ExecutableOptions {
             UNPACK)
         .group("Options with --exec");
     CutOptions.define(syntax)
+        .flag(
+            "Run once for each input, with {} as its path. With --each, {} works without this option",
+            AS_FILE)
+        .values(
+            "mr://BUCKET/KEY",
+            "Show this object, or all under a PREFIX/, to each run, at /with/BUCKET/KEY",
+            WITH)
         .value(
             "CMD",
             "Run this command over the output of --exec for all pieces, in order",
@@ -102,6 +115,7 @@ final class ExecutableOptions {
             + " standard output, in the order of the pieces, is the answer");
     syntax
         .example("millrace run --exec 'sed -n /error/p' mr://lab/logs/ -o errors.txt")
+        .example("millrace run --each --exec 'unzip -l {}' mr://lab/zips/ -o mr://lab/lists/")
         .example("millrace run --exec 'sort | uniq -c' --split whole table.txt");
     return PageText.of(syntax.page(), Syntax.common());
   }
@@ -155,7 +169,18 @@ final class ExecutableOptions {
         .withOkStatuses(arguments.value("--ok-status"))
         .withEach(arguments.flag(RunWords.EACH))
         .withUnpack(arguments.flag(UNPACK))
+        .withAsFile(arguments.flag(AS_FILE))
+        .withFiles(arguments.values(WITH).stream().map(ExecutableOptions::with).toList())
         .withKeepHeader(arguments.flag(CutOptions.KEEP_HEADER));
+  }
+
+  private static WithFiles with(String word) {
+    if (!word.startsWith(ObjectName.SCHEME)) {
+      throw wrong(
+          WITH, Optional.of(word), "not a name with mr://: store it first, or send it with --ship");
+    }
+    ObjectName name = ObjectName.parse(word);
+    return new WithFiles(name.bucket(), name.path());
   }
 
   JobOptions options() {

@@ -48,7 +48,7 @@ public final class MountPoint {
   }
 
   /// Whether Millrace is mounted here, dead or alive. Does not touch the folder.
-  boolean mounted() {
+  public boolean mounted() {
     String escaped =
         path.toString()
             .replace("\\", "\\134")

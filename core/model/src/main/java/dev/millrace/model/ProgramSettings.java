@@ -20,14 +20,18 @@ import java.util.stream.Collectors;
 /// @param okStatuses the exit statuses with which a command has succeeded, besides 0
 /// @param unpack whether the program gets the decompressed bytes of compressed inputs
 /// @param keepHeader whether each run of a command prints a header, which the answer has once
+/// @param asFile whether each run of a command gets one whole input as a file, whose path is `{}`
+/// @param with further stored files that each run of a command can read
 public record ProgramSettings(
     boolean each,
     Map<String, String> environment,
     List<Integer> okStatuses,
     boolean unpack,
-    boolean keepHeader) {
+    boolean keepHeader,
+    boolean asFile,
+    List<WithFiles> with) {
   public static final ProgramSettings NONE =
-      new ProgramSettings(false, Map.of(), List.of(), false, false);
+      new ProgramSettings(false, Map.of(), List.of(), false, false, false, List.of());
 
   private static final int MOST_STATUS = 255;
 
@@ -37,6 +41,7 @@ public record ProgramSettings(
     environment.forEach(ProgramSettings::checkVariable);
     okStatuses = okStatuses.stream().sorted().distinct().toList();
     okStatuses.forEach(ProgramSettings::checkStatus);
+    with = List.copyOf(with);
   }
 
   private static void checkVariable(String name, String value) {
@@ -63,23 +68,36 @@ public record ProgramSettings(
   }
 
   public ProgramSettings withEach(boolean other) {
-    return new ProgramSettings(other, environment, okStatuses, unpack, keepHeader);
+    return new ProgramSettings(other, environment, okStatuses, unpack, keepHeader, asFile, with);
   }
 
   public ProgramSettings withEnvironment(Map<String, String> other) {
-    return new ProgramSettings(each, other, okStatuses, unpack, keepHeader);
+    return new ProgramSettings(each, other, okStatuses, unpack, keepHeader, asFile, with);
   }
 
   public ProgramSettings withOkStatuses(List<Integer> other) {
-    return new ProgramSettings(each, environment, other, unpack, keepHeader);
+    return new ProgramSettings(each, environment, other, unpack, keepHeader, asFile, with);
   }
 
   public ProgramSettings withUnpack(boolean other) {
-    return new ProgramSettings(each, environment, okStatuses, other, keepHeader);
+    return new ProgramSettings(each, environment, okStatuses, other, keepHeader, asFile, with);
   }
 
   public ProgramSettings withKeepHeader(boolean other) {
-    return new ProgramSettings(each, environment, okStatuses, unpack, other);
+    return new ProgramSettings(each, environment, okStatuses, unpack, other, asFile, with);
+  }
+
+  public ProgramSettings withAsFile(boolean other) {
+    return new ProgramSettings(each, environment, okStatuses, unpack, keepHeader, other, with);
+  }
+
+  public ProgramSettings withFiles(List<WithFiles> others) {
+    return new ProgramSettings(each, environment, okStatuses, unpack, keepHeader, asFile, others);
+  }
+
+  /// The versions of all files of [#with].
+  public List<ObjectRef> withVersions() {
+    return with.stream().flatMap(files -> files.versions().stream()).toList();
   }
 
   /// The same with variables as people type them: `NAME=VALUE`. Of two with one name the last
@@ -114,8 +132,9 @@ public record ProgramSettings(
     return status == 0 || okStatuses.contains(status);
   }
 
-  /// The settings as options of `run`. Different settings have different words, and [#NONE] has
-  /// none. Recorded results are found by them, so the words of a setting never change.
+  /// The settings as options of `run`. Different settings have different words, apart from
+  /// [#withVersions], and [#NONE] has none. Recorded results are found by them, so the words of a
+  /// setting never change.
   public List<String> words() {
     List<String> words = new ArrayList<>();
     if (each) {
@@ -134,6 +153,10 @@ public record ProgramSettings(
     if (keepHeader) {
       words.add("--keep-header");
     }
+    if (asFile) {
+      words.add("--as-file");
+    }
+    with.forEach(files -> words.add("--with=" + files.name()));
     return words;
   }
 

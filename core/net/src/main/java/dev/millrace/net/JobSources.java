@@ -24,6 +24,11 @@ public final class JobSources {
     return find(catalog, file, "shipped file", "ship it again");
   }
 
+  /// A file of `--with`. Fails as [#input].
+  public static StoredVersion with(Catalog catalog, ObjectRef file) {
+    return find(catalog, file, "--with", "restore it or leave it out");
+  }
+
   private static StoredVersion find(Catalog catalog, ObjectRef ref, String what, String remedy) {
     return switch (catalog.query(new CatalogQuery.GetVersion(ref))) {
       case StoredVersion version -> version;

@@ -110,10 +110,11 @@ final class JobAdmission {
   }
 
   Asked ask(JobId id, JobRequest request) {
-    ProgramText.check(request.program());
-    OfferedPrograms.Prepared prepared = programs.prepare(request.program(), request.options());
+    Program program = WithVersions.fix(request.program(), catalog);
+    ProgramText.check(program);
+    OfferedPrograms.Prepared prepared = programs.prepare(program, request.options());
     Call call = prepared.call();
-    checkShipped(request.program());
+    checkShipped(program);
     checkInputs(request, call);
     if (request.outputBucket().isPresent() != request.outputKey().isPresent()) {
       throw invalid("output", "its bucket or its key is missing", "give both, or neither");
@@ -123,7 +124,7 @@ final class JobAdmission {
     BucketName bucket = request.outputBucket().orElse(BucketName.RESULTS);
     if (request.outputBucket().isPresent()) {
       // The outputs for a local folder wait among the copies of local files.
-      boolean copies = bucket.equals(BucketName.INPUTS) && request.program().settings().each();
+      boolean copies = bucket.equals(BucketName.INPUTS) && program.settings().each();
       if (bucket.system() && !copies) {
         throw new MillraceException(
             ErrorCode.INVALID_BUCKET_NAME,
@@ -132,7 +133,7 @@ final class JobAdmission {
       catalog.query(new CatalogQuery.GetBucket(bucket));
     }
     return new Asked(
-        request.program(),
+        program,
         call,
         prepared.digest(),
         prepared.notLimited(),

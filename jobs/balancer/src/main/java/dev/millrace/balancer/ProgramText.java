@@ -74,6 +74,7 @@ final class ProgramText {
 
   static long bytes(Program program) {
     return ownBytes(program)
+        + program.settings().withVersions().stream().mapToLong(file -> each(file.toString())).sum()
         + program.settings().words().stream().mapToLong(ProgramText::each).sum();
   }
 

@@ -83,6 +83,7 @@ public final class Retention {
       for (Job job : jobs) {
         if (!job.state().ended()) {
           inputs(job.id()).forEach(action);
+          job.spec().program().settings().withVersions().forEach(action);
           if (job.spec().program() instanceof Program.Executable executable) {
             executable.shipped().forEach(file -> action.accept(file.content()));
           }

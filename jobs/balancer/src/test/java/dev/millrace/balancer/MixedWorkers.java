@@ -133,6 +133,11 @@ final class MixedWorkers implements Workers, AutoCloseable {
     }
 
     @Override
+    public Path viewFolder() {
+      throw new AssertionError("its commands get no files by name");
+    }
+
+    @Override
     public SandboxReport report() {
       if (holds.isEmpty()) {
         holds = Map.of(Equipment.COMPLETE, complete, Equipment.PROCESSOR_LIMIT, false);

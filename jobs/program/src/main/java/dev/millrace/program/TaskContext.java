@@ -2,6 +2,7 @@ package dev.millrace.program;
 
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.JobId;
+import dev.millrace.model.ObjectRef;
 import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -52,6 +53,14 @@ public interface TaskContext {
 
   /// Adds to one of the counters that the combining step receives.
   void add(String counter, long amount);
+
+  /// Opens a file of the job's `--with`. Other threads than the task's may call this, too. The
+  /// result can be used until the job ends.
+  ///
+  /// @throws dev.millrace.base.MillraceException NO_SUCH_VERSION when it was destroyed
+  default StoredFile openWith(ObjectRef file) {
+    throw new IllegalStateException("bug: this context has no stored files");
+  }
 
   /// An object that is expensive to create, for example a compression context or a large buffer.
   /// Tasks use it one after the other, and there is one object for each type. It is in the state in

@@ -169,14 +169,18 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
 
   /// Ends the programs and removes the files that a killed process left, in the folder and
   /// elsewhere on the machine. Otherwise this would happen at the first use.
-  public synchronized void removeRemains() {
+  ///
+  /// @return whether there were remains, and the sandbox is set up
+  public synchronized boolean removeRemains() {
     if (Files.exists(folder)) {
       try {
         site();
+        return true;
       } catch (MillraceException e) {
         LOG.warn("event=sandbox-remains-stay reason=\"{}\"", e.getMessage());
       }
     }
+    return false;
   }
 
   private synchronized Site site() {
@@ -200,6 +204,11 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     }
     SandboxedStart start = complete();
     return foreign(order).orElseGet(() -> start.start(order));
+  }
+
+  @Override
+  public Path viewFolder() {
+    return site().viewFolder();
   }
 
   private synchronized SandboxedStart complete() {

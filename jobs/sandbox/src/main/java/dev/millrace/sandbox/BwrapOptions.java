@@ -47,6 +47,9 @@ final class BwrapOptions {
     for (int i = 0; i < files.size(); i++) {
       options.addAll(List.of("--ro-bind", files.get(i).toString(), order.files().get(i).inside()));
     }
+    for (ReadOnlyFolder folder : order.folders()) {
+      options.addAll(List.of("--ro-bind", folder.host().toString(), folder.inside()));
+    }
     add(options, "--remount-ro /dev --remount-ro / --clearenv");
     environment(order).forEach((name, value) -> options.addAll(List.of("--setenv", name, value)));
     add(options, "--chdir /tmp --seccomp " + FILTER_DESCRIPTOR);

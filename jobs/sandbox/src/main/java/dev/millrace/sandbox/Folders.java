@@ -13,14 +13,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Removes folders with the sandbox's own files.
-final class Folders {
+public final class Folders {
   private static final Logger LOG = LoggerFactory.getLogger(Folders.class);
 
   private Folders() {}
 
   /// Removes a folder and everything in it. Links are removed, not followed. Files that can't be
   /// removed are logged.
-  static void remove(Path folder) {
+  public static void remove(Path folder) {
     if (!isFolder(folder)) {
       return;
     }

@@ -60,7 +60,7 @@ final class PlainStart {
     environment.replace("HOME", scratch.toString());
     environment.replace("TMPDIR", scratch.toString());
     environment.replaceAll((_, value) -> outside(value, scratch));
-    environment.putAll(order.environment());
+    order.environment().forEach((name, value) -> environment.put(name, real(name, value, order)));
     environment.computeIfPresent(
         "PATH",
         (_, path) ->
@@ -68,6 +68,17 @@ final class PlainStart {
                 .map(folder -> outside(folder, scratch))
                 .collect(Collectors.joining(":")));
     return environment;
+  }
+
+  /// The value of a variable, with the real path of a [ReadOnlyFolder].
+  private static String real(String name, String value, SandboxOrder order) {
+    for (ReadOnlyFolder folder : order.folders()) {
+      boolean ofFolders = name.startsWith("MILLRACE_") && !name.equals("MILLRACE_INPUT");
+      if (ofFolders && (value + "/").startsWith(folder.inside() + "/")) {
+        return folder.host() + value.substring(folder.inside().length());
+      }
+    }
+    return value;
   }
 
   /// Replaces a path inside a sandbox by the corresponding path outside.

@@ -22,6 +22,12 @@ public interface Sandbox {
   ///   file of the order cannot be shown; IO_ERROR when the machine cannot start a process
   Running start(SandboxOrder order);
 
+  /// The place for each [ReadOnlyFolder]. The user of the programs can enter it, and no other user.
+  /// It is made when it is missing. The caller empties and removes it, because it may hold a mount.
+  ///
+  /// @throws dev.millrace.base.MillraceException IO_ERROR
+  Path viewFolder();
+
   /// The folders of this machine that programs can read in addition to the system's.
   default List<Path> sharedFolders() {
     return List.of();

@@ -22,12 +22,14 @@ import java.util.regex.Pattern;
 ///   Only allowed when the owner of the machine permits it. Paths under `/program/` or `/out` in
 ///   the command and in `PATH` are then replaced by the real ones. The variables `MILLRACE_PROGRAM`
 ///   and `MILLRACE_OUT` contain the paths of these two folders
+/// @param folders folders that the program can read but not change
 public record SandboxOrder(
     List<String> command,
     Map<String, String> environment,
     List<ReadOnlyFile> files,
     SandboxLimits limits,
-    boolean unsandboxed) {
+    boolean unsandboxed,
+    List<ReadOnlyFolder> folders) {
   /// The largest size in bytes that Linux allows for one word of a command, or for one variable
   /// with its name (`MAX_ARG_STRLEN`, including a zero byte).
   public static final int MOST_WORD_BYTES = 128 * 1024 - 1;
@@ -47,6 +49,7 @@ public record SandboxOrder(
     command = List.copyOf(command);
     environment = Map.copyOf(environment);
     files = List.copyOf(files);
+    folders = List.copyOf(folders);
     if (command.isEmpty() || command.getFirst().isEmpty()) {
       throw refused("command", "it names no program", "give a program");
     }
@@ -74,6 +77,21 @@ public record SandboxOrder(
           "with its environment it has " + characters + " characters",
           "give at most " + MOST_WORD_CHARACTERS + ", and the rest by standard input");
     }
+  }
+
+  /// An order without folders.
+  public SandboxOrder(
+      List<String> command,
+      Map<String, String> environment,
+      List<ReadOnlyFile> files,
+      SandboxLimits limits,
+      boolean unsandboxed) {
+    this(command, environment, files, limits, unsandboxed, List.of());
+  }
+
+  /// The same order with these folders.
+  public SandboxOrder with(List<ReadOnlyFolder> others) {
+    return new SandboxOrder(command, environment, files, limits, unsandboxed, others);
   }
 
   /// The variables in every program's environment, unless the order replaces them. Only the locale

@@ -88,6 +88,13 @@ final class ShownFiles {
     return folder;
   }
 
+  /// A folder beside this one, with the same rights. It is made when it is missing.
+  Path sibling(String suffix) throws IOException {
+    Path sibling = Files.createDirectories(Path.of(folder + suffix), mode("rwx------"));
+    open(sibling, "rwx--x---");
+    return sibling;
+  }
+
   Path passwd() {
     return folder.resolve("passwd");
   }

@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
 /// <folder>/groups             which control groups were made
 /// <folder>/attempts/…         of attempts that are under way
 /// <folder>/shown              what programs see; for root <a public folder>/TAG
+/// <shown>-views               stored files that programs see
 /// ```
 ///
 /// If the process is killed, the next start removes what it left.
@@ -170,6 +171,18 @@ final class Site implements AutoCloseable {
   /// The files that programs can see. Absent when root found no folder for them.
   Optional<ShownFiles> shown() {
     return shown;
+  }
+
+  /// See [Sandbox#viewFolder].
+  Path viewFolder() {
+    try {
+      return shown.isPresent()
+          ? shown.get().sibling("-views")
+          : Files.createDirectories(folder.resolve("views"));
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR, "sandbox folder " + folder + ": " + e + ": check the disk", e);
+    }
   }
 
   Optional<Architecture> architecture() {

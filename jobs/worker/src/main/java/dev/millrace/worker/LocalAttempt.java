@@ -6,13 +6,16 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
 import dev.millrace.program.Call;
 import dev.millrace.program.Companion;
+import dev.millrace.program.StoredFile;
 import dev.millrace.program.TaskContext;
+import dev.millrace.worker.data.DataFile;
 import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.slice.Pipeline;
 import dev.millrace.worker.slice.SliceGate;
@@ -338,6 +341,11 @@ final class LocalAttempt implements Runnable {
     @Override
     public <T extends AutoCloseable> T kept(Class<T> type, Supplier<T> make) {
       return tools.kept(type, make);
+    }
+
+    @Override
+    public StoredFile openWith(ObjectRef file) {
+      return new DataFile(data, data.shipped(file).stored());
     }
 
     @Override

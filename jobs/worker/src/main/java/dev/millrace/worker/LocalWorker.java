@@ -154,10 +154,14 @@ public final class LocalWorker implements Worker {
   /// Freeing waits for disks or for the network, so the caller doesn't wait for it.
   private void free(HeldAttempt held) {
     Content output = new Content.Chunked(held.result().orElseThrow().output());
+    later(() -> parts.data().discard(held.job(), output));
+  }
+
+  private void later(Runnable cleanUp) {
     try {
-      threads.execute(() -> parts.data().discard(held.job(), output));
+      threads.execute(cleanUp);
     } catch (RejectedExecutionException _) {
-      // The worker is closing. The chunks are swept as orphans.
+      // The worker is closing. Chunks are swept as orphans, and copies go with the sandbox.
     }
   }
 
@@ -184,7 +188,7 @@ public final class LocalWorker implements Worker {
   @Override
   public void endJob(JobId job) {
     attempts.abandon(job);
-    jobs.remove(job);
+    jobs.remove(job).ifPresent(_ -> later(() -> programs.endJob(job)));
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.NodeId;
@@ -15,6 +16,7 @@ import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskLimits;
+import dev.millrace.model.WithFiles;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,6 +37,12 @@ final class ProgramJson {
     if (settings.keepHeader()) {
       json.with("keepHeader", true);
     }
+    if (settings.asFile()) {
+      json.with("asFile", true);
+    }
+    if (!settings.with().isEmpty()) {
+      json.withObjects("with", settings.with(), ProgramJson::of);
+    }
     if (!settings.environment().isEmpty()) {
       json.withTextMap("environment", settings.environment());
     }
@@ -49,8 +57,24 @@ final class ProgramJson {
         .withEach(json.has("each") && json.flag("each"))
         .withUnpack(json.has("unpack") && json.flag("unpack"))
         .withKeepHeader(json.has("keepHeader") && json.flag("keepHeader"))
+        .withAsFile(json.has("asFile") && json.flag("asFile"))
+        .withFiles(json.has("with") ? json.objects("with", ProgramJson::withFiles) : List.of())
         .withEnvironment(json.has("environment") ? json.textMap("environment") : Map.of())
         .withOkStatuses(json.has("okStatuses") ? json.integers("okStatuses") : List.of());
+  }
+
+  private static JsonObject of(WithFiles files) {
+    return new JsonObject()
+        .with("bucket", files.bucket().value())
+        .with("path", files.path())
+        .withObjects("versions", files.versions(), VersionJson::ref);
+  }
+
+  private static WithFiles withFiles(JsonObject json) {
+    return new WithFiles(
+        new BucketName(json.text("bucket")),
+        json.text("path"),
+        json.has("versions") ? json.objects("versions", VersionJson::ref) : List.of());
   }
 
   private static JsonObject plain(Program program) {

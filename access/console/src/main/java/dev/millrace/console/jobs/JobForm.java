@@ -16,6 +16,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.Program.Cut.Unit;
 import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.WithFiles;
 import dev.millrace.plugin.Option;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,7 +99,19 @@ public final class JobForm {
         form.optional("reduce"),
         form.checked("files"),
         List.of(),
-        settings(form).withKeepHeader(form.checked("keep-header")));
+        settings(form)
+            .withKeepHeader(form.checked("keep-header"))
+            .withAsFile(form.checked("as-file"))
+            .withFiles(withFiles(form)));
+  }
+
+  private static List<WithFiles> withFiles(Form form) {
+    return form.text("with")
+        .lines()
+        .filter(line -> !line.isBlank())
+        .map(Location::parse)
+        .map(place -> new WithFiles(place.bucket(), place.path()))
+        .toList();
   }
 
   private static ProgramSettings settings(Form form) {

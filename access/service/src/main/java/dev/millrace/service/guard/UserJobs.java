@@ -17,6 +17,7 @@ import dev.millrace.model.JobSpec;
 import dev.millrace.model.Missing;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Program;
+import dev.millrace.model.WithFiles;
 import dev.millrace.model.task.JobHistory;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -60,6 +61,9 @@ final class UserJobs implements Jobs {
   private Program permitted(Program program, JobOptions options) {
     if (options.unsandboxed()) {
       throw Refusals.forAdministrators("--unsandboxed");
+    }
+    for (WithFiles files : program.settings().with()) {
+      rights.require(Right.READ, files.bucket(), files.path());
     }
     return switch (program) {
       case Program.Instruction _ -> program;

@@ -1,5 +1,6 @@
 package dev.millrace.wire.catalog;
 
+import dev.millrace.model.BucketName;
 import dev.millrace.model.FailureKind;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobOwner;
@@ -12,6 +13,7 @@ import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskLimits;
+import dev.millrace.model.WithFiles;
 import dev.millrace.wire.proto.CutUnitRow;
 import dev.millrace.wire.proto.FailureKindRow;
 import dev.millrace.wire.proto.FailureRow;
@@ -46,6 +48,8 @@ public final class ProgramCodec {
     ProgramRow.Settings.Builder row =
         ProgramRow.Settings.newBuilder()
             .setEach(settings.each())
+            .setAsFile(settings.asFile())
+            .addAllWith(settings.with().stream().map(ProgramCodec::message).toList())
             .setUnpack(settings.unpack())
             .setKeepHeader(settings.keepHeader())
             .addAllOkStatuses(settings.okStatuses());
@@ -59,10 +63,27 @@ public final class ProgramCodec {
     }
     return ProgramSettings.NONE
         .withEach(row.getEach())
+        .withAsFile(row.getAsFile())
+        .withFiles(row.getWithList().stream().map(ProgramCodec::noun).toList())
         .withUnpack(row.getUnpack())
         .withKeepHeader(row.getKeepHeader())
         .withVariables(row.getEnvironmentList())
         .withOkStatuses(row.getOkStatusesList());
+  }
+
+  private static ProgramRow.WithFiles message(WithFiles files) {
+    return ProgramRow.WithFiles.newBuilder()
+        .setBucket(files.bucket().value())
+        .setPath(files.path())
+        .addAllVersions(files.versions().stream().map(NounCodec::write).toList())
+        .build();
+  }
+
+  private static WithFiles noun(ProgramRow.WithFiles row) {
+    return new WithFiles(
+        new BucketName(row.getBucket()),
+        row.getPath(),
+        row.getVersionsList().stream().map(NounCodec::read).toList());
   }
 
   private static ProgramRow plain(Program program) {

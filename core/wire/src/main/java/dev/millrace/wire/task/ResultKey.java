@@ -11,6 +11,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.WithFiles;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -34,9 +35,10 @@ import java.util.function.ToLongFunction;
 /// owned     SHA-256( "millrace owned v1"   result or kin  id of the job's owner )
 /// ```
 ///
-/// The settings of a program follow its arguments, if it has any. A text is preceded by its length.
-/// Numbers have eight bytes. The place of the answer, the priority and the limits of its job make
-/// no difference. Labels do, because answers print them.
+/// The settings of a program follow its arguments, if it has any, and then `listed` of each
+/// `--with`. A text is preceded by its length. Numbers have eight bytes. The place of the answer,
+/// the priority and the limits of its job make no difference. Labels do, because answers print
+/// them.
 public final class ResultKey {
   private static final int EXACT = 1;
   private static final int PREFIX = 2;
@@ -215,6 +217,9 @@ public final class ResultKey {
         List<String> settings = program.settings().words();
         number(settings.size());
         settings.forEach(this::text);
+        for (WithFiles files : program.settings().with()) {
+          digest(listed(files.versions()));
+        }
       }
       if (program instanceof Program.Executable command && command.cut().extended()) {
         text(command.cut().recordStart());

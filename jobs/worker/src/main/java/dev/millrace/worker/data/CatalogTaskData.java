@@ -68,7 +68,9 @@ public final class CatalogTaskData implements TaskData {
 
   @Override
   public StoredVersion shipped(ObjectRef file) {
-    return JobSources.shipped(node.catalog(), file);
+    return order.job().program().settings().withVersions().contains(file)
+        ? JobSources.with(node.catalog(), file)
+        : JobSources.shipped(node.catalog(), file);
   }
 
   @Override

@@ -42,7 +42,7 @@ public interface TaskData {
   /// Finds an input that the order only names.
   Stored input(InputPart part);
 
-  /// Finds a file that was shipped with the job's program.
+  /// Finds a file that was shipped with the job's program, or that its `--with` names.
   StoredVersion shipped(ObjectRef file);
 
   /// A page of the job's recorded results, by stage and task.

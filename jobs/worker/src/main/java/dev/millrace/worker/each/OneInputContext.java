@@ -2,7 +2,9 @@ package dev.millrace.worker.each;
 
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.JobId;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.program.Companion;
+import dev.millrace.program.StoredFile;
 import dev.millrace.program.TaskContext;
 import java.io.IOException;
 import java.util.HashMap;
@@ -77,6 +79,11 @@ final class OneInputContext implements TaskContext {
   @Override
   public <T extends AutoCloseable> T kept(Class<T> type, Supplier<T> make) {
     return real.kept(type, make);
+  }
+
+  @Override
+  public StoredFile openWith(ObjectRef file) {
+    return real.openWith(file);
   }
 
   @Override

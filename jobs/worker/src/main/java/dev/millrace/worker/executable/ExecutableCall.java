@@ -15,6 +15,7 @@ import dev.millrace.program.Stage;
 import dev.millrace.program.TaskContext;
 import dev.millrace.worker.cut.InputCutter;
 import dev.millrace.worker.cut.Portion;
+import dev.millrace.worker.view.InputFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -139,8 +140,13 @@ final class ExecutableCall implements Call {
   /// @return as [PieceFeed#closed]
   private boolean run(
       PieceInput input, List<Portion> portions, OutputStream output, TaskContext context) {
-    PieceFeed feed = new PieceFeed(input, portions, context.inputs() - 1, context.buffer());
-    String label = portions.getFirst().segment().label();
+    Segment first = portions.getFirst().segment();
+    PieceFeed piece = new PieceFeed(input, portions, context.inputs() - 1, context.buffer());
+    ProgramRun.Feed feed =
+        program.settings().asFile()
+            ? new InputByName(new InputFile(input, first, context.buffer()))
+            : piece;
+    String label = first.label();
     try {
       if (program.files()) {
         shell.runForFiles(program.command(), label, feed, output, context);
@@ -150,7 +156,7 @@ final class ExecutableCall implements Call {
     } catch (MillraceException e) {
       throw explained(e, portions.getFirst());
     }
-    return !portions.getLast().lines() || feed.closed();
+    return !portions.getLast().lines() || piece.closed();
   }
 
   /// Adds what is known of the input to the failure of its run.

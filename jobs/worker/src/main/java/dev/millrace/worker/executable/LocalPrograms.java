@@ -6,6 +6,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.Program;
 import dev.millrace.model.Program.Shipped;
@@ -25,6 +26,8 @@ import dev.millrace.worker.cut.InputCutter;
 import dev.millrace.worker.cut.UnpackingCall;
 import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.each.EachCall;
+import dev.millrace.worker.view.Views;
+import dev.millrace.worker.view.WithPaths;
 import java.lang.ref.WeakReference;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +46,7 @@ public final class LocalPrograms implements Programs {
 
   private final Sandbox sandbox;
   private final ShippedFiles files;
+  private final Views views;
 
   /// Calls of jobs under way, for their tasks: what is made of a program may take much of the heap.
   /// Weak: a call goes with its job.
@@ -50,11 +54,22 @@ public final class LocalPrograms implements Programs {
   private final Map<Program.Instruction, WeakReference<Call>> calls = new WeakHashMap<>();
 
   public LocalPrograms(Instructions instructions, Sandbox sandbox, ShippedFiles files) {
-    this(instructions, instructions, sandbox, files);
+    this(instructions, sandbox, files, new Views(sandbox));
+  }
+
+  /// With the views of the sandbox, which the caller closes.
+  public LocalPrograms(
+      Instructions instructions, Sandbox sandbox, ShippedFiles files, Views views) {
+    this(instructions, instructions, sandbox, files, views);
   }
 
   private LocalPrograms(
-      Instructions instructions, Instructions builtIn, Sandbox sandbox, ShippedFiles files) {
+      Instructions instructions,
+      Instructions builtIn,
+      Sandbox sandbox,
+      ShippedFiles files,
+      Views views) {
+    this.views = views;
     this.instructions = instructions;
     this.builtIn = builtIn;
     this.sandbox = sandbox;
@@ -63,7 +78,7 @@ public final class LocalPrograms implements Programs {
 
   /// The same machine with other instructions.
   public LocalPrograms with(Instructions others) {
-    return new LocalPrograms(others, builtIn, sandbox, files);
+    return new LocalPrograms(others, builtIn, sandbox, files, views);
   }
 
   @Override
@@ -95,7 +110,7 @@ public final class LocalPrograms implements Programs {
     Call call =
         switch (program) {
           case Program.Instruction instruction -> call(instruction);
-          case Program.Executable executable -> call(executable, options);
+          case Program.Executable executable -> call(InputByName.resolve(executable), options);
         };
     call = unpacking(program, call);
     if (program.settings().each()) {
@@ -115,6 +130,9 @@ public final class LocalPrograms implements Programs {
       throw invalid(
           "program '" + Text.printable(instruction.name()) + "'",
           "only a command has variables and exit statuses");
+    }
+    if (settings.asFile() || !settings.with().isEmpty()) {
+      throw invalid("--as-file, --with", "only a command opens files by name");
     }
     if (settings.keepHeader()) {
       throw invalid("--keep-header", "it works only with a command");
@@ -139,6 +157,11 @@ public final class LocalPrograms implements Programs {
     }
     List<Shipped> here = given.shipped().stream().map(file -> files.fetch(file, data)).toList();
     return given.withShipped(here);
+  }
+
+  /// Frees what was kept for the runs of a job. May wait for a disk.
+  public void endJob(JobId job) {
+    views.endJob(job);
   }
 
   /// What [#call] made last of the same program, while a job has it; else as that.
@@ -170,6 +193,7 @@ public final class LocalPrograms implements Programs {
     for (Shipped shipped : executable.shipped()) {
       check(shipped, names);
     }
+    WithPaths with = WithPaths.of(executable.settings().with());
     List<String> notLimited = List.of();
     if (!options.unsandboxed()) {
       SandboxReport report = sandbox.report();
@@ -178,10 +202,11 @@ public final class LocalPrograms implements Programs {
       }
       notLimited = report.notLimited();
     }
+    Shell.Viewer viewer = (input, context) -> views.show(input, with, context);
     return new ExecutableCall(
         executable,
         cutter,
-        new Shell(sandbox, files, executable.shipped(), executable.settings(), options),
+        new Shell(sandbox, files, executable.shipped(), executable.settings(), options, viewer),
         notLimited);
   }
 

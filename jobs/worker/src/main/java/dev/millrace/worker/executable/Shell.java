@@ -14,6 +14,8 @@ import dev.millrace.sandbox.Sandbox;
 import dev.millrace.sandbox.SandboxEnd;
 import dev.millrace.sandbox.SandboxLimits;
 import dev.millrace.sandbox.SandboxOrder;
+import dev.millrace.worker.view.InputFile;
+import dev.millrace.worker.view.RunFiles;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,6 +46,12 @@ final class Shell {
 
   private static final String NO_PROCESS = "Resource temporarily unavailable";
 
+  /// Makes the stored files of one run visible.
+  interface Viewer {
+    RunFiles show(Optional<InputFile> input, TaskContext context);
+  }
+
+  private final Viewer viewer;
   private final Sandbox sandbox;
   private final ShippedFiles files;
   private final List<Shipped> shipped;
@@ -55,7 +63,9 @@ final class Shell {
       ShippedFiles files,
       List<Shipped> shipped,
       ProgramSettings settings,
-      JobOptions options) {
+      JobOptions options,
+      Viewer viewer) {
+    this.viewer = viewer;
     this.settings = settings;
     this.sandbox = sandbox;
     this.files = files;
@@ -137,9 +147,15 @@ final class Shell {
       ProgramRun.Sink sink,
       TaskContext context) {
     TaskLimits limits = options.limits().times(context.limitFactor());
-    SandboxOrder order = order(words, environment, limits);
-    ProgramRun run = new ProgramRun(sandbox.start(order), context, limits.outputBytes());
-    ProgramRun.Ended ended = run.run(feed, sink);
+    Optional<InputFile> input =
+        feed instanceof InputByName(InputFile file) ? Optional.of(file) : Optional.empty();
+    ProgramRun.Ended ended;
+    try (RunFiles shown = viewer.show(input, context)) {
+      environment.putAll(shown.environment());
+      SandboxOrder order = order(words, environment, limits).with(shown.folders());
+      ended = new ProgramRun(sandbox.start(order), context, limits.outputBytes()).run(feed, sink);
+      shown.requireGoodReads();
+    }
     if (ended.wroteTooMuch()) {
       throw limit(
           what,

@@ -26,11 +26,13 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
+import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.VolumeId;
+import dev.millrace.model.WithFiles;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
@@ -158,6 +160,19 @@ final class JobKeysTest {
     assertFails(ACCESS_DENIED, () -> data.input(named(1, secret)));
     assertFails(ACCESS_DENIED, () -> ask(worker, KeyCalls.INPUT, permit(), Long.MIN_VALUE));
     assertThat(data.input(named(0, secret))).isEqualTo(input.stored());
+  }
+
+  @Test
+  void aTaskReachesOnlyTheVersionsThatItsJobShows() {
+    StoredVersion shown = cluster.put(BUCKET, "reference");
+    var with = new WithFiles(BUCKET, "", List.of(ObjectRef.of(shown)));
+    Job showing =
+        cluster.accept(PROGRAM.with(ProgramSettings.NONE.withFiles(List.of(with))), input);
+    TaskData data = cluster.data(worker, cluster.order(showing, TASK));
+
+    assertThat(text(data.open(data.shipped(ObjectRef.of(shown)).stored()))).isEqualTo("reference");
+    assertFails(ACCESS_DENIED, () -> data.shipped(ObjectRef.of(secret)));
+    assertFails(ACCESS_DENIED, () -> data.shipped(ObjectRef.current(BUCKET, shown.key())));
   }
 
   @Test

@@ -37,7 +37,17 @@ public final class PlainSandbox implements Sandbox, AutoCloseable {
   public Running start(SandboxOrder order) {
     return plain.start(
         new SandboxOrder(
-            order.command(), order.environment(), order.files(), order.limits(), true));
+            order.command(),
+            order.environment(),
+            order.files(),
+            order.limits(),
+            true,
+            order.folders()));
+  }
+
+  @Override
+  public Path viewFolder() {
+    return plain.viewFolder();
   }
 
   @Override

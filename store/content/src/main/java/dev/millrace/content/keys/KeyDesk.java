@@ -213,6 +213,9 @@ public final class KeyDesk implements Registration {
         && program.shipped().stream().anyMatch(shipped -> shipped.content().equals(file))) {
       return JobSources.shipped(catalog, file);
     }
+    if (job.spec().program().settings().withVersions().contains(file)) {
+      return JobSources.with(catalog, file);
+    }
     throw ChunkAudit.refusal("job " + job.id(), "this file was not shipped with it");
   }
 

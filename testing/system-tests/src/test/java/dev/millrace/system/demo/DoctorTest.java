@@ -30,7 +30,8 @@ final class DoctorTest {
           "memory limit",
           "process limit",
           "processor limit",
-          "kill");
+          "kill",
+          "FUSE");
 
   @TempDir Path temp;
 

@@ -28,7 +28,7 @@ final class Modules {
           Map.entry("instructions", Set.of("program")),
           Map.entry("analysis", Set.of("program", "client")),
           Map.entry("sandbox", Set.of("base")),
-          Map.entry("worker", Set.of("program", "sandbox", "content")),
+          Map.entry("worker", Set.of("program", "sandbox", "content", "mount")),
           Map.entry("balancer", Set.of("program", "content")),
           Map.entry("service", Set.of("content", "analysis")),
           Map.entry("gateway", Set.of("client", "http")),

@@ -1,0 +1,65 @@
+package dev.millrace.model;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.util.List;
+
+/// One `--with`: a stored file or folder that every run of a command can read.
+///
+/// @param path a key, or a prefix that is empty or ends with `/`
+/// @param versions the exact versions of its files. Empty in a request, which then means the
+///   current ones
+public record WithFiles(BucketName bucket, String path, List<ObjectRef> versions) {
+  /// The most files that a job may have in all. Each order of a task names them.
+  public static final int MOST_FILES = 1000;
+
+  /// Checks that the versions lie under the path, because rights are checked on the path alone.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT, INVALID_KEY
+  public WithFiles {
+    versions = List.copyOf(versions);
+    if (!path.isEmpty()) {
+      var _ = new ObjectKey(path);
+    }
+    if (bucket.system()) {
+      throw invalid(bucket, path, "the bucket belongs to Millrace itself: name one of yours");
+    }
+    for (ObjectRef version : versions) {
+      String key = version.key().value();
+      if (!version.bucket().equals(bucket)
+          || !(isFolder(path) ? key.startsWith(path) : key.equals(path))
+          || version.version().isEmpty()) {
+        throw invalid(
+            bucket,
+            path,
+            "'"
+                + Text.printable(version.toString())
+                + "' is not a version of one of its files: leave the versions out");
+      }
+    }
+  }
+
+  /// The current versions.
+  public WithFiles(BucketName bucket, String path) {
+    this(bucket, path, List.of());
+  }
+
+  public boolean isFolder() {
+    return isFolder(path);
+  }
+
+  private static boolean isFolder(String path) {
+    return path.isEmpty() || path.endsWith("/");
+  }
+
+  /// As a person types it.
+  public String name() {
+    return "mr://" + bucket + "/" + path;
+  }
+
+  private static MillraceException invalid(BucketName bucket, String path, String why) {
+    return new MillraceException(
+        ErrorCode.INVALID_ARGUMENT, "--with '" + Text.printable(bucket + "/" + path) + "': " + why);
+  }
+}

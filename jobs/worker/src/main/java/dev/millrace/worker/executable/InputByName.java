@@ -1,0 +1,50 @@
+package dev.millrace.worker.executable;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.Program.Cut;
+import dev.millrace.model.Program.Executable;
+import dev.millrace.worker.view.InputFile;
+import dev.millrace.worker.view.Placeholder;
+import java.io.OutputStream;
+
+/// An input that a command opens by its path. Standard input is then empty, so that only the bytes
+/// are fetched that the command reads.
+record InputByName(InputFile file) implements ProgramRun.Feed {
+  @Override
+  public void to(OutputStream stdin) {}
+
+  /// The program as it runs. When it gets its input by name, the result has `asFile`, whole inputs,
+  /// and no `{}`.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT for options that don't go with that
+  static Executable resolve(Executable program) {
+    boolean named = Placeholder.isIn(program.command());
+    if (!program.settings().asFile() && !(program.settings().each() && named)) {
+      return program;
+    }
+    if (program.settings().unpack()) {
+      throw invalid("--unpack: {} is the stored file: unpack it in the command, as in 'zcat {}'");
+    }
+    if (!named && program.command().contains("{}")) {
+      throw invalid(
+          "--as-file: {} is not replaced in single quotes: write it without quotes, or use"
+              + " \"$MILLRACE_FILE\"");
+    }
+    Cut cut = program.cut();
+    if (!program.settings().each() && cut.unit() != Cut.Unit.WHOLE && cut.unit() != Cut.Unit.AUTO) {
+      throw invalid("--as-file: each input is one file and is not cut: choose no way to cut");
+    }
+    return new Executable(
+        Placeholder.replace(program.command()),
+        new Cut(Cut.Unit.WHOLE, cut.headerLines(), ""),
+        program.reduce(),
+        program.files(),
+        program.shipped(),
+        program.settings().withAsFile(true));
+  }
+
+  private static MillraceException invalid(String message) {
+    return new MillraceException(ErrorCode.INVALID_ARGUMENT, message);
+  }
+}

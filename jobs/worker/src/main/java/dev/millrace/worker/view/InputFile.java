@@ -1,0 +1,66 @@
+package dev.millrace.worker.view;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.mount.BucketTree;
+import dev.millrace.program.PieceInput;
+import dev.millrace.program.Segment;
+import dev.millrace.program.StoredFile;
+import java.io.IOException;
+import java.io.OutputStream;
+
+/// One whole input of a piece, as a file for one run. Reads take turns, because a piece is for one
+/// thread at a time.
+public final class InputFile implements StoredFile {
+  private final PieceInput input;
+  private final Segment segment;
+  private final byte[] buffer;
+
+  @GuardedBy("this")
+  private boolean closed;
+
+  /// The piece and the buffer belong to this file until its run has ended.
+  public InputFile(PieceInput input, Segment segment, byte[] buffer) {
+    this.input = input;
+    this.segment = segment;
+    this.buffer = buffer;
+  }
+
+  /// The last part of the input's name, because many tools look at the extension.
+  String name() {
+    String last = segment.label().substring(segment.label().lastIndexOf('/') + 1);
+    return BucketTree.isFileName(last) && !last.equals("-") ? last : "input";
+  }
+
+  @Override
+  public long sizeBytes() {
+    return segment.lengthBytes();
+  }
+
+  @Override
+  public void transferTo(long offset, long length, OutputStream sink) {
+    for (long done = 0; done < length; ) {
+      done += step(offset + done, (int) Math.min(buffer.length, length - done), sink);
+    }
+  }
+
+  private synchronized int step(long offset, int length, OutputStream sink) {
+    if (closed) {
+      throw new MillraceException(ErrorCode.CANCELLED, "input: its run has ended: read it earlier");
+    }
+    int count = input.read(segment, offset, buffer, 0, length);
+    try {
+      sink.write(buffer, 0, count);
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR, "copy of an input: " + e.getMessage() + ": check the disk", e);
+    }
+    return count;
+  }
+
+  /// Waits for a read that is under way, and refuses later ones.
+  synchronized void close() {
+    closed = true;
+  }
+}

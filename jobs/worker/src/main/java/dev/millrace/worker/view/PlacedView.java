@@ -1,0 +1,70 @@
+package dev.millrace.worker.view;
+
+import dev.millrace.program.TaskContext;
+import dev.millrace.sandbox.Folders;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// A [View] as a folder of this machine: in the mount, or else as a copy. Thread-safe.
+final class PlacedView implements AutoCloseable {
+  private static final long LOOK_MILLIS = 50;
+
+  private final View view;
+  private final String name;
+  private final ViewMount mount;
+  private final Path copy;
+  private final ReentrantLock copying = new ReentrantLock();
+  private volatile boolean copied;
+
+  /// @param copies the folder that gets a copy
+  PlacedView(View view, String name, ViewMount mount, Path copies) {
+    this.view = view;
+    this.name = name;
+    this.mount = mount;
+    this.copy = copies.resolve(name);
+  }
+
+  View view() {
+    return view;
+  }
+
+  /// The folder. When it must be a copy, the first caller makes it and the others wait.
+  Path folder(TaskContext context) {
+    Optional<Path> mounted = copied ? Optional.empty() : mount.add(name, view);
+    if (mounted.isPresent()) {
+      return mounted.get();
+    }
+    lock(context);
+    try {
+      if (!copied) {
+        ViewCopy.make(view, copy, context);
+        copied = true;
+      }
+      return copy;
+    } finally {
+      copying.unlock();
+    }
+  }
+
+  /// A task that waits must go on taking turns, because the one that copies may need its slot.
+  private void lock(TaskContext context) {
+    try {
+      while (!copying.tryLock(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
+        context.check();
+      }
+    } catch (InterruptedException e) {
+      throw new IllegalStateException("bug: a task was interrupted", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    mount.hide(name);
+    view.close();
+    if (copied) {
+      Folders.remove(copy);
+    }
+  }
+}

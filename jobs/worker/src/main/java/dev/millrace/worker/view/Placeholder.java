@@ -1,0 +1,76 @@
+package dev.millrace.worker.view;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/// The `{}` in a command, which stands for the path of its input. It counts wherever the shell
+/// would expand a variable, so not in single quotes and not after a backslash.
+///
+/// It is replaced by a variable, never by the path. So no name of a file can become a part of the
+/// command, even where this class misreads the command's quotes.
+public final class Placeholder {
+  /// The variable that has the path.
+  static final String VARIABLE = "MILLRACE_FILE";
+
+  /// One word, both inside and outside of double quotes.
+  private static final String EXPANSION = "${" + VARIABLE + "+\"$" + VARIABLE + "\"}";
+
+  private Placeholder() {}
+
+  /// Whether a command names its input, by `{}` or by the variable.
+  public static boolean isIn(String command) {
+    return replace(command).contains(VARIABLE);
+  }
+
+  public static String replace(String command) {
+    StringBuilder replaced = new StringBuilder();
+    Deque<Character> open =
+        new ArrayDeque<>(); // double quotes and parentheses, the innermost first
+    for (int at = 0; at < command.length(); ) {
+      if (command.startsWith("{}", at)) {
+        replaced.append(EXPANSION);
+        at += 2;
+      } else {
+        int end = Math.min(command.length(), skip(command, at, open));
+        replaced.append(command, at, end);
+        at = end;
+      }
+    }
+    return replaced.toString();
+  }
+
+  /// The end of the part that begins at `at`, in which no `{}` counts.
+  private static int skip(String command, int at, Deque<Character> open) {
+    char first = command.charAt(at);
+    boolean quoted = !open.isEmpty() && open.peek() == '"';
+    if (first == '\\' || command.startsWith("${", at) || command.startsWith("$$", at)) {
+      return at + 2;
+    }
+    if (command.startsWith("$(", at)) {
+      open.push('(');
+      return at + 2;
+    }
+    if (quoted ? first == '"' : first == ')') {
+      open.poll();
+    } else if (quoted) {
+      return at + 1;
+    } else if (first == '"' || first == '(') {
+      open.push(first);
+    } else if (command.startsWith("$'", at)) {
+      return after(command, '\'', at + 2, true);
+    } else if (first == '\'') {
+      return after(command, '\'', at + 1, false);
+    } else if (first == '#' && (at == 0 || " \t\n;&|(".indexOf(command.charAt(at - 1)) >= 0)) {
+      return after(command, '\n', at, false);
+    }
+    return at + 1;
+  }
+
+  private static int after(String command, char last, int from, boolean escapes) {
+    int at = from;
+    while (at < command.length() && command.charAt(at) != last) {
+      at += escapes && command.charAt(at) == '\\' ? 2 : 1;
+    }
+    return at + 1;
+  }
+}

@@ -1,0 +1,56 @@
+package dev.millrace.worker.view;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.program.TaskContext;
+import dev.millrace.sandbox.ReadOnlyFolder;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The stored files that one run of a command sees. One thread.
+public final class RunFiles implements AutoCloseable {
+  private record Shown(View view, Optional<MillraceException> earlierFailure, Runnable end) {}
+
+  private final List<Shown> shown = new ArrayList<>();
+  private final List<ReadOnlyFolder> folders = new ArrayList<>();
+  private final Map<String, String> environment = new HashMap<>();
+
+  RunFiles() {}
+
+  /// @param end runs when the run has ended, also when this call fails
+  void add(PlacedView placed, String inside, TaskContext context, Runnable end) {
+    shown.add(new Shown(placed.view(), placed.view().failure(), end));
+    folders.add(new ReadOnlyFolder(placed.folder(context), inside));
+  }
+
+  void set(String variable, String value) {
+    environment.put(variable, value);
+  }
+
+  public List<ReadOnlyFolder> folders() {
+    return folders;
+  }
+
+  /// The variables that name the files.
+  public Map<String, String> environment() {
+    return environment;
+  }
+
+  /// Throws what a read failed with during the run. The command only got an error number, and may
+  /// have taken it for the end of the file.
+  public void requireGoodReads() {
+    for (Shown one : shown) {
+      Optional<MillraceException> failure = one.view().failure();
+      if (failure.isPresent() && !failure.equals(one.earlierFailure())) {
+        throw failure.get();
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    shown.forEach(one -> one.end().run());
+  }
+}

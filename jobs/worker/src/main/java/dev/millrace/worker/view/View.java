@@ -1,0 +1,143 @@
+package dev.millrace.worker.view;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.mount.BlockCache;
+import dev.millrace.mount.Deadline;
+import dev.millrace.mount.Entry;
+import dev.millrace.mount.Errno;
+import dev.millrace.mount.FileTree;
+import dev.millrace.program.StoredFile;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A folder of stored files that never changes. A file is looked up when it is first needed.
+/// Thread-safe.
+final class View implements FileTree, AutoCloseable {
+  /// An answer may depend only on names and bytes, so all files have one time and one mode.
+  static final Instant MODIFIED = Instant.parse("2000-01-01T00:00:00Z");
+
+  static final Entry FOLDER = new Entry(Entry.Kind.FOLDER, 0, MODIFIED, 0555);
+  private static final int FILE_MODE = 0444;
+
+  /// Longer than the store's own attempts, so that the store gives the reason.
+  private static final Duration SILENCE = Duration.ofMinutes(2);
+
+  private final NavigableSet<String> paths;
+  private final BlockCache cache;
+  private final Deadline deadline = new Deadline(SILENCE, Clock.system());
+  private final Map<String, StoredFile> found = new ConcurrentHashMap<>();
+  private volatile Function<String, StoredFile> finder;
+  private volatile @Nullable MillraceException failure;
+
+  View(Collection<String> paths, Function<String, StoredFile> finder, BlockCache cache) {
+    this.paths = new TreeSet<>(paths);
+    this.finder = finder;
+    this.cache = cache;
+  }
+
+  Collection<String> paths() {
+    return paths;
+  }
+
+  /// Looks further files up in another way.
+  void findBy(Function<String, StoredFile> other) {
+    finder = other;
+  }
+
+  /// The latest failure of the store that a program got as an error number.
+  Optional<MillraceException> failure() {
+    return Optional.ofNullable(failure);
+  }
+
+  StoredFile file(String path) {
+    StoredFile file = found.get(path);
+    if (file == null) {
+      file = deadline.call(Text.printable(path), _ -> finder.apply(path));
+      found.put(path, file);
+    }
+    return file;
+  }
+
+  private StoredFile noted(String path) {
+    if (!paths.contains(path)) {
+      throw Errno.ENOENT.refusal();
+    }
+    try {
+      return file(path);
+    } catch (MillraceException e) {
+      failure = e;
+      throw e;
+    }
+  }
+
+  // '0' is the character after '/'.
+  private SortedSet<String> under(String folder) {
+    return folder.isEmpty() ? paths : paths.subSet(folder + "/", folder + "0");
+  }
+
+  @Override
+  public Entry stat(String path) {
+    return under(path).isEmpty()
+        ? new Entry(Entry.Kind.FILE, noted(path).sizeBytes(), MODIFIED, FILE_MODE)
+        : FOLDER;
+  }
+
+  @Override
+  public Map<String, Entry.Kind> list(String folder) {
+    Map<String, Entry.Kind> names = new LinkedHashMap<>();
+    for (String path : under(folder)) {
+      String[] parts = path.substring(folder.isEmpty() ? 0 : folder.length() + 1).split("/", 2);
+      names.put(parts[0], parts.length == 1 ? Entry.Kind.FILE : Entry.Kind.FOLDER);
+    }
+    return names;
+  }
+
+  @Override
+  public Handle openToRead(String path) {
+    StoredFile file = noted(path);
+    Handle blocks =
+        cache.open(
+            file.sizeBytes(),
+            (offset, length, sink) ->
+                deadline.call(
+                    Text.printable(path),
+                    progress -> {
+                      file.transferTo(offset, length, progress.watching(sink));
+                      return length;
+                    }));
+    return new Handle() {
+      @Override
+      public void read(ByteBuffer target, long offset) {
+        try {
+          blocks.read(target, offset);
+        } catch (MillraceException e) {
+          failure = e;
+          throw e;
+        }
+      }
+
+      @Override
+      public void close() {
+        blocks.close();
+      }
+    };
+  }
+
+  @Override
+  public void close() {
+    deadline.close();
+  }
+}

@@ -1,0 +1,74 @@
+package dev.millrace.worker.view;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.program.StoredFile;
+import dev.millrace.program.TaskContext;
+import dev.millrace.sandbox.Folders;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.stream.Stream;
+
+/// Copies a [View] to a disk, where FUSE is not available.
+final class ViewCopy {
+  /// The task is checked after each step.
+  private static final long STEP_BYTES = 8 << 20;
+
+  private ViewCopy() {}
+
+  /// Leaves nothing when it fails.
+  ///
+  /// @throws MillraceException IO_ERROR, CANCELLED, and what reading fails with
+  static void make(View view, Path folder, TaskContext context) {
+    boolean whole = false;
+    try {
+      for (String path : view.paths()) {
+        Path copy = folder.resolve(path);
+        Files.createDirectories(copy.resolveSibling(""));
+        copy(view.file(path), copy, context);
+      }
+      try (Stream<Path> all = Files.walk(folder)) {
+        for (Path made : all.toList()) {
+          String mode = Files.isDirectory(made) ? "rwxr-xr-x" : "r--r--r--";
+          Files.setPosixFilePermissions(made, PosixFilePermissions.fromString(mode));
+          Files.setLastModifiedTime(made, FileTime.from(View.MODIFIED));
+        }
+      }
+      whole = true;
+    } catch (IOException e) {
+      throw failed(folder, e);
+    } catch (MillraceException e) {
+      throw e.code() == ErrorCode.IO_ERROR && e.getCause() instanceof IOException why
+          ? failed(folder, why)
+          : e;
+    } finally {
+      if (!whole) {
+        Folders.remove(folder);
+      }
+    }
+  }
+
+  private static void copy(StoredFile file, Path copy, TaskContext context) throws IOException {
+    try (OutputStream out = Files.newOutputStream(copy)) {
+      for (long at = 0; at < file.sizeBytes(); at += STEP_BYTES) {
+        context.check();
+        file.transferTo(at, Math.min(STEP_BYTES, file.sizeBytes() - at), out);
+      }
+    }
+  }
+
+  private static MillraceException failed(Path folder, IOException e) {
+    return new MillraceException(
+        ErrorCode.IO_ERROR,
+        "copy of stored files in "
+            + folder
+            + ": "
+            + e.getMessage()
+            + ": make room there, or let the worker use FUSE (see 'millrace doctor')",
+        e);
+  }
+}

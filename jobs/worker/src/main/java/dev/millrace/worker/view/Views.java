@@ -1,0 +1,219 @@
+package dev.millrace.worker.view;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.JobId;
+import dev.millrace.mount.BlockCache;
+import dev.millrace.mount.MountPoint;
+import dev.millrace.program.StoredFile;
+import dev.millrace.program.TaskContext;
+import dev.millrace.sandbox.Folders;
+import dev.millrace.sandbox.Sandbox;
+import dev.millrace.sandbox.SandboxReport.Property;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Shows stored files to the commands of a worker. It changes nothing on the machine before its
+/// first use. Thread-safe.
+///
+/// An input has a view for its one run. The files of `--with` have one view for their job, so that
+/// all runs share the kernel's cache, or the copy.
+public final class Views implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Views.class);
+  private static final String INPUT_FOLDER = "/input";
+  private static final String WITH_FOLDER = "/with";
+  private static final String MOUNT = "mount";
+  private static final int NAME_BYTES = 16;
+  private static final long CACHE_BYTES = 24 * ByteUnits.MIB;
+
+  /// Views of jobs without a run. The bound is for jobs whose end a failed balancer never told.
+  private static final int MOST_IDLE = 8;
+
+  /// What exists after the first use.
+  private record Place(Path folder, ViewMount mount, BlockCache cache, SecureRandom random) {}
+
+  /// Its fields are guarded by the lock of [Views].
+  private static final class OfJob {
+    final PlacedView placed;
+    int runs;
+    boolean ended;
+
+    OfJob(PlacedView placed) {
+      this.placed = placed;
+    }
+  }
+
+  private final Sandbox sandbox;
+
+  @GuardedBy("this")
+  private @Nullable Place place;
+
+  /// The least recently used is first.
+  @GuardedBy("this")
+  private final Map<JobId, OfJob> jobs = new LinkedHashMap<>(16, 0.75f, true);
+
+  public Views(Sandbox sandbox) {
+    this.sandbox = sandbox;
+  }
+
+  /// Makes the files of one run visible. The caller closes the result.
+  ///
+  /// @throws MillraceException when a copy fails
+  public RunFiles show(Optional<InputFile> input, WithPaths with, TaskContext context) {
+    RunFiles files = new RunFiles();
+    try {
+      input.ifPresent(file -> addInput(files, file, context));
+      if (!with.files().isEmpty()) {
+        addWith(files, with, context);
+      }
+      return files;
+    } catch (RuntimeException | Error e) {
+      files.close();
+      throw e;
+    }
+  }
+
+  private void addInput(RunFiles files, InputFile file, TaskContext context) {
+    PlacedView placed = place(List.of(file.name()), _ -> file);
+    files.set(Placeholder.VARIABLE, INPUT_FOLDER + "/" + file.name());
+    files.add(
+        placed,
+        INPUT_FOLDER,
+        context,
+        () -> {
+          placed.close();
+          file.close();
+        });
+  }
+
+  private void addWith(RunFiles files, WithPaths with, TaskContext context) {
+    Function<String, StoredFile> finder =
+        path -> context.openWith(Objects.requireNonNull(with.files().get(path)));
+    OfJob job;
+    synchronized (this) {
+      job =
+          jobs.computeIfAbsent(context.job(), _ -> new OfJob(place(with.files().keySet(), finder)));
+      job.runs++;
+      job.ended = false;
+    }
+    // The newest attempt has the newest permit.
+    job.placed.view().findBy(finder);
+    files.set("MILLRACE_WITH", WITH_FOLDER);
+    files.add(job.placed, WITH_FOLDER, context, () -> endRun(job));
+  }
+
+  private synchronized PlacedView place(
+      Collection<String> paths, Function<String, StoredFile> finder) {
+    Place here = place();
+    View view = new View(paths, finder, here.cache());
+    // No one can guess it, so a folder that an administrator shares does not reveal it.
+    byte[] name = new byte[NAME_BYTES];
+    here.random().nextBytes(name);
+    return new PlacedView(view, Text.hex(name), here.mount(), here.folder());
+  }
+
+  private synchronized Place place() {
+    Place made = place;
+    if (made == null) {
+      remove(sandbox.viewFolder());
+      Path folder = sandbox.viewFolder();
+      ViewMount mount = new ViewMount(new MountPoint(folder.resolve(MOUNT)));
+      made = new Place(folder, mount, new BlockCache(CACHE_BYTES), new SecureRandom());
+      place = made;
+    }
+    return made;
+  }
+
+  /// Drops the view of a job, when its last run has ended.
+  public void endJob(JobId id) {
+    synchronized (this) {
+      Optional.ofNullable(jobs.get(id)).ifPresent(job -> job.ended = true);
+    }
+    dropUnused();
+  }
+
+  private void endRun(OfJob job) {
+    synchronized (this) {
+      job.runs--;
+    }
+    dropUnused();
+  }
+
+  /// Removes copies without the lock, because that can take long.
+  private void dropUnused() {
+    List<OfJob> dropped = new ArrayList<>();
+    synchronized (this) {
+      List<OfJob> idle = jobs.values().stream().filter(job -> job.runs == 0).toList();
+      for (int i = 0; i < idle.size(); i++) {
+        if (idle.get(i).ended || i < idle.size() - MOST_IDLE) {
+          dropped.add(idle.get(i));
+        }
+      }
+      jobs.values().removeAll(dropped);
+    }
+    dropped.forEach(job -> job.placed.close());
+  }
+
+  /// Mounts once, for `doctor`.
+  public Property test() {
+    return place()
+        .mount()
+        .test()
+        .map(why ->
+            new Property(
+                "FUSE",
+                false,
+                false,
+                "a mount failed, so {} and --with copy whole files to scratch on this disk",
+                String.valueOf(why.getMessage())))
+        .orElse(
+            new Property(
+                "FUSE",
+                true,
+                false,
+                "a mount works, so {} and --with fetch only what is read",
+                ""));
+  }
+
+  /// Removes the mount and the copies that a killed process left.
+  public void removeRemains() {
+    try {
+      remove(sandbox.viewFolder());
+    } catch (MillraceException e) {
+      LOG.warn("event=views-remain reason=\"{}\"", e.getMessage());
+    }
+  }
+
+  private static void remove(Path folder) {
+    MountPoint point = new MountPoint(folder.resolve(MOUNT));
+    point.removeDeadMount();
+    if (!point.mounted()) {
+      Folders.remove(folder);
+    }
+  }
+
+  /// No run may be under way.
+  @Override
+  public synchronized void close() {
+    jobs.values().forEach(job -> job.placed.close());
+    jobs.clear();
+    if (place != null) {
+      place.mount().close();
+      remove(place.folder());
+      place = null;
+    }
+  }
+}

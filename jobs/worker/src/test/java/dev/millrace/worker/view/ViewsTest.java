@@ -1,0 +1,271 @@
+package dev.millrace.worker.view;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Priority;
+import dev.millrace.model.Program.Cut;
+import dev.millrace.model.Program.Executable;
+import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.TaskLimits;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.WithFiles;
+import dev.millrace.program.Instructions;
+import dev.millrace.program.PieceInput;
+import dev.millrace.program.Segment;
+import dev.millrace.program.StoredFile;
+import dev.millrace.sandbox.BubblewrapSandbox;
+import dev.millrace.worker.FakeContext;
+import dev.millrace.worker.executable.LocalPrograms;
+import dev.millrace.worker.executable.ShippedFiles;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Commands in the real sandbox, over a real mount and over copies.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class ViewsTest {
+  private static final BucketName LAB = new BucketName("lab");
+  private final MillraceException damage =
+      new MillraceException(ErrorCode.CORRUPT_DATA, "bytes: damaged: put the file again");
+
+  private final AtomicLong fetchedBytes = new AtomicLong();
+  private BubblewrapSandbox sandbox;
+  private Views views;
+  private long job;
+  private volatile boolean damaged;
+
+  @BeforeAll
+  void open(@TempDir Path folder) {
+    sandbox = new BubblewrapSandbox(folder.resolve("sandbox"), Clock.system());
+    views = new Views(sandbox);
+  }
+
+  @BeforeEach
+  void beginJob() {
+    views.close();
+    fetchedBytes.set(0);
+    damaged = false;
+    job++;
+  }
+
+  @AfterAll
+  void close() {
+    assertThat(views.test().holds()).isTrue();
+    Path folder = sandbox.viewFolder();
+    views.close();
+    sandbox.close();
+    assertThat(folder).doesNotExist();
+  }
+
+  /// A file in the place of the mount makes every mount fail.
+  private void useFuse(boolean fuse) throws IOException {
+    assertThat(views.test().holds()).isTrue();
+    if (!fuse) {
+      Files.createFile(sandbox.viewFolder().resolve("mount/in-the-way"));
+      assertThat(views.test().holds()).isFalse();
+      assertThat(views.test().needed()).isFalse();
+      assertThat(views.test().detail()).contains("copy whole files to scratch");
+    }
+  }
+
+  /// Every file repeats the alphabet.
+  private byte[] bytes(long offset, int length) {
+    if (damaged) {
+      throw damage;
+    }
+    fetchedBytes.addAndGet(length);
+    byte[] bytes = new byte[length];
+    for (int i = 0; i < length; i++) {
+      bytes[i] = (byte) ('a' + (offset + i) % 26);
+    }
+    return bytes;
+  }
+
+  private final class Input implements PieceInput {
+    private final Segment whole;
+
+    Input(long sizeBytes) {
+      this.whole = new Segment(0, "mr://lab/raw/it's a.bin", 0, sizeBytes);
+    }
+
+    @Override
+    public List<Segment> segments() {
+      return List.of(whole);
+    }
+
+    @Override
+    public long sizeBytes() {
+      return whole.lengthBytes();
+    }
+
+    @Override
+    public int read(Segment segment, long position, byte[] target, int offset, int length) {
+      int count = (int) Math.min(length, sizeBytes() - position);
+      System.arraycopy(bytes(position, count), 0, target, offset, count);
+      return count;
+    }
+
+    @Override
+    public int readInput(Segment segment, long position, byte[] target, int offset, int length) {
+      return read(segment, position, target, offset, length);
+    }
+  }
+
+  private final class Context extends FakeContext {
+    @Override
+    public JobId job() {
+      return new JobId(new Id128(0, job));
+    }
+
+    @Override
+    public byte[] buffer() {
+      return new byte[1 << 16];
+    }
+
+    @Override
+    public StoredFile openWith(ObjectRef file) {
+      return new StoredFile() {
+        @Override
+        public long sizeBytes() {
+          return 5;
+        }
+
+        @Override
+        public void transferTo(long offset, long length, OutputStream sink) {
+          try {
+            sink.write(bytes(offset, (int) length));
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        }
+      };
+    }
+  }
+
+  private static List<WithFiles> with(String... keys) {
+    Optional<VersionId> version = Optional.of(new VersionId(new Id128(1, 1)));
+    List<ObjectRef> versions =
+        Stream.of(keys).map(key -> new ObjectRef(LAB, new ObjectKey(key), version)).toList();
+    return versions.isEmpty() ? List.of() : List.of(new WithFiles(LAB, "", versions));
+  }
+
+  private String run(String command, long inputBytes, String... with) throws IOException {
+    return run(command, inputBytes, JobOptions.USUAL, with);
+  }
+
+  private String run(String command, long inputBytes, JobOptions options, String... with)
+      throws IOException {
+    var settings = ProgramSettings.NONE.withAsFile(true).withFiles(with(with));
+    var program =
+        new Executable(
+            command, new Cut(Cut.Unit.WHOLE, 0, ""), Optional.empty(), false, List.of(), settings);
+    var shipped = new ShippedFiles(Path.of("nowhere"));
+    var answer = new ByteArrayOutputStream();
+    new LocalPrograms(new Instructions(List.of()), sandbox, shipped, views)
+        .call(program, options)
+        .run(new Input(inputBytes), answer, new Context());
+    return answer.toString(UTF_8);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aCommandSeesItsFilesAndCannotChangeThem(boolean fuse) throws IOException {
+    useFuse(fuse);
+    String command =
+        """
+        find /input /with | sort; wc -c; stat -c '%s %a %Y' {} $MILLRACE_WITH/lab/b
+        tail -c 3 {}; cat /with/lab/ref/a
+        if echo x >> {} || touch /with/lab/new || rm -f /with/lab/b; then echo changed; fi
+        """;
+    assertThat(run(command, 26 * 20_000, "ref/a", "b"))
+        .isEqualTo(
+            """
+            /input
+            /input/it's a.bin
+            /with
+            /with/lab
+            /with/lab/b
+            /with/lab/ref
+            /with/lab/ref/a
+            0
+            520000 444 946684800
+            5 444 946684800
+            xyzabcde\
+            """);
+
+    job++;
+    assertThat(
+            run(
+                "find /with /input/.. -name 'ref' -o -name c -o -path '*/usr' -prune -false -o -path '*/proc' -prune -false",
+                0,
+                "c"))
+        .isEqualTo("/with/lab/c\n/input/../with/lab/c\n");
+    JobOptions plain = new JobOptions(TaskLimits.USUAL, true, Priority.NORMAL);
+    assertThat(run("cat {} \"$MILLRACE_WITH\"/lab/c", 2, plain, "c")).isEqualTo("ababcde");
+  }
+
+  @Test
+  void onlyWhatIsReadIsFetched() throws IOException {
+    assertThat(run("tail -c 1 {}", 26L << 30, "unread")).isEqualTo("z");
+    assertThat(fetchedBytes.get()).isBetween(1L, 1L << 20);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theRunsOfAJobShareWhatWasFetchedUntilItEnds(boolean fuse) throws IOException {
+    useFuse(fuse);
+    assertThat(run("cat /with/lab/a", 0, "a") + run("cat /with/lab/a", 0, "a"))
+        .isEqualTo("abcdeabcde");
+    assertThat(fetchedBytes).hasValue(5);
+
+    views.endJob(new Context().job());
+    try (Stream<Path> left = Files.list(sandbox.viewFolder())) {
+      assertThat(left.map(Path::getFileName)).containsExactly(Path.of("mount"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aFailedReadFailsTheRunEvenWhenTheCommandIgnoresIt(boolean fuse) throws IOException {
+    useFuse(fuse);
+    damaged = true;
+    assertThatThrownBy(() -> run("cat {} || true", 10)).isSameAs(damage);
+    assertThatThrownBy(() -> run("cat /with/lab/a || true", 0, "a")).isSameAs(damage);
+    damaged = false;
+    assertThat(run("cat /with/lab/a", 0, "a")).isEqualTo("abcde");
+  }
+
+  @Test
+  void keysThatCannotBeFilesAreRefused() {
+    assertThatThrownBy(() -> run("true", 0, "a", "a/b")).hasMessageContaining("also a folder");
+    for (String key : List.of("a//b", "../b", "a/./b", "x".repeat(256))) {
+      assertThatThrownBy(() -> run("true", 0, key)).hasMessageContaining("no file can have");
+    }
+  }
+}
