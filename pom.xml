@@ -16,9 +16,9 @@
     <module>core/model</module>
     <module>core/wire</module>
     <module>core/http</module>
+    <module>store/erasure</module>
     <module>core/net</module>
     <module>testing/testkit</module>
-    <module>store/erasure</module>
     <module>store/volumes</module>
     <module>store/catalog</module>
     <module>store/cluster</module>

@@ -77,6 +77,9 @@ jvm_options="$jvm_options -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching 
 jvm_options="$jvm_options -XX:CompileCommand=quiet
   -XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.GaloisCounterMode::implGCMCrypt,0.001"
 
+# Erasure coding loads the Vector API when it first needs it. With --add-modules, every start would be slower.
+jvm_options="$jvm_options --add-exports=java.base/jdk.internal.module=ALL-UNNAMED"
+
 # Without this option, Java searches every jar for a selector provider before it uses its own.
 if [ -d /proc/self ]; then # Linux
   jvm_options="$jvm_options -Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider"

@@ -16,11 +16,6 @@
       <groupId>dev.millrace</groupId>
       <artifactId>millrace-base</artifactId>
     </dependency>
-    <dependency>
-      <groupId>dev.millrace</groupId>
-      <artifactId>millrace-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <!-- The Vector API is an incubator module; a JVM that is started without it uses the scalar code. -->

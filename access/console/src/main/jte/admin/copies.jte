@@ -1,4 +1,5 @@
 @import dev.millrace.console.admin.SettingsPages
+@import dev.millrace.model.PolicyAdvice
 @import dev.millrace.model.StoragePolicy
 @param dev.millrace.console.frame.Visit visit
 @param SettingsPages.Copies view
@@ -11,6 +12,9 @@
       @for(int copies = 1; copies <= Math.clamp(view.domains(), bucket.policy() instanceof StoragePolicy.Replicated(int present) ? present : 1, 8); copies++)
         !{var policy = new StoragePolicy.Replicated(copies);}
         <option value="${policy.toString()}" selected="${policy.equals(bucket.policy())}">${copies == 1 ? "1 copy: it is lost with its machine" : copies + " copies: it survives the loss of " + visit.formats().count(copies - 1, "machine")}</option>
+      @endfor
+      @for(var policy : SettingsPages.stripes(view))
+        <option value="${policy.toString()}" selected="${policy.equals(bucket.policy())}">${policy.members()} shards, ${policy.toString()}: it ${PolicyAdvice.describe(policy)}</option>
       @endfor
     </select>
   </div>

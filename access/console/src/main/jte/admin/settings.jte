@@ -1,4 +1,5 @@
 @import dev.millrace.console.admin.SettingsPages
+@import dev.millrace.model.PolicyAdvice
 @import dev.millrace.model.StoragePolicy
 @param dev.millrace.console.frame.Visit visit
 @param SettingsPages.View view
@@ -21,7 +22,11 @@
             !{var policy = entry.bucket().policy();}
             <tr>
               <th scope="row"><a href="/files/${name}">${name}</a></th>
-              <td>${policy.target(view.domains().orElse(1L).intValue())}${policy.equals(StoragePolicy.AUTO) ? ", follows the machines" : ""}</td>
+              @if(policy instanceof StoragePolicy.Erasure)
+                <td>${policy.members()} shards: it ${PolicyAdvice.describe(policy)}</td>
+              @else
+                <td>${policy.target(view.domains().orElse(1L).intValue())}${policy.equals(StoragePolicy.AUTO) ? ", follows the machines" : ""}</td>
+              @endif
               <td>${entry.rule().byRequests() ? SettingsPages.period(entry.rule().periodMillis()) + " for each download" : "For ever"}</td>
               <td>${entry.rule().oldVersionsMillis().map(SettingsPages::period).orElse(entry.rule().byRequests() ? "Like files" : "For ever")}</td>
               <td class="num">

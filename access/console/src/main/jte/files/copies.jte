@@ -1,7 +1,9 @@
 @param dev.millrace.client.operation.FileOperations.Copies copies
 !{var lacks = copies.copies() < copies.wanted();}
+!{var unreadable = copies.copies() < copies.needed();}
+!{var shards = copies.needed() > 1;}
 <section aria-labelledby="copies">
-  <h3 id="copies">Copies <span class="badge ${copies.copies() == 0 ? "badge--bad" : lacks ? "badge--warn" : "badge--live"}">${copies.copies()} of ${copies.wanted()}</span></h3>
+  <h3 id="copies">${shards ? "Shards" : "Copies"} <span class="badge ${unreadable ? "badge--bad" : lacks ? "badge--warn" : "badge--live"}">${copies.copies()} of ${copies.wanted()}</span></h3>
   @if(copies.holders().isEmpty() && !lacks)
     <p class="muted">It is on this machine only. A second machine would keep another copy.</p>
   @else
@@ -11,9 +13,12 @@
       @endfor
     </ul>
   @endif
-  @if(copies.copies() == 0)
-    <p class="is-warn">No machine that is on has all of it. Tell your administrator.</p>
+  @if(shards)
+    <p class="muted">It can be read from any ${copies.needed()} of its shards.</p>
+  @endif
+  @if(unreadable)
+    <p class="is-warn">${shards ? "Too few of them are on machines that are on." : "No machine that is on has all of it."} Tell your administrator.</p>
   @elseif(lacks)
-    <p class="muted">You can still read it. It gets its other copies when enough machines are on.</p>
+    <p class="muted">You can still read it. It gets its other ${shards ? "shards" : "copies"} when enough machines are on.</p>
   @endif
 </section>

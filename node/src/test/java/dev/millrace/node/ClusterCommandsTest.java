@@ -252,7 +252,7 @@ final class ClusterCommandsTest {
     catalog.execute(
         new CatalogCommand.CreateBucket(new BucketName("lab"), new StoragePolicy.Replicated(2)));
     assertThat(run(1, "policy lab replicated(3)")).contains("2 machines");
-    assertThat(run(1, "policy lab erasure(2,1)")).contains("not built yet");
+    assertThat(run(1, "policy lab erasure(2,1)")).contains("too few machines");
     assertThat(run(0, "policy lab replicated(3) --force --full-writes always"))
         .contains("lab: replicated(3), full writes always");
   }

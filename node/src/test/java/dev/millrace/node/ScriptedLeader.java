@@ -13,6 +13,7 @@ import dev.millrace.model.Endpoint;
 import dev.millrace.model.Master;
 import dev.millrace.model.MasterId;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.ClientKey;
 import dev.millrace.model.cluster.ClientRight;
 import dev.millrace.model.cluster.ClientUsage;
@@ -143,6 +144,14 @@ final class ScriptedLeader implements Roster, Voters, Copies {
   @Override
   public Redundancy redundancy() {
     return ledger;
+  }
+
+  @Override
+  public void admit(StoragePolicy policy) {
+    if (policy instanceof StoragePolicy.Erasure) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED, "policy: too few machines: join more");
+    }
   }
 
   @Override

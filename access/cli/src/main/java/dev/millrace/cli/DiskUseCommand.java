@@ -52,6 +52,16 @@ final class DiskUseCommand implements Command {
               sums.add(
                   files, name, Selected.of(files, name, options, arguments.flag("--versions"))));
     }
+    if (!session.json()) {
+      PolicyWords.striped(session).stream()
+          .filter(bucket -> names.stream().anyMatch(name -> name.bucket().equals(bucket.name())))
+          .forEach(bucket ->
+              session.remark(
+                  "bucket '"
+                      + bucket.name()
+                      + "': on the disks, "
+                      + PolicyWords.describe(bucket.policy())));
+    }
   }
 
   /// A folder whose total is not complete yet.

@@ -11,6 +11,8 @@ import dev.millrace.model.DiskInfo;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.NodeInfo;
+import dev.millrace.model.PolicyAdvice;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Redundancy;
@@ -56,11 +58,22 @@ final class HealthCommand implements Command {
         .ifPresent(millis ->
             out.line(
                 "counted: " + Printable.time(millis, session.terminal().surroundings().zone())));
+    cluster.ifPresent(status -> policies(session, (int) status.domains()));
     for (Problem problem : problems) {
       out.line((problem.reminder() ? "reminder: " : "problem: ") + Printable.of(problem.what()));
       out.line("  " + Printable.of(problem.remedy()));
     }
     out.line(healthy ? "healthy" : "not healthy");
+  }
+
+  /// Says what the erasure codes in use cost and survive, or suggests one.
+  private static void policies(Session session, int machines) {
+    List<StoragePolicy> used =
+        PolicyWords.striped(session).stream().map(Bucket::policy).distinct().toList();
+    used.forEach(policy -> session.out().line("policy: " + PolicyWords.describe(policy)));
+    if (used.isEmpty()) {
+      PolicyAdvice.suggestion(machines).ifPresent(text -> session.out().line("policy: " + text));
+    }
   }
 
   /// A home by itself keeps no ledger, so this lists its versions. It repairs nothing.

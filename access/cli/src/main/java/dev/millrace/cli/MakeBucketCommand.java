@@ -3,6 +3,7 @@ package dev.millrace.cli;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Shapes;
 import dev.millrace.model.Bucket;
+import dev.millrace.model.PolicyAdvice;
 import dev.millrace.model.StoragePolicy;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,8 @@ final class MakeBucketCommand implements Command {
         .value("POLICY", PolicyWords.FORMS, "--policy")
         .flag(PolicyWords.FORCE, "--force")
         .words("BUCKET…", 1, Syntax.ANY, "Names")
-        .example("millrace mb lab --policy \"replicated(1)\"");
+        .example("millrace mb lab --policy \"replicated(1)\"")
+        .example("millrace mb cold --policy \"erasure(4,2)\"");
   }
 
   @Override
@@ -36,6 +38,12 @@ final class MakeBucketCommand implements Command {
                     + bucket.name()
                     + "': it keeps one copy of each file, because there is one node: keep"
                     + " another copy of files that you can't lose");
+          } else if (!session.json()) {
+            int machines = PolicyWords.machines(session);
+            if (bucket.policy() instanceof StoragePolicy.Erasure
+                || PolicyAdvice.suggestion(machines).isPresent()) {
+              PolicyWords.explain(bucket, session, machines);
+            }
           }
         });
     if (session.json()) {

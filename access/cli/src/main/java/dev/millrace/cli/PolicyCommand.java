@@ -58,11 +58,15 @@ final class PolicyCommand implements Command {
             + bucket.policy()
             + ", full writes "
             + (bucket.fullWrites() ? ALWAYS : IF_POSSIBLE));
+    int machines = session.json() ? 0 : PolicyWords.machines(session);
+    if (machines > 0) {
+      PolicyWords.explain(bucket, session, machines);
+    }
     if (!bucket.policy().equals(before.policy())) {
       session.remark(
           "bucket '"
               + name
-              + "': the copies of its files follow in the background: see 'millrace health'");
+              + "': its stored files follow in the background: see 'millrace health'");
     }
   }
 }

@@ -3,12 +3,17 @@ package dev.millrace.cli;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.show.Printable;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.PolicyAdvice;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.ClusterStatus;
+import java.util.List;
+import java.util.Optional;
 
-/// Reads the storage policy that `mb` and `policy` are given.
+/// Reads the storage policy that `mb` and `policy` are given, and explains policies.
 final class PolicyWords {
-  static final String FORMS = "replicated(COPIES), or auto: a copy on each machine, up to three";
+  static final String FORMS =
+      "replicated(COPIES); erasure(DATA,PARITY); or auto: a copy on each machine, up to three";
   static final String FORCE = "Accept more copies than there are machines now";
 
   private PolicyWords() {}
@@ -35,5 +40,44 @@ final class PolicyWords {
       }
     }
     return policy;
+  }
+
+  /// Says what a bucket's policy costs and survives, and what else the machines allow.
+  static void explain(Bucket bucket, Session session, int machines) {
+    StoragePolicy policy = bucket.policy();
+    Optional<String> more =
+        policy instanceof StoragePolicy.Erasure
+            ? PolicyAdvice.warning(policy, machines)
+            : PolicyAdvice.suggestion(machines);
+    session.remark(
+        "bucket '"
+            + bucket.name()
+            + "': "
+            + describe(policy)
+            + more.map(text -> "; " + text).orElse(""));
+  }
+
+  /// The machines that keep data; 0 outside a cluster, and for a caller who may not know.
+  static int machines(Session session) {
+    try {
+      return session.cluster().status().map(ClusterStatus::domains).orElse(0L).intValue();
+    } catch (MillraceException _) {
+      return 0; // Advice is no reason to fail.
+    }
+  }
+
+  static String describe(StoragePolicy policy) {
+    return policy + " " + PolicyAdvice.describe(policy);
+  }
+
+  /// The caller's buckets that are erasure-coded.
+  static List<Bucket> striped(Session session) {
+    try {
+      return session.millrace().files().buckets().stream()
+          .filter(bucket -> bucket.policy() instanceof StoragePolicy.Erasure)
+          .toList();
+    } catch (MillraceException _) {
+      return List.of(); // As above.
+    }
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.cli;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Origin;
@@ -49,6 +50,11 @@ final class StatCommand implements Command {
         Printable.time(found.createdMillis(), session.terminal().surroundings().zone()));
     file(found, session);
     line(session, "etag", found.etag());
+    if (found.sizeBytes() > Limits.INLINE_BYTES) {
+      PolicyWords.striped(session).stream()
+          .filter(bucket -> bucket.name().equals(found.bucket()))
+          .forEach(bucket -> line(session, "policy", PolicyWords.describe(bucket.policy())));
+    }
     found
         .shortfall()
         .ifPresent(shortfall -> line(session, "stored", "with " + shortfall + " (at that time)"));

@@ -12,6 +12,11 @@ public record ChunkId(long volumeNumber, long local) implements Comparable<Chunk
     return new VolumeId(volumeNumber);
   }
 
+  /// The same local number in another volume.
+  public ChunkId in(VolumeId other) {
+    return new ChunkId(other.value(), local);
+  }
+
   public boolean inline() {
     return volumeNumber == 0;
   }

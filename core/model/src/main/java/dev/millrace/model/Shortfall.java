@@ -8,7 +8,13 @@ import java.util.stream.Stream;
 /// Says that bytes are written with fewer copies than their policy asks for.
 ///
 /// @param reason such as `node 8c11 is lost`
-public record Shortfall(int copies, int target, String reason) {
+/// @param shards whether the numbers count the shards of a stripe, and not whole copies
+public record Shortfall(int copies, int target, String reason, boolean shards) {
+  /// Too few whole copies.
+  public Shortfall(int copies, int target, String reason) {
+    this(copies, target, reason, false);
+  }
+
   public Shortfall {
     Check.that(copies >= 0 && copies < target, "%d of %d copies", copies, target);
   }
@@ -16,7 +22,7 @@ public record Shortfall(int copies, int target, String reason) {
   /// Such as `2 of 3 copies: node 8c11 is lost`.
   @Override
   public String toString() {
-    return copies + " of " + target + " copies: " + reason;
+    return copies + " of " + target + (shards ? " shards: " : " copies: ") + reason;
   }
 
   /// The one with the fewest copies.

@@ -21,6 +21,9 @@ public sealed interface StoragePolicy {
   /// With how few members a write is still acknowledged while nodes are missing.
   int minimum(int domains);
 
+  /// How many members a read needs.
+  int needed();
+
   /// Reads `auto`, `replicated(2)` or `erasure(4,2)`. Spaces are ignored.
   ///
   /// @throws MillraceException INVALID_ARGUMENT for anything else
@@ -64,6 +67,11 @@ public sealed interface StoragePolicy {
     }
 
     @Override
+    public int needed() {
+      return 1;
+    }
+
+    @Override
     public String toString() {
       return "auto";
     }
@@ -91,6 +99,11 @@ public sealed interface StoragePolicy {
     }
 
     @Override
+    public int needed() {
+      return 1;
+    }
+
+    @Override
     public String toString() {
       return "replicated(" + copies + ")";
     }
@@ -98,8 +111,11 @@ public sealed interface StoragePolicy {
 
   /// Reed-Solomon: `data` + `parity` volumes, each on a different node.
   record Erasure(int data, int parity) implements StoragePolicy {
+    public static final int MOST_PARITY = 4;
+
     public Erasure {
-      Check.that(data >= 1 && data <= 16 && parity >= 1 && parity <= 4, "%d+%d", data, parity);
+      Check.that(
+          data >= 1 && data <= 16 && parity >= 1 && parity <= MOST_PARITY, "%d+%d", data, parity);
     }
 
     @Override
@@ -115,6 +131,11 @@ public sealed interface StoragePolicy {
     @Override
     public int minimum(int domains) {
       return data + 1;
+    }
+
+    @Override
+    public int needed() {
+      return data;
     }
 
     @Override

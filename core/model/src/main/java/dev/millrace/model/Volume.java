@@ -5,7 +5,7 @@ import java.util.List;
 
 /// A row of the volume map.
 ///
-/// @param members the nodes that hold it; all of them hold the same chunks
+/// @param members the nodes that hold it. All of them hold the same chunks, unless it is [#striped]
 /// @param epoch grows whenever a cluster changes the row, and members refuse a write with an older
 ///   epoch. It begins at 1. It is 0 for a volume from the time before epochs were counted
 public record Volume(
@@ -34,5 +34,18 @@ public record Volume(
   /// The row that follows this one, in the next epoch.
   public Volume next(State nextState, List<NodeId> nextMembers) {
     return new Volume(id, policy, nextMembers, nextState, epoch + 1);
+  }
+
+  /// Whether it is erasure-coded. Then member `i` holds [Shard] `i` of each chunk, and the last
+  /// positions may have no member yet.
+  public boolean striped() {
+    return policy instanceof StoragePolicy.Erasure;
+  }
+
+  /// The volume in which a member keeps its part.
+  public VolumeId storedAs(NodeId member) {
+    return policy instanceof StoragePolicy.Erasure erasure
+        ? new Shard(id, erasure, members.indexOf(member)).stored()
+        : id;
   }
 }

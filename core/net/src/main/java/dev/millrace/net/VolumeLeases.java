@@ -1,6 +1,7 @@
 package dev.millrace.net;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.Content;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.NodeId;
@@ -36,6 +37,22 @@ public interface VolumeLeases {
   /// The policy of a bucket for which none was chosen: as many copies as there are nodes that fail
   /// apart, three at most.
   StoragePolicy defaultPolicy();
+
+  /// Refuses a policy that no bucket can have here. Only a cluster stores stripes.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT outside a cluster; PRECONDITION_FAILED in one that
+  ///   is too small
+  default void admit(StoragePolicy policy) {
+    if (policy instanceof StoragePolicy.Erasure) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "policy "
+              + policy
+              + ": it needs a cluster of "
+              + policy.members()
+              + " machines, and this node is alone: start one with 'millrace up --cluster', or choose replicated(1)");
+    }
+  }
 
   /// What the worst of these volumes lacks of the copies that a policy asks for. Only a cluster
   /// counts copies.

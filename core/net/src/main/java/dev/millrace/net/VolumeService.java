@@ -5,6 +5,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.Inventory;
+import dev.millrace.wire.volume.VolumePart;
 import java.util.List;
 
 /// What only the leading master may ask of a storage node: to hold volumes. Thread-safe; calls
@@ -36,6 +37,13 @@ public interface VolumeService {
   ///
   /// @return those that are still missing, because `from` doesn't have them whole
   ChunkSet pull(VolumeId volume, long epoch, ChunkSet chunks, NodeId from);
+
+  /// As [#pull], for chunks that are cut, joined or decoded on the way.
+  ///
+  /// @param volume of whole chunks, or of the shards of one position
+  /// @param sources other parts of the same volume of the catalog, the best first
+  /// @return those that are still missing, because too little is left of them
+  ChunkSet rebuild(VolumeId volume, long epoch, ChunkSet chunks, List<VolumePart> sources);
 
   /// Which chunks of a volume are here and not known to be damaged; none of one that isn't here.
   ///

@@ -28,8 +28,8 @@ public final class FeatureFormat {
   /// From this format on the jobs of a cluster run on all its workers.
   public static final int JOBS = 7;
 
-  /// From this format on there are general records, commands with a condition on a key, and
-  /// programs with settings.
+  /// From this format on there are general records, commands with a condition on a key, programs
+  /// with settings, and striped volumes.
   public static final int RECORDS = 8;
 
   private FeatureFormat() {}

@@ -3,12 +3,12 @@ package dev.millrace.node.cluster;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.ClusterAdmin;
+import dev.millrace.client.ClusterAdmin.Removal;
 import dev.millrace.cluster.Copies;
 import dev.millrace.cluster.Credentials;
 import dev.millrace.cluster.Roster;
 import dev.millrace.cluster.lease.BalancerDesk;
 import dev.millrace.cluster.lease.MonitorDesk;
-import dev.millrace.content.LocalFiles;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
@@ -210,9 +210,8 @@ public final class LeaderAdmin implements ClusterAdmin {
 
   @Override
   public Bucket setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites) {
-    return term.catalog()
-        .execute(
-            new CatalogCommand.SetBucketPolicy(bucket, LocalFiles.supported(policy), fullWrites));
+    copies.admit(policy);
+    return term.catalog().execute(new CatalogCommand.SetBucketPolicy(bucket, policy, fullWrites));
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.peer.Peers;
+import dev.millrace.net.stripe.ChunkAssembly;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.restore.RestoreCalls;
@@ -60,10 +61,15 @@ public final class AnyNodeChunks implements ChunkService {
         new MillraceException(
             ErrorCode.NO_SUCH_KEY,
             "chunk " + id + ": no node that answers has it: start all nodes");
+    ChunkAssembly assembly = new ChunkAssembly();
     for (Member member : view.map().with(Role.STORAGE)) {
       try {
         if (member.liveness() != Liveness.LOST) {
-          return peers.call(member.id(), RestoreCalls.CHUNK, id, PATIENCE);
+          Optional<SealedChunk> whole =
+              assembly.add(peers.call(member.id(), RestoreCalls.CHUNK, id, PATIENCE));
+          if (whole.isPresent()) {
+            return whole.get();
+          }
         }
       } catch (MillraceException e) {
         missing.addSuppressed(e);

@@ -5,23 +5,22 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
-import dev.millrace.model.StoragePolicy;
-import dev.millrace.model.Volume;
-import dev.millrace.model.VolumeId;
-import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.peer.Peers;
+import dev.millrace.net.stripe.ChunkAssembly;
 import dev.millrace.volumes.Disks;
 import dev.millrace.wire.ChunkInfo;
+import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.restore.RestoreCalls;
 import dev.millrace.wire.seal.Recovery;
 import dev.millrace.wire.seal.RecoveryCodec;
+import dev.millrace.wire.volume.ShardHeader;
 import dev.millrace.wire.volume.VolumeEpoch;
+import dev.millrace.wire.volume.VolumePart;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -43,7 +41,11 @@ public final class ClusterCopies {
   private final RecoveryCodec codec;
   private final List<NodeId> present = new ArrayList<>();
   private final Set<NodeId> missing = new TreeSet<>();
-  private final TreeMap<Long, Set<NodeId>> holders = new TreeMap<>();
+  private final LaterVolumes volumes = new LaterVolumes();
+
+  /// Where the shards of each striped chunk of a copy are.
+  private final Map<ChunkId, List<VolumePart>> shards = new HashMap<>();
+
   private final Map<ChunkId, Recovery> unread = new HashMap<>();
   private long lineage;
 
@@ -113,24 +115,52 @@ public final class ClusterCopies {
         page = peers.call(node, RestoreCalls.HEADERS, page.entries().getLast().id(), PATIENCE);
       }
     }
+    shards.forEach((chunk, parts) -> join(chunk, parts, target));
   }
 
-  private void collect(NodeId node, ChunkInfo chunk, Disks target) {
+  private void collect(NodeId node, ChunkInfo stored, Disks target) {
+    VolumePart part = new VolumePart(node, stored.id().volume());
+    volumes.found(part);
+    ChunkInfo chunk = ShardHeader.owner(stored).orElse(stored);
     ChunkId id = chunk.id();
-    holders.computeIfAbsent(id.volumeNumber(), _ -> new TreeSet<>()).add(node);
     try {
       Recovery recovery = codec.open(id, chunk.recovery());
       if (recovery.bucket().equals(BucketName.CATALOG) && !target.contains(id)) {
         unread.put(id, recovery);
-        target.enter(id.volume(), new VolumeEpoch(1, true));
-        target.append(peers.call(node, RestoreCalls.CHUNK, id, PATIENCE), 1);
-        unread.remove(id);
+        if (id.equals(stored.id())) {
+          keep(peers.call(node, RestoreCalls.CHUNK, id, PATIENCE), target);
+        } else {
+          shards.computeIfAbsent(id, _ -> new ArrayList<>()).add(part);
+        }
       }
     } catch (MillraceException e) {
       if (!RecoveryParts.unreadable(e)) {
         throw e;
       }
     }
+  }
+
+  private void join(ChunkId chunk, List<VolumePart> parts, Disks target) {
+    ChunkAssembly assembly = new ChunkAssembly();
+    for (VolumePart part : parts) {
+      try {
+        if (unread.containsKey(chunk)) {
+          assembly
+              .add(peers.call(part.node(), RestoreCalls.CHUNK, chunk.in(part.stored()), PATIENCE))
+              .ifPresent(whole -> keep(whole, target));
+        }
+      } catch (MillraceException e) {
+        if (!RecoveryParts.unreadable(e)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private void keep(SealedChunk chunk, Disks target) {
+    target.enter(chunk.id().volume(), new VolumeEpoch(1, true));
+    target.append(chunk, 1);
+    unread.remove(chunk.id());
   }
 
   /// Names the nodes that did not answer; absent when all did.
@@ -152,15 +182,6 @@ public final class ClusterCopies {
   /// Adds the volumes that were made after the restored state. Otherwise their numbers would be
   /// given out again, and their chunks would not be kept for a day.
   public void addLaterVolumes(Catalog restored) {
-    long last = holders.isEmpty() ? 0 : holders.lastKey();
-    for (long number = 1; number <= last; number++) {
-      if (restored.query(new CatalogQuery.GetVolume(new VolumeId(number))).isEmpty()) {
-        List<NodeId> members =
-            List.copyOf(holders.getOrDefault(number, Set.of(present.getFirst())));
-        Volume added =
-            restored.execute(new CatalogCommand.CreateVolume(StoragePolicy.AUTO, members));
-        restored.execute(new CatalogCommand.ChangeVolume(added.next(Volume.State.CLOSED, members)));
-      }
-    }
+    volumes.addTo(restored, present.getFirst());
   }
 }

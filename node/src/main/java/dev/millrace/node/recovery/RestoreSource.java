@@ -5,6 +5,7 @@ import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.raft.CatalogFolder;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.Shard;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Member;
@@ -74,8 +75,17 @@ public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
   }
 
   private SealedChunk chunk(ChunkId id) {
+    // The caller may not know whether the chunk is striped, and then gets a shard of it.
+    ChunkId stored =
+        disks.contains(id)
+            ? id
+            : disks.volumes().stream()
+                .map(volume -> id.in(volume.id()))
+                .filter(part -> Shard.owner(part).equals(id) && disks.contains(part))
+                .findFirst()
+                .orElse(id);
     return new StorageNode(view.self(), disks)
-        .readWhole(ChunkContext.of(0), id)
+        .readWhole(ChunkContext.of(0), stored)
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.NO_SUCH_KEY, "chunk " + id + ": not on this node: ask another one"));

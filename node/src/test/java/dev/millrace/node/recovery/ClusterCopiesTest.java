@@ -21,6 +21,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Pages;
+import dev.millrace.net.stripe.StripeCoder;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryCluster;
 import dev.millrace.testkit.SampleChunks;
@@ -148,6 +149,45 @@ final class ClusterCopiesTest {
                 2));
   }
 
+  @Test
+  void aStripedCopyIsDecodedAndItsVolumeGetsItsPositions() {
+    ChunkId striped = new ChunkId(4, 1);
+    StoragePolicy.Erasure policy = new StoragePolicy.Erasure(2, 1);
+    SealedChunk chunk = sealed(striped, BucketName.CATALOG, 300_000);
+    List<SealedChunk> shards = StripeCoder.cut(chunk, policy);
+    store(2, shards.get(1));
+    store(1, shards.get(2));
+    MemoryCatalog restored = new MemoryCatalog(clock);
+
+    ClusterCopies copies = collect(false);
+    copies.addLaterVolumes(restored);
+
+    assertThat(copies.damaged()).isEmpty();
+    assertThat(collected()).containsExactly(COPY, striped);
+    byte[] frames = new byte[chunk.sealedBytes()];
+    disks.getFirst().read(striped, 0, 3, frames);
+    assertThat(frames).isEqualTo(chunk.buffer());
+    List<Volume> rows = Pages.all(restored, CatalogQuery.ListVolumes::new, Volume::id);
+    assertThat(rows).hasSize(4).last().returns(policy, Volume::policy);
+    assertThat(rows.getLast().members())
+        .hasSize(3)
+        .endsWith(nodes.get(2).self(), nodes.get(1).self());
+  }
+
+  @Test
+  void aStripedChunkIsFoundWithoutAnyCatalog() {
+    SealedChunk chunk = sealed(FILE, new BucketName("lab"), 300_000);
+    List<SealedChunk> shards = StripeCoder.cut(chunk, new StoragePolicy.Erasure(2, 1));
+    store(1, shards.get(0));
+    store(2, shards.get(2));
+    byte[] frames = new byte[chunk.sealedBytes()];
+
+    new AnyNodeChunks(nodes.getFirst(), nodes.getFirst())
+        .read(SampleChunks.context(0), FILE, 0, 3, frames);
+
+    assertThat(frames).isEqualTo(chunk.buffer());
+  }
+
   private ClusterCopies collect(boolean forced) {
     ClusterCopies copies =
         new ClusterCopies(nodes.getFirst().map(), nodes.getFirst(), codec, forced);
@@ -160,6 +200,15 @@ final class ClusterCopiesTest {
   }
 
   private void store(int node, ChunkId id, BucketName bucket, int plainBytes) {
+    store(node, sealed(id, bucket, plainBytes));
+  }
+
+  private void store(int node, SealedChunk chunk) {
+    disks.get(node).enter(chunk.id().volume(), new VolumeEpoch(1, true));
+    disks.get(node).append(chunk, 1);
+  }
+
+  private SealedChunk sealed(ChunkId id, BucketName bucket, int plainBytes) {
     Recovery recovery =
         new Recovery(
             bucket,
@@ -172,11 +221,7 @@ final class ClusterCopiesTest {
             true,
             new WrappedKey(1, Bytes.copyOf(new byte[60])));
     byte[] frames = SampleChunks.of(id, plainBytes).buffer();
-    disks.get(node).enter(id.volume(), new VolumeEpoch(1, true));
-    disks
-        .get(node)
-        .append(
-            new SealedChunk(id, plainBytes, codec.seal(id, recovery), frames, frames.length), 1);
+    return new SealedChunk(id, plainBytes, codec.seal(id, recovery), frames, frames.length);
   }
 
   private void damage(int node) throws IOException {

@@ -161,7 +161,7 @@ public final class OpenVolumes implements VolumeLeases {
               ErrorCode.UNAVAILABLE,
               "node " + member + ": not known here: join the cluster that it is in");
         }
-        node.open(volume.id(), volume.epoch());
+        node.open(volume.storedAs(member), volume.epoch());
       }
     }
   }

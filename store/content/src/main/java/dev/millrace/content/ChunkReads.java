@@ -6,6 +6,7 @@ import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.StorageNodes;
@@ -38,10 +39,12 @@ final class ChunkReads {
 
   /// Whether this process has a copy of the chunk, as far as it knows.
   boolean isHere(ChunkId chunk) {
-    return rows.volume(chunk.volume()).members().stream()
-        .map(nodes::reach)
-        .anyMatch(
-            reach -> reach == StorageNodes.Reach.SELF || reach == StorageNodes.Reach.OWN_DISKS);
+    Volume row = rows.volume(chunk.volume());
+    return !row.striped()
+        && row.members().stream()
+            .map(nodes::reach)
+            .anyMatch(
+                reach -> reach == StorageNodes.Reach.SELF || reach == StorageNodes.Reach.OWN_DISKS);
   }
 
   /// Takes the frames that a member gave.
@@ -54,7 +57,9 @@ final class ChunkReads {
   }
 
   /// Frames to read.
-  record Run(ChunkId chunk, int firstFrame, int frameCount) {}
+  ///
+  /// @param chunkBytes the plaintext of the whole chunk
+  record Run(ChunkId chunk, int chunkBytes, int firstFrame, int frameCount) {}
 
   /// A run, the buffer for it, and who takes it from there.
   @SuppressWarnings("ArrayRecordComponent") // bulk bytes, lent; never compared
@@ -70,12 +75,19 @@ final class ChunkReads {
     Retries retries = new Retries(wanted.run().frameCount() * Limits.FRAME_BYTES);
     for (boolean first = true; ; first = false) {
       HedgedRead read = new HedgedRead(nodes, order, pool, wanted, retries.patienceNanos());
-      // Repair may have moved the volume since its row was read.
-      if (read.from(rows.volume(volume)) || read.from(rows.refresh(volume))) {
+      StripeRead stripe = new StripeRead(nodes, order, wanted, retries.patienceNanos());
+      Volume row = rows.volume(volume);
+      if (row.striped() ? stripe.from(row) : read.from(row)) {
         return;
       }
+      // Repair may have moved or converted the volume since its row was read.
+      row = rows.refresh(volume);
+      if (row.striped() ? stripe.from(row) : read.from(row)) {
+        return;
+      }
+      List<MemberFailure> failures = row.striped() ? stripe.failures() : read.failures();
       List<ErrorCode> codes =
-          read.failures().stream().filter(MemberFailure::remote).map(MemberFailure::code).toList();
+          failures.stream().filter(MemberFailure::remote).map(MemberFailure::code).toList();
       boolean timedOut = codes.contains(ErrorCode.TIMEOUT);
       // A slow node is worth waiting for. One that is down gets a second try only.
       boolean hope =
@@ -84,7 +96,9 @@ final class ChunkReads {
               || (first && codes.contains(ErrorCode.UNAVAILABLE));
       Optional<Duration> pause = retries.failed(Clock.system().nanoTime(), timedOut);
       if (!hope || pause.isEmpty()) {
-        throw noCopy(wanted.run(), read.failures().stream().map(MemberFailure::reason).toList());
+        throw row.striped()
+            ? stripe.failure(row)
+            : noCopy(wanted.run(), failures.stream().map(MemberFailure::reason).toList());
       }
       Waits.pause("read", pause.get());
     }

@@ -105,6 +105,7 @@ public final class GatewayPlans implements Plans {
 
   private static boolean fitsAPlan(Manifest manifest, List<Volume> volumes) {
     return manifest.extents().size() <= MOST_EXTENTS
+        && volumes.stream().noneMatch(Volume::striped)
         && volumes.stream().mapToInt(volume -> volume.members().size()).sum()
             <= PlannedNodes.KEPT_GRANTS;
   }
@@ -133,6 +134,10 @@ public final class GatewayPlans implements Plans {
   }
 
   private Plans.Holders holders(Volume volume, Access access) {
+    if (volume.striped()) {
+      throw new MillraceException(
+          ErrorCode.UNSUPPORTED, "plan: the bytes are erasure-coded: do without a plan");
+    }
     Map<NodeId, Endpoint> addresses = nodes.addresses();
     List<Grant> grants = nodes.grants(volume.members(), access);
     List<Plans.Pass> passes = new ArrayList<>();

@@ -90,20 +90,9 @@ public final class LocalFiles implements Files {
               + name
               + "': names that begin with a dot are reserved for Millrace: choose another");
     }
+    policy.ifPresent(leases::admit);
     return catalog.execute(
-        new CatalogCommand.CreateBucket(name, supported(policy.orElseGet(leases::defaultPolicy))));
-  }
-
-  /// Returns a policy under which files can be written.
-  ///
-  /// @throws MillraceException INVALID_ARGUMENT for any other
-  public static StoragePolicy supported(StoragePolicy chosen) {
-    if (chosen instanceof StoragePolicy.Erasure) {
-      throw new MillraceException(
-          ErrorCode.INVALID_ARGUMENT,
-          "policy " + chosen + ": erasure coding is not built yet: choose replicated(n)");
-    }
-    return chosen;
+        new CatalogCommand.CreateBucket(name, policy.orElseGet(leases::defaultPolicy)));
   }
 
   @Override

@@ -5,12 +5,16 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.RecentMaximum;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stripe;
 import dev.millrace.model.Volume;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.StorageNodes.Reach;
+import dev.millrace.net.stripe.StripeCoder;
 import dev.millrace.wire.SealedChunk;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,8 +49,20 @@ final class Members {
   ///
   /// @return those that failed; when there is one, others may have the chunk
   List<MemberFailure> put(Volume volume, SealedChunk chunk, long patienceNanos) {
+    if (!(volume.policy() instanceof StoragePolicy.Erasure policy)) {
+      return put(volume, Collections.nCopies(volume.members().size(), chunk), patienceNanos);
+    }
+    int shardBytes = StripeCoder.shardBytes(new Stripe(policy, chunk.plainBytes()));
+    try (ShardBuffers buffers = new ShardBuffers(policy.members(), shardBytes)) {
+      return put(volume, StripeCoder.cut(chunk, policy, buffers.arrays()), patienceNanos);
+    }
+  }
+
+  /// @param parts what each member gets, in their order
+  private List<MemberFailure> put(Volume volume, List<SealedChunk> parts, long patienceNanos) {
     List<FutureTask<Boolean>> puts = new ArrayList<>();
     for (NodeId member : volume.members()) {
+      SealedChunk chunk = parts.get(puts.size());
       puts.add(new FutureTask<>(() -> put(member, volume, chunk, patienceNanos), true));
     }
     for (Runnable put : puts.subList(1, puts.size())) {
@@ -99,7 +115,11 @@ final class Members {
   private void delete(NodeId member, Volume volume, List<ChunkId> chunks) {
     try {
       for (ChunkId chunk : chunks) {
-        nodes.chunks(member).delete(nodes.context(member, volume.epoch(), DELETE_NANOS), chunk);
+        nodes
+            .chunks(member)
+            .delete(
+                nodes.context(member, volume.epoch(), DELETE_NANOS),
+                chunk.in(volume.storedAs(member)));
       }
     } catch (MillraceException e) {
       LOG.info(

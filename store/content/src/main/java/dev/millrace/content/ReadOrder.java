@@ -73,9 +73,7 @@ final class ReadOrder {
     for (NodeId member : members) {
       Seen seen = seen(member);
       Reach how = reach.apply(member);
-      boolean failed =
-          seen.failedNanos.isPresent() && nowNanos - seen.failedNanos.getAsLong() < DISTRUST_NANOS;
-      ranks.add(new Rank(member, failed || how == Reach.SILENT, how, seen.underWay));
+      ranks.add(new Rank(member, isDoubtful(seen, how, nowNanos), how, seen.underWay));
     }
     Collections.rotate(ranks, turn--);
     ranks.sort(
@@ -83,6 +81,17 @@ final class ReadOrder {
             .thenComparing(Rank::reach)
             .thenComparingInt(Rank::underWay));
     return ranks.stream().map(Rank::node).toList();
+  }
+
+  /// Whether a node is silent or has just failed.
+  synchronized boolean isDoubtful(NodeId node, long nowNanos) {
+    return isDoubtful(seen(node), reach.apply(node), nowNanos);
+  }
+
+  private static boolean isDoubtful(Seen seen, Reach how, long nowNanos) {
+    return how == Reach.SILENT
+        || (seen.failedNanos.isPresent()
+            && nowNanos - seen.failedNanos.getAsLong() < DISTRUST_NANOS);
   }
 
   /// How long a request to a node may take before another member is asked, too.

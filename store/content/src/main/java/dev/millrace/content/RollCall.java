@@ -10,6 +10,7 @@ import dev.millrace.model.Volume;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.wire.ChunkInfo;
+import dev.millrace.wire.volume.ShardHeader;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -19,7 +20,8 @@ import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 
 /// Asks whether chunks are still there, before they are committed. No census misses a chunk that
-/// nothing names yet, so only its writer can notice that all its copies are gone. Thread-safe.
+/// nothing names yet, so only its writer can notice that all its copies are gone, or too many of
+/// its shards. Thread-safe.
 final class RollCall {
   private static final int AT_A_TIME = 8;
 
@@ -76,11 +78,16 @@ final class RollCall {
 
   private Optional<ChunkInfo> ask(
       Volume volume, ChunkId chunk, long patienceNanos, Consumer<ErrorCode> failures) {
+    int missing = volume.policy().needed();
     for (NodeId member : order.order(volume.members(), Clock.system().nanoTime())) {
       try {
         ChunkContext context = nodes.context(member, volume.epoch(), patienceNanos);
-        Optional<ChunkInfo> found = nodes.chunks(member).stat(context, chunk);
-        if (found.isPresent()) {
+        Optional<ChunkInfo> found =
+            nodes
+                .chunks(member)
+                .stat(context, chunk.in(volume.storedAs(member)))
+                .flatMap(ShardHeader::owner);
+        if (found.isPresent() && --missing == 0) {
           return found;
         }
       } catch (MillraceException e) {

@@ -226,6 +226,9 @@ final class SealedContentReader implements ContentReader {
     try {
       reads.read(new ChunkReads.Wanted(piece.run(), sealed, taker, tally));
     } catch (MillraceException e) {
+      if (e.getCause() instanceof StripeRead.TooFewShards) {
+        throw e;
+      }
       throw switch (e.code()) {
         case CORRUPT_DATA ->
             new MillraceException(
@@ -284,7 +287,7 @@ final class SealedContentReader implements ContentReader {
     }
 
     ChunkReads.Run run() {
-      return new ChunkReads.Run(extent.chunk(), firstFrame(), frameCount());
+      return new ChunkReads.Run(extent.chunk(), extent.lengthBytes(), firstFrame(), frameCount());
     }
   }
 

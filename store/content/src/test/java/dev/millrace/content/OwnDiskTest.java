@@ -113,7 +113,8 @@ final class OwnDiskTest {
     byte[] target = new byte[SealedChunk.SEALED_FRAME_BYTES];
     ReadTally tally = new ReadTally();
     ChunkReads.Wanted wanted =
-        new ChunkReads.Wanted(new ChunkReads.Run(chunk.id(), 0, 1), target, _ -> {}, tally);
+        new ChunkReads.Wanted(
+            new ChunkReads.Run(chunk.id(), chunk.plainBytes(), 0, 1), target, _ -> {}, tally);
     HedgedRead read =
         new HedgedRead(
             nodes, new ReadOrder(nodes::reach), pool, wanted, TimeUnit.MINUTES.toNanos(1));

@@ -133,7 +133,8 @@ final class RenewalTest {
     ReadTally tally = new ReadTally();
     reads.read(
         new ChunkReads.Wanted(
-            new ChunkReads.Run(plan.extents().getFirst().chunk(), 0, 1),
+            new ChunkReads.Run(
+                plan.extents().getFirst().chunk(), plan.extents().getFirst().lengthBytes(), 0, 1),
             new byte[SealedChunk.SEALED_FRAME_BYTES],
             _ -> {},
             tally));

@@ -31,6 +31,11 @@ public final class ReedSolomon {
     this.encoding = Coding.of(generator.select(parityRows));
   }
 
+  /// Whether this process uses the processor's vector instructions.
+  public static boolean isVectorized() {
+    return VectorModule.USABLE;
+  }
+
   /// Computes the parity of a part of the data shards.
   ///
   /// @param data k arrays
@@ -60,6 +65,19 @@ public final class ReedSolomon {
           Coding.of(generator.select(missing).times(generator.select(sources).inverse()));
       coding.apply(select(shards, sources), select(shards, missing), offset, length);
     }
+  }
+
+  /// Restores the first `length` bytes of one shard.
+  ///
+  /// @param sources the numbers of k different shards, the data shards being 0 to k − 1
+  /// @param inputs the bytes of these shards, in the same order
+  public void restore(int[] sources, byte[][] inputs, int wanted, byte[] output, int length) {
+    Check.that(sources.length == data && inputs.length == data, "%d shards", sources.length);
+    byte[][] outputs = {output};
+    checkPart(inputs, 0, length);
+    checkPart(outputs, 0, length);
+    Coding.of(generator.select(new int[] {wanted}).times(generator.select(sources).inverse()))
+        .apply(inputs, outputs, 0, length);
   }
 
   private static int[] indices(boolean[] flags, boolean wanted, int most) {

@@ -27,6 +27,11 @@ final class VectorCoding implements Coding {
 
   private final ScalarCoding rest;
 
+  /// Whether a register holds a table.
+  static boolean suitsProcessor() {
+    return LANES >= HALF_VALUES;
+  }
+
   VectorCoding(CodingMatrix matrix) {
     rows = matrix.rows();
     columns = matrix.columns();

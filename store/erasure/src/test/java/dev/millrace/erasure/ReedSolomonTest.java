@@ -3,7 +3,6 @@ package dev.millrace.erasure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.millrace.testkit.Seeds;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -15,7 +14,14 @@ class ReedSolomonTest {
   private static final int LENGTH = 2 * 64 + 13;
   private static final int SHARD_BYTES = OFFSET + LENGTH + 5;
 
-  private final SplittableRandom random = new SplittableRandom(Seeds.seed("ReedSolomonTest"));
+  private final SplittableRandom random = new SplittableRandom(seed());
+
+  /// As `Seeds` of `testkit`, which is built after this module.
+  private static long seed() {
+    long seed = Long.getLong("millrace.seed", new SplittableRandom().nextLong());
+    System.out.println("ReedSolomonTest: replay with -Dmillrace.seed=" + seed);
+    return seed;
+  }
 
   private byte[][] shards(int count) {
     byte[][] shards = new byte[count][SHARD_BYTES];
@@ -98,7 +104,7 @@ class ReedSolomonTest {
   /// Both implementations compute the parity of the definition, for every length.
   @Test
   void parityIsTheSumOfProducts() {
-    for (int round = 0; round < Seeds.rounds(300); round++) {
+    for (int round = 0; round < Integer.getInteger("millrace.rounds", 300); round++) {
       int data = random.nextInt(1, ReedSolomon.MOST_DATA + 1);
       int parity = random.nextInt(1, ReedSolomon.MOST_PARITY + 1);
       int length = random.nextInt(SHARD_BYTES - OFFSET + 1);

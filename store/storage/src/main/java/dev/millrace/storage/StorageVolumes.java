@@ -13,6 +13,7 @@ import dev.millrace.net.ChunkService;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeService;
 import dev.millrace.net.storage.DiskThreads;
+import dev.millrace.net.stripe.ChunkAssembly;
 import dev.millrace.volumes.DiskStore;
 import dev.millrace.volumes.Disks;
 import dev.millrace.volumes.VolumeUsage;
@@ -21,6 +22,7 @@ import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.Inventory;
 import dev.millrace.wire.volume.VolumeEpoch;
+import dev.millrace.wire.volume.VolumePart;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -139,6 +141,32 @@ public final class StorageVolumes implements VolumeService {
           }
         });
     return ChunkSet.of(missing);
+  }
+
+  @Override
+  public ChunkSet rebuild(VolumeId volume, long epoch, ChunkSet chunks, List<VolumePart> sources) {
+    ChunkService own = DiskThreads.around(new StorageNode(node, store));
+    Set<ChunkId> missing = ConcurrentHashMap.newKeySet();
+    forEach(
+        chunks.ids(volume),
+        id -> {
+          if (!read(own, id, epoch, _ -> {}) && !rebuild(id, epoch, sources)) {
+            missing.add(id);
+          }
+        });
+    return ChunkSet.of(missing);
+  }
+
+  /// One chunk at a time, because the chunk and all its shards are in memory.
+  private boolean rebuild(ChunkId id, long epoch, List<VolumePart> sources) {
+    pullBytes.acquireUninterruptibly(PULL_BYTES);
+    try {
+      Optional<SealedChunk> made = ChunkAssembly.rebuild(id, sources, others);
+      made.ifPresent(chunk -> DiskThreads.run(() -> store.restore(chunk, epoch)));
+      return made.isPresent();
+    } finally {
+      pullBytes.release(PULL_BYTES);
+    }
   }
 
   /// Reads a chunk, verifies it and passes it on.

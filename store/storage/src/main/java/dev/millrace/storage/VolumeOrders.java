@@ -18,6 +18,8 @@ import dev.millrace.wire.volume.Mandate;
 import dev.millrace.wire.volume.VolumeCalls;
 import dev.millrace.wire.volume.VolumeCalls.Ordered;
 import dev.millrace.wire.volume.VolumeCalls.Subject;
+import dev.millrace.wire.volume.VolumePart;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -52,6 +54,7 @@ final class VolumeOrders implements Registration {
             obey(VolumeCalls.FREE, order -> volumes.free(order.volume(), order.chunks())),
             answer(VolumeCalls.INVENTORY, _ -> volumes.inventory()),
             answer(VolumeCalls.PULL, pull -> pull(volumes, pull.subject(), pull.source())),
+            answer(VolumeCalls.REBUILD, it -> rebuild(volumes, it.subject(), it.sources())),
             answer(
                 VolumeCalls.CENSUS,
                 asked ->
@@ -63,6 +66,11 @@ final class VolumeOrders implements Registration {
 
   private static Subject pull(VolumeService volumes, Subject order, NodeId source) {
     ChunkSet missing = volumes.pull(order.volume(), order.epoch(), order.chunks(), source);
+    return new Subject(order.volume(), order.epoch(), missing);
+  }
+
+  private static Subject rebuild(VolumeService volumes, Subject order, List<VolumePart> sources) {
+    ChunkSet missing = volumes.rebuild(order.volume(), order.epoch(), order.chunks(), sources);
     return new Subject(order.volume(), order.epoch(), missing);
   }
 

@@ -7,6 +7,8 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.Shard;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VolumeId;
 import dev.millrace.net.ChunkService;
 import dev.millrace.net.VolumeService;
@@ -14,6 +16,7 @@ import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.Inventory;
 import dev.millrace.wire.volume.VolumeEpoch;
+import dev.millrace.wire.volume.VolumePart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -142,6 +145,26 @@ public abstract class AbstractVolumeServiceTest {
     SealedChunk copy = chunks(2).readWhole(SampleChunks.context(2), chunk(3).id()).orElseThrow();
     assertThat(SampleChunks.sealed(copy)).isEqualTo(SampleChunks.sealed(chunk(3)));
     assertThat(copy.recovery()).isEqualTo(chunk(3).recovery());
+  }
+
+  @Test
+  void aShardIsCutFromACopyAndTheCopyIsDecodedFromIt() {
+    StoragePolicy.Erasure policy = new StoragePolicy.Erasure(1, 1);
+    VolumePart copies = new VolumePart(volumes(1).node(), VOLUME);
+    VolumePart parity = new VolumePart(volumes(2).node(), new Shard(VOLUME, policy, 1).stored());
+    volumes(1).open(VOLUME, 1);
+    put(1, 1, 1);
+    volumes(2).open(parity.stored(), 2);
+    ChunkSet wanted = ChunkSet.of(LongStream.of(1, 9));
+    assertStale(() -> volumes(2).rebuild(parity.stored(), 1, wanted, List.of(copies)));
+    assertThat(volumes(2).rebuild(parity.stored(), 2, wanted, List.of(copies)).locals())
+        .containsExactly(9L);
+
+    volumes(1).free(VOLUME, wanted);
+    assertThat(volumes(1).rebuild(VOLUME, 1, wanted, List.of(parity)).locals()).containsExactly(9L);
+    SealedChunk copy = chunks(1).readWhole(SampleChunks.context(1), chunk(1).id()).orElseThrow();
+    assertThat(SampleChunks.sealed(copy)).isEqualTo(SampleChunks.sealed(chunk(1)));
+    assertThat(copy.recovery()).isEqualTo(chunk(1).recovery());
   }
 
   @Test

@@ -14,11 +14,13 @@ import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeService;
+import dev.millrace.net.stripe.ChunkAssembly;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.Inventory;
 import dev.millrace.wire.volume.VolumeEpoch;
+import dev.millrace.wire.volume.VolumePart;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -287,6 +289,16 @@ public final class MemoryChunks implements ChunkService, VolumeService {
     for (ChunkId chunk : wanted.ids(volume)) {
       if (whole(this, chunk).isEmpty()) {
         whole(others.chunks(from), chunk).ifPresent(copy -> restore(copy, epoch));
+      }
+    }
+    return wanted.minus(census(volume, wanted));
+  }
+
+  @Override
+  public ChunkSet rebuild(VolumeId volume, long epoch, ChunkSet wanted, List<VolumePart> sources) {
+    for (ChunkId chunk : wanted.ids(volume)) {
+      if (whole(this, chunk).isEmpty()) {
+        ChunkAssembly.rebuild(chunk, sources, others).ifPresent(made -> restore(made, epoch));
       }
     }
     return wanted.minus(census(volume, wanted));

@@ -49,4 +49,9 @@ public final class WatchedLeases implements VolumeLeases {
   public StoragePolicy defaultPolicy() {
     return real.defaultPolicy();
   }
+
+  @Override
+  public void admit(StoragePolicy policy) {
+    real.admit(policy);
+  }
 }

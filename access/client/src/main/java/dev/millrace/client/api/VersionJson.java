@@ -42,14 +42,17 @@ public final class VersionJson {
   }
 
   static JsonObject of(Shortfall shortfall) {
-    return new JsonObject()
-        .with("copies", shortfall.copies())
-        .with("target", shortfall.target())
-        .with("reason", shortfall.reason());
+    JsonObject json =
+        new JsonObject()
+            .with("copies", shortfall.copies())
+            .with("target", shortfall.target())
+            .with("reason", shortfall.reason());
+    return shortfall.shards() ? json.with("shards", true) : json;
   }
 
   static Shortfall shortfall(JsonObject json) {
-    return new Shortfall(json.integer("copies"), json.integer("target"), json.text("reason"));
+    return new Shortfall(
+        json.integer("copies"), json.integer("target"), json.text("reason"), json.has("shards"));
   }
 
   public static VersionInfo version(JsonObject json) {

@@ -20,7 +20,13 @@ public final class FileOperations {
   /// @param copies on machines that are on, of the part of the file that has the fewest
   /// @param wanted by the bucket's policy. A file of up to 4 KiB has a copy on each master instead
   /// @param holders empty outside of a cluster
-  public record Copies(int copies, int wanted, List<Holder> holders) {}
+  /// @param needed for a read: 1, or more when `copies` and `wanted` count the shards of stripes
+  public record Copies(int copies, int wanted, List<Holder> holders, int needed) {
+    /// Whole copies.
+    public Copies(int copies, int wanted, List<Holder> holders) {
+      this(copies, wanted, holders, 1);
+    }
+  }
 
   public static final Operation<OfFile, Copies> COPIES =
       Operation.of(

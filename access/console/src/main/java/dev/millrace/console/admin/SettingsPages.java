@@ -12,12 +12,14 @@ import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Visit;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.PolicyAdvice;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.ClusterStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The settings of buckets: how many copies they keep, and for how long.
 public final class SettingsPages {
@@ -131,5 +133,17 @@ public final class SettingsPages {
 
   private static BucketName bucket(Visit visit) {
     return new BucketName(visit.path("bucket"));
+  }
+
+  /// The erasure codes to offer: the bucket's own, and those that suit the machines.
+  public static List<StoragePolicy> stripes(Copies view) {
+    int machines = (int) view.domains();
+    return Stream.of(
+            view.bucket().policy(),
+            PolicyAdvice.thrifty(machines),
+            PolicyAdvice.thrifty(Math.min(machines, 3)))
+        .filter(StoragePolicy.Erasure.class::isInstance)
+        .distinct()
+        .toList();
   }
 }

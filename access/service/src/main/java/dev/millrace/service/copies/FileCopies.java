@@ -73,7 +73,26 @@ public final class FileCopies {
                     member.labels().getOrDefault("machine", member.id().brief()), isOn(member)))
             .sorted(Comparator.comparing(Holder::machine))
             .toList();
-    int wanted = volumes.isEmpty() ? masters.size() : policy.target((int) status.domains());
+    Optional<Copies> stripes =
+        volumes.stream()
+            .filter(Volume::striped)
+            .map(row ->
+                new Copies(
+                    (int)
+                        members.stream()
+                            .filter(m -> isOn(m) && row.members().contains(m.id()))
+                            .count(),
+                    row.policy().members(),
+                    holders,
+                    row.policy().needed()))
+            .min(Comparator.comparingInt(it -> it.copies() - it.needed()));
+    if (stripes.isPresent() && stripes.get().copies() - stripes.get().needed() < copies) {
+      return stripes.get();
+    }
+    int wanted =
+        volumes.isEmpty()
+            ? masters.size()
+            : policy.target((int) status.domains()) - policy.needed() + 1;
     return new Copies((int) copies, wanted, holders);
   }
 

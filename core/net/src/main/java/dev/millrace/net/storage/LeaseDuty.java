@@ -6,6 +6,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Shortfall;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.net.ClusterView;
@@ -67,6 +68,7 @@ public final class LeaseDuty implements Registration {
             procedures.serve(
                 TransferCalls.SHORTFALL,
                 (_, asked) -> leases.shortfall(asked.policy(), asked.volumes())),
+            procedures.serve(TransferCalls.ADMIT_POLICY, (_, policy) -> admit(policy)),
             procedures.serve(TransferCalls.DEFAULT_POLICY, (_, _) -> leases.defaultPolicy()));
   }
 
@@ -118,6 +120,11 @@ public final class LeaseDuty implements Registration {
       // As a failure, this would send the caller to look for another leader.
       return new LeaseAnswer(Optional.empty(), Duration.ZERO, 0, String.valueOf(e.getMessage()), 0);
     }
+  }
+
+  private Done admit(StoragePolicy policy) {
+    leases.admit(policy);
+    return Done.DONE;
   }
 
   private Done report(TransferCalls.WriteFailure failure) {

@@ -120,4 +120,11 @@ public final class RemoteLeases implements VolumeLeases {
   public StoragePolicy defaultPolicy() {
     return peers.callLeader(TransferCalls.DEFAULT_POLICY, Done.DONE, LeaseDuty.PATIENCE);
   }
+
+  @Override
+  public void admit(StoragePolicy policy) {
+    if (policy instanceof StoragePolicy.Erasure) {
+      peers.callLeader(TransferCalls.ADMIT_POLICY, policy, LeaseDuty.PATIENCE);
+    }
+  }
 }

@@ -13,6 +13,7 @@ import dev.millrace.wire.volume.Mandate;
 import dev.millrace.wire.volume.VolumeCalls;
 import dev.millrace.wire.volume.VolumeCalls.Ordered;
 import dev.millrace.wire.volume.VolumeCalls.Subject;
+import dev.millrace.wire.volume.VolumePart;
 import java.time.Duration;
 import java.util.List;
 
@@ -66,6 +67,15 @@ public final class RemoteVolumes implements VolumeService {
   public ChunkSet pull(VolumeId volume, long epoch, ChunkSet chunks, NodeId from) {
     return order(
             VolumeCalls.PULL, new VolumeCalls.Pull(new Subject(volume, epoch, chunks), from), LONG)
+        .chunks();
+  }
+
+  @Override
+  public ChunkSet rebuild(VolumeId volume, long epoch, ChunkSet chunks, List<VolumePart> sources) {
+    return order(
+            VolumeCalls.REBUILD,
+            new VolumeCalls.Rebuild(new Subject(volume, epoch, chunks), sources),
+            LONG)
         .chunks();
   }
 

@@ -44,7 +44,7 @@ public final class TransferCalls {
     public Optional<Shortfall> shortfall() {
       return volume
           .filter(row -> row.members().size() < target)
-          .map(row -> new Shortfall(row.members().size(), target, reason));
+          .map(row -> new Shortfall(row.members().size(), target, reason, row.striped()));
     }
   }
 
@@ -114,6 +114,14 @@ public final class TransferCalls {
           "default-policy",
           Codec.NOTHING,
           Codec.of(Policy.parser(), NounCodec::write, NounCodec::read));
+
+  /// Fails unless a bucket may get this policy.
+  public static final Procedure<StoragePolicy, Done> ADMIT_POLICY =
+      new Procedure<>(
+          Service.LEASES,
+          "admit-policy",
+          Codec.of(Policy.parser(), NounCodec::write, NounCodec::read),
+          Codec.NOTHING);
 
   public static final Procedure<ShortfallRequest, Optional<Shortfall>> SHORTFALL =
       new Procedure<>(

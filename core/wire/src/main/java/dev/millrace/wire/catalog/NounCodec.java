@@ -112,11 +112,12 @@ public final class NounCodec {
         .setCopies(shortfall.copies())
         .setTarget(shortfall.target())
         .setReason(shortfall.reason())
+        .setShards(shortfall.shards())
         .build();
   }
 
   public static Shortfall read(ShortfallRow row) {
-    return new Shortfall(row.getCopies(), row.getTarget(), row.getReason());
+    return new Shortfall(row.getCopies(), row.getTarget(), row.getReason(), row.getShards());
   }
 
   public static Manifest read(ManifestRow row) {

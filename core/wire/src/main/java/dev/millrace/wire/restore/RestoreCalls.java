@@ -65,7 +65,7 @@ public final class RestoreCalls {
                       message.getChunksList().stream().map(RestoreCalls::info).toList(),
                       message.getLast())));
 
-  /// One chunk. NO_SUCH_KEY, CORRUPT_DATA.
+  /// One chunk, or a shard of it where the node has only that. NO_SUCH_KEY, CORRUPT_DATA.
   public static final Procedure<ChunkId, SealedChunk> CHUNK =
       new Procedure<>(
           Service.BULK_ORDERS,

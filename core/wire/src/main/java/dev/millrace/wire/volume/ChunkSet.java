@@ -104,6 +104,14 @@ public final class ChunkSet {
     return filter(other::contains);
   }
 
+  /// The chunks that are in at least `count` of the sets.
+  public static ChunkSet inAtLeast(int count, Collection<ChunkSet> sets) {
+    ChunkSet any = sets.stream().reduce(EMPTY, ChunkSet::plus);
+    return count == 1
+        ? any
+        : any.filter(local -> sets.stream().filter(set -> set.contains(local)).count() >= count);
+  }
+
   private ChunkSet filter(LongPredicate kept) {
     return locals().allMatch(kept) ? this : new ChunkSet(locals().filter(kept).toArray());
   }

@@ -43,6 +43,8 @@ public final class VolumeCalls {
 
   public record Pull(Subject subject, NodeId source) {}
 
+  public record Rebuild(Subject subject, List<VolumePart> sources) {}
+
   /// Asks for [ChunkSet#differenceFrom].
   public record Comparison(VolumeId volume, List<Long> hashes, int firstBucket) {
     public Comparison {
@@ -77,6 +79,14 @@ public final class VolumeCalls {
               pull ->
                   write(pull.subject()).setSource(NounCodec.write(pull.source().value())).build(),
               order -> new Pull(subject(order), new NodeId(NounCodec.read(order.getSource())))),
+          SUBJECT);
+
+  /// The answer names the chunks that could not be rebuilt.
+  public static final Procedure<Ordered<Rebuild>, Subject> REBUILD =
+      order(
+          Service.BULK_ORDERS,
+          "rebuild-chunks",
+          Codec.of(VolumeOrder.parser(), VolumeCalls::write, VolumeCalls::rebuild),
           SUBJECT);
 
   public static final Procedure<Ordered<Comparison>, ChunkSet.Difference> CENSUS =
@@ -150,6 +160,27 @@ public final class VolumeCalls {
         VolumeOrder.newBuilder().setVolume(subject.volume().value()).setEpoch(subject.epoch());
     subject.chunks().locals().forEach(order::addChunks);
     return order;
+  }
+
+  private static VolumeOrder write(Rebuild rebuild) {
+    VolumeOrder.Builder order = write(rebuild.subject());
+    for (VolumePart part : rebuild.sources()) {
+      order
+          .addPartsBuilder()
+          .setNode(NounCodec.write(part.node().value()))
+          .setVolume(part.stored().value());
+    }
+    return order.build();
+  }
+
+  private static Rebuild rebuild(VolumeOrder order) {
+    return new Rebuild(
+        subject(order),
+        order.getPartsList().stream()
+            .map(part ->
+                new VolumePart(
+                    new NodeId(NounCodec.read(part.getNode())), new VolumeId(part.getVolume())))
+            .toList());
   }
 
   private static CensusAnswer write(ChunkSet.Difference difference) {

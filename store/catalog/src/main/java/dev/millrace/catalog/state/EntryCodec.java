@@ -7,6 +7,7 @@ import com.google.protobuf.WireFormat;
 import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
 import dev.millrace.wire.FeatureFormat;
@@ -29,6 +30,10 @@ public final class EntryCodec {
   /// The format that must be in force before a cluster's log takes a command. A master that does
   /// not know the command would stop at it. No cluster has a format before [FeatureFormat#IDS].
   public static int formatOf(CatalogCommand<?> command) {
+    if (command instanceof CatalogCommand.CreateBucket(_, StoragePolicy.Erasure _)
+        || command instanceof CatalogCommand.SetBucketPolicy(_, StoragePolicy.Erasure _, _)) {
+      return FeatureFormat.RECORDS;
+    }
     return switch (command) {
       case CatalogCommand.CreateBucket _,
           CatalogCommand.DeleteBucket _,

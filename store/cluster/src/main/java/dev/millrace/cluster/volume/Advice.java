@@ -68,6 +68,33 @@ final class Advice {
     return problems;
   }
 
+  /// Tells how far the change between copies and stripes is.
+  ///
+  /// @param volumes that wait for their conversion
+  static Optional<Problem> ofConversion(Tally.Result figures, long volumes, boolean repairing) {
+    if (figures.unconverted() == 0) {
+      return Optional.empty();
+    }
+    String what = "not stored as the bucket's policy asks: " + versions(figures.unconverted());
+    if (volumes == 0) {
+      return Optional.of(
+          new Problem(
+              what + ", in volumes that also hold files of a bucket with another policy",
+              "they are as safe as the policy asks, but may take more space; give both buckets one policy, or write the files again with 'millrace cp'",
+              true));
+    }
+    return Optional.of(
+        new Problem(
+            what
+                + ", in "
+                + (volumes == 1 ? "1 volume" : volumes + " volumes")
+                + " still to be converted",
+            repairing
+                ? "wait: they are converted in the background, and stay readable"
+                : "if this stays so, start the missing nodes or free space; a policy that survives fewer losses also waits for unfinished uploads, for up to a day",
+            true));
+  }
+
   /// The target of `auto` sinks when nodes are removed, and the ledger then misses nothing.
   private static Optional<Problem> fewDomains(Sites sites) {
     int copies = sites.target(StoragePolicy.AUTO);

@@ -57,7 +57,7 @@ final class Census {
             .allMatch(site ->
                 facts
                     .copy(site)
-                    .filter(copy -> unchanged(copy.holding(), site.holding(facts.id())))
+                    .filter(copy -> unchanged(copy.holding(), site.holding(facts.row())))
                     .isPresent());
   }
 
@@ -72,13 +72,13 @@ final class Census {
 
   private void count(VolumeFacts facts, List<Site> holders) {
     try {
-      Survey survey = Survey.take(facts.id(), holders, catalog, fleet);
+      Survey survey = Survey.take(facts.row(), holders, catalog, fleet);
       Count count =
           survey.count(facts.row(), holders, facts.demand().fingerprint(), clock.nanoTime());
       book.counted(facts.id(), count);
       ChunkSet stored =
           holders.stream()
-              .flatMap(site -> site.holding(facts.id()).stream())
+              .flatMap(site -> site.holding(facts.row()).stream())
               .map(Inventory.Holding::someDamaged)
               .reduce(survey.atAny(facts.row().members()), ChunkSet::plus);
       orphans.sighted(facts.id(), stored.minus(survey.named()));

@@ -1,7 +1,7 @@
 package dev.millrace.cluster.volume;
 
 import dev.millrace.model.NodeId;
-import dev.millrace.model.VolumeId;
+import dev.millrace.model.Volume;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.Inventory;
 import java.util.Map;
@@ -13,7 +13,8 @@ import java.util.Optional;
 /// @param epoch of the volume when it was counted
 /// @param fingerprint the [Demand#fingerprint] before it was counted
 /// @param named chunks that versions and jobs name
-/// @param nowhere named chunks of which no node that answered has a good copy
+/// @param nowhere named chunks of which the nodes that answered have no good copy, or too few
+///   shards
 /// @param settled whether the volume is fenced and has no chunk that a writer may still commit
 record Count(
     long epoch,
@@ -30,7 +31,7 @@ record Count(
   /// @param lacking how many are missing or damaged
   /// @param missing which ones; empty when it lacks all, so that an empty disk costs no memory
   record Copy(long revision, Optional<Inventory.Holding> holding, int lacking, ChunkSet missing) {
-    static Copy at(Site site, VolumeId volume, ChunkSet named, ChunkSet held) {
+    static Copy at(Site site, Volume volume, ChunkSet named, ChunkSet held) {
       ChunkSet missing = named.minus(held);
       return new Copy(
           site.inventory().orElseThrow().revision(),

@@ -6,7 +6,7 @@ import java.util.Set;
 
 /// What the versions in a volume ask of it, by the last count of the ledger.
 ///
-/// @param policies of their buckets
+/// @param policies of their buckets. Copies go before stripes
 /// @param fingerprint changes when versions are added or removed
 /// @param settledEpoch the epoch in which the volume was [Count#settled] before the versions were
 ///   read, so that no version is missing here
@@ -17,5 +17,9 @@ record Demand(
 
   Demand {
     policies = Set.copyOf(policies);
+  }
+
+  boolean hasStripes() {
+    return policies.stream().anyMatch(StoragePolicy.Erasure.class::isInstance);
   }
 }

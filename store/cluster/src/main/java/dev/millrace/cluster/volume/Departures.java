@@ -37,6 +37,7 @@ final class Departures {
       roster.setStanding(node, Standing.DRAINED);
     } else if (site.get().serving()) {
       if (site.get().lost()) {
+        refuseLastShards(site.get());
         refuseLastCopy(site.get(), sites);
       }
       Optional<String> obstacle = obstacle(node, sites);
@@ -89,6 +90,9 @@ final class Departures {
     book.reload();
     Sites sites = fleet.sites();
     Site site = sites.site(node).orElse(null);
+    if (site != null && site.member().standing() != Standing.DRAINED) {
+      refuseLastShards(site);
+    }
     if (site == null || needed(node).isEmpty()) {
       return;
     }
@@ -115,14 +119,27 @@ final class Departures {
     for (VolumeFacts facts : needed(site.id())) {
       boolean elsewhere =
           sites.members(facts.row()).stream()
-              .anyMatch(other ->
-                  !other.id().equals(site.id()) && other.ready() && facts.completeAt(other));
+                  .filter(other ->
+                      !other.id().equals(site.id()) && other.ready() && facts.completeAt(other))
+                  .count()
+              >= facts.row().policy().needed();
       if (!elsewhere && (!counted || facts.demand().lost())) {
-        throw refusal(
-            site.id(),
-            "it may hold the last copy of some files: start it and drain it, or first delete the lost versions that 'millrace health' names");
+        throw lastCopy(site);
       }
     }
+  }
+
+  /// A former member of a stripe may still have the shards that lost files need.
+  private void refuseLastShards(Site site) {
+    if (book.all().stream().anyMatch(facts -> facts.row().striped() && facts.demand().lost())) {
+      throw lastCopy(site);
+    }
+  }
+
+  private static MillraceException lastCopy(Site site) {
+    return refusal(
+        site.id(),
+        "it may hold the last copy of some files: start it and drain it, or first delete the lost versions that 'millrace health' names");
   }
 
   private static MillraceException refusal(NodeId node, String rest) {
@@ -139,10 +156,21 @@ final class Departures {
               .anyMatch(facts ->
                   site.holding(facts.id()).isPresent()
                       && (book.isClaimed(facts.id()) || !sufficient(facts)));
-      if (needed(site.id()).isEmpty() && !dropping) {
+      if (needed(site.id()).isEmpty() && !dropping && !keepsShards(site)) {
         roster.setStanding(site.id(), Standing.DRAINED);
       }
     }
+  }
+
+  /// Whether a node has strays of a volume with shards that are being dropped, or may be needed.
+  private boolean keepsShards(Site site) {
+    Sites sites = fleet.sites();
+    return book.all().stream()
+        .filter(
+            facts -> book.isClaimed(facts.id()) || facts.count().isEmpty() || facts.nowhere() > 0)
+        .flatMap(facts ->
+            (facts.row().striped() ? sites.parts(facts.id()) : sites.shards(facts.id())).stream())
+        .anyMatch(part -> part.node().equals(site.id()));
   }
 
   /// Whether a member has all chunks that are left, so that no stray is needed.

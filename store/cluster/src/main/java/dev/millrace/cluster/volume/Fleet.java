@@ -13,6 +13,7 @@ import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.VolumeService;
 import dev.millrace.wire.volume.Inventory;
+import dev.millrace.wire.volume.VolumePart;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -111,8 +112,13 @@ final class Fleet {
 
   /// Opens a volume at a node. A node that fails to do so is left alone for a while.
   void open(NodeId node, Volume volume) {
+    open(new VolumePart(node, volume.storedAs(node)), volume.epoch());
+  }
+
+  void open(VolumePart part, long epoch) {
+    NodeId node = part.node();
     try {
-      at(node).open(volume.id(), volume.epoch());
+      at(node).open(part.stored(), epoch);
       obeyed(node);
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.INTERRUPTED && e.code() != ErrorCode.STALE_EPOCH) {

@@ -5,6 +5,7 @@ import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Sightings;
+import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -85,16 +86,20 @@ final class Garbage {
   ///
   /// @return false when it should be tried again
   private boolean free(VolumeId volume, Collection<ChunkId> chunks) {
+    Volume row = book.find(volume).map(VolumeFacts::row).orElse(null);
+    if (row == null) {
+      return true;
+    }
     List<Site> members =
-        book.find(volume).stream()
-            .flatMap(facts -> fleet.sites().members(facts.row()).stream())
-            .filter(site -> !site.lost() && !site.failing(volume))
+        fleet.sites().members(row).stream()
+            .filter(site -> !site.lost() && !site.failing(row))
             .toList();
     if (book.isClaimed(volume) || !members.stream().allMatch(Site::ready)) {
       return false;
     }
     try {
-      members.forEach(site -> fleet.at(site.id()).free(volume, ChunkSet.of(chunks)));
+      members.forEach(
+          site -> fleet.at(site.id()).free(row.storedAs(site.id()), ChunkSet.of(chunks)));
       return true;
     } catch (MillraceException e) {
       LOG.info("event=garbage-kept volume={} reason=\"{}\"", volume, e.getMessage());

@@ -171,7 +171,8 @@ final class Ledger {
       present.forEach(
           site -> lacking.put(site.id(), facts.verified(site).map(Count.Copy::lacking)));
       StoragePolicy policy = facts.demanded(sites);
-      boolean changing = !policy.equals(facts.row().policy());
+      boolean changing =
+          !policy.equals(facts.row().policy()) || facts.conversion(sites).isPresent();
       if (changing
           || sites.copies(policy, present) < sites.target(policy)
           || !lacking.values().stream().allMatch(Optional.of(0)::equals)) {

@@ -3,6 +3,7 @@ package dev.millrace.cluster.volume;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VolumeId;
 import java.util.List;
+import java.util.Optional;
 
 /// A planned change of a volume's copies.
 ///
@@ -12,6 +13,8 @@ import java.util.List;
 /// @param sources the nodes that have a copy, the best first
 /// @param dropped the nodes whose copies are deleted at the end
 /// @param bytes to copy, estimated
+/// @param stripes present when shards are involved. It then says what is done, and the lists only
+///   say which nodes are busy
 record Move(
     VolumeFacts facts,
     StoragePolicy policy,
@@ -19,14 +22,17 @@ record Move(
     List<Site> receivers,
     List<Site> sources,
     List<Site> dropped,
-    long bytes) {
+    long bytes,
+    Optional<StripeMove> stripes) {
   VolumeId volume() {
     return facts.id();
   }
 
-  /// In how many failure domains the volume is complete now. The fewer, the more urgent is the
-  /// move.
+  /// In how many failure domains the volume is complete now, less those that a stripe needs beside
+  /// the first. The fewer, the more urgent is the move.
   int safety() {
-    return Sites.domains(sources.stream().filter(facts::completeAt).toList());
+    return Sites.domains(sources.stream().filter(facts::completeAt).toList())
+        - facts.row().policy().needed()
+        + 1;
   }
 }

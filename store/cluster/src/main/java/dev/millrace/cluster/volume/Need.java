@@ -21,13 +21,8 @@ record Need(StoragePolicy policy, int copies, List<Site> nodes, Sites sites) {
   /// missing without them.
   ///
   /// @throws MillraceException DISK_FULL or UNAVAILABLE when not even the policy's minimum is
-  ///   possible; UNSUPPORTED
+  ///   possible
   static Need of(StoragePolicy policy, Set<NodeId> avoid, Sites sites) {
-    if (policy instanceof StoragePolicy.Erasure) {
-      throw new MillraceException(
-          ErrorCode.UNSUPPORTED,
-          "policy " + policy + ": a cluster can't write it yet: choose auto or replicated(N)");
-    }
     List<Site> possible = sites.where(Site::mayTakeWrites);
     int copies = sites.copies(policy, possible);
     int minimum = policy.minimum(sites.domains());
@@ -40,7 +35,8 @@ record Need(StoragePolicy policy, int copies, List<Site> nodes, Sites sites) {
               + copies
               + " of "
               + sites.target(policy)
-              + " copies are possible, and "
+              + (policy instanceof StoragePolicy.Erasure ? " shards" : " copies")
+              + " are possible, and "
               + policy
               + " needs at least "
               + minimum
@@ -105,7 +101,9 @@ record Need(StoragePolicy policy, int copies, List<Site> nodes, Sites sites) {
   Optional<Shortfall> shortfall() {
     int target = sites.target(policy);
     return copies < target
-        ? Optional.of(new Shortfall(copies, target, sites.obstacles()))
+        ? Optional.of(
+            new Shortfall(
+                copies, target, sites.obstacles(), policy instanceof StoragePolicy.Erasure))
         : Optional.empty();
   }
 }

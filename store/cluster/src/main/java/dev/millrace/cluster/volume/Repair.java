@@ -12,6 +12,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.net.Catalog;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.Inventory;
+import dev.millrace.wire.volume.VolumePart;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,10 +69,19 @@ final class Repair {
 
   void run() {
     List<Site> involved =
-        Stream.concat(move.sources().stream(), move.receivers().stream()).distinct().toList();
+        Stream.of(move.sources(), move.receivers(), move.dropped())
+            .flatMap(List::stream)
+            .distinct()
+            .toList();
     try {
       Volume row = close();
-      move.sources().forEach(site -> fence(site, row));
+      if (move.stripes().isPresent()) {
+        new StripeRepair(move.stripes().get(), catalog, book, fleet, throttle, clock, copiedBytes)
+            .run(row, move.facts().nowhere());
+        logEnd();
+        return;
+      }
+      move.sources().forEach(site -> fence(fleet, new VolumePart(site.id(), volume), row.epoch()));
       Survey after = copy(row, involved);
       Volume.State state = row.state() == Volume.State.LOST ? Volume.State.CLOSED : row.state();
       Volume next =
@@ -81,15 +91,19 @@ final class Repair {
           volume,
           after.count(next, involved, move.facts().demand().fingerprint(), clock.nanoTime()));
       drop(next, after);
-      LOG.info(
-          "event=volume-repaired volume={} bytes={} millis={} dropped={}",
-          volume,
-          copiedBytes,
-          Duration.ofNanos(clock.nanoTime() - startNanos).toMillis(),
-          move.dropped().size());
+      logEnd();
     } finally {
       involved.forEach(site -> fleet.ask(site.id()));
     }
+  }
+
+  private void logEnd() {
+    LOG.info(
+        "event=volume-repaired volume={} bytes={} millis={} dropped={}",
+        volume,
+        copiedBytes,
+        Duration.ofNanos(clock.nanoTime() - startNanos).toMillis(),
+        move.dropped().size());
   }
 
   private Volume close() {
@@ -98,9 +112,9 @@ final class Repair {
     return book.advance(row.next(state, row.members()), fleet.sites());
   }
 
-  private void fence(Site site, Volume row) {
+  static void fence(Fleet fleet, VolumePart part, long epoch) {
     try {
-      fleet.at(site.id()).seal(volume, row.epoch());
+      fleet.at(part.node()).seal(part.stored(), epoch);
     } catch (MillraceException e) {
       // Such a disk takes no chunks for now, and may be the very one to copy from.
       if (e.code() != ErrorCode.READ_ONLY && e.code() != ErrorCode.DISK_FULL) {
@@ -111,7 +125,7 @@ final class Repair {
 
   /// Fills the members, and returns the census that proves it.
   private Survey copy(Volume row, List<Site> involved) {
-    Survey before = Survey.take(volume, involved, catalog, fleet);
+    Survey before = Survey.take(row, involved, catalog, fleet);
     ChunkSet wanted = before.wanted(row);
     List<Site> filled =
         move.members().stream()
@@ -135,7 +149,7 @@ final class Repair {
             before);
       }
     }
-    Survey after = Survey.take(volume, involved, catalog, fleet);
+    Survey after = Survey.take(row, involved, catalog, fleet);
     require(
         after.named().minus(after.anywhere()).size() <= move.facts().nowhere(),
         "more chunks are damaged than was known");
@@ -215,6 +229,10 @@ final class Repair {
   }
 
   private void require(boolean condition, String otherwise) {
+    require(volume, condition, otherwise);
+  }
+
+  static void require(VolumeId volume, boolean condition, String otherwise) {
     if (!condition) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,

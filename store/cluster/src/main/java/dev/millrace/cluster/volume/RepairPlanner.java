@@ -27,6 +27,8 @@ import java.util.stream.Stream;
 /// A member that should leave stays for as long as nothing replaces it. Example: of a, b and c, c
 /// is gone. With a fourth node d the members become a, b, d. Without one they stay, and nothing is
 /// copied when c is back.
+///
+/// [StripePlanner] decides for striped volumes, and the moves of both take turns here.
 final class RepairPlanner {
   /// Moves that a node sends at a time, and that it receives at a time.
   static final int MOVES_PER_NODE = 2;
@@ -41,6 +43,7 @@ final class RepairPlanner {
   record Plan(List<Move> start, List<Move> waiting) {}
 
   private final Sites sites;
+  private final StripePlanner stripes;
   private final Map<NodeId, Long> promisedBytes = new HashMap<>();
   private final Map<NodeId, Integer> sending = new HashMap<>();
   private final Map<NodeId, Integer> receiving = new HashMap<>();
@@ -48,6 +51,7 @@ final class RepairPlanner {
   /// @param active the moves that are under way
   RepairPlanner(Sites sites, Collection<Move> active) {
     this.sites = sites;
+    this.stripes = new StripePlanner(sites, this::roomBytes);
     active.forEach(this::book);
   }
 
@@ -85,7 +89,12 @@ final class RepairPlanner {
     sending.merge(move.sources().getFirst().id(), 1, Integer::sum);
     for (Site receiver : move.receivers()) {
       receiving.merge(receiver.id(), 1, Integer::sum);
-      promise(receiver, move.volume());
+      if (move.stripes().isPresent()) {
+        promisedBytes.merge(
+            receiver.id(), stripes.partBytes(move.stripes().get().next()), Long::sum);
+      } else {
+        promise(receiver, move.volume());
+      }
     }
   }
 
@@ -99,13 +108,22 @@ final class RepairPlanner {
   }
 
   private boolean hasRoom(Site site, VolumeId volume) {
-    return site.roomBytes() - promisedBytes.getOrDefault(site.id(), 0L)
-        > missingBytes(site, volume);
+    return roomBytes(site) > missingBytes(site, volume);
+  }
+
+  private long roomBytes(Site site) {
+    return site.roomBytes() - promisedBytes.getOrDefault(site.id(), 0L);
   }
 
   /// Whether a volume has all its copies without a node, now or after a move. Takes the space for
   /// that move.
   boolean fitsWithout(VolumeFacts facts, NodeId node) {
+    if (facts.row().striped()) {
+      Optional<Site> successor = stripes.successor(facts.row(), node);
+      successor.ifPresent(
+          site -> promisedBytes.merge(site.id(), stripes.partBytes(facts.row()), Long::sum));
+      return successor.isPresent();
+    }
     StoragePolicy policy = facts.demanded(sites);
     List<Site> others = ideal(facts, policy, site -> !site.id().equals(node));
     others.forEach(site -> promise(site, facts.id()));
@@ -114,6 +132,15 @@ final class RepairPlanner {
 
   /// What a volume needs. Absent also while too little is known to decide.
   private Optional<Move> move(VolumeFacts facts) {
+    if (facts.row().striped()) {
+      return servesPartition(facts, sites.members(facts.row()))
+          ? Optional.empty()
+          : stripes.move(facts);
+    }
+    return copy(facts).or(() -> stripes.move(facts));
+  }
+
+  private Optional<Move> copy(VolumeFacts facts) {
     List<Site> members = sites.members(facts.row());
     List<Site> sources = sources(facts);
     if (sources.isEmpty()
@@ -171,7 +198,15 @@ final class RepairPlanner {
                     || (facts.lacking(site) > facts.nowhere() && canStay(facts, site)))
             .toList();
     long bytes = receivers.stream().mapToLong(site -> missingBytes(site, facts.id())).sum();
-    return new Move(facts, policy, List.copyOf(members), receivers, sources(facts), dropped, bytes);
+    return new Move(
+        facts,
+        policy,
+        List.copyOf(members),
+        receivers,
+        sources(facts),
+        dropped,
+        bytes,
+        Optional.empty());
   }
 
   private List<Site> sources(VolumeFacts facts) {
@@ -245,6 +280,9 @@ final class RepairPlanner {
 
   private Optional<Move> balance(VolumeFacts facts, Site from, Site to) {
     Volume row = facts.row();
+    if (row.striped()) {
+      return stripes.balance(facts, from, to);
+    }
     List<Site> members = sites.members(row);
     List<Site> next = members.stream().map(site -> site.equals(from) ? to : site).toList();
     long bytes = sites.bytes(row.id());

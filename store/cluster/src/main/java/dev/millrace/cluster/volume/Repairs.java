@@ -109,12 +109,10 @@ final class Repairs {
 
   /// Gives a volume a state that takes no writes, and tells its members.
   private void enter(Volume before, Volume.State state, Sites sites) {
-    boolean same =
-        state == before.state()
-            && sites.highest(before.id(), held -> held.epoch().number()) <= before.epoch();
+    boolean same = state == before.state() && sites.epoch(before.id()) <= before.epoch();
     Volume row = same ? before : book.advance(before.next(state, before.members()), sites);
     for (Site member : VolumeLife.unfenced(row, sites)) {
-      fleet.at(member.id()).seal(row.id(), row.epoch());
+      fleet.at(member.id()).seal(row.storedAs(member.id()), row.epoch());
     }
   }
 

@@ -3,6 +3,7 @@ package dev.millrace.cluster.volume;
 import dev.millrace.cluster.VolumePlacement;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
@@ -51,6 +52,17 @@ record Site(Member member, Presence presence, Optional<Inventory> inventory) {
   /// Whether its copy of a volume turned read-only after an error of the disk.
   boolean failing(VolumeId volume) {
     return holding(volume).filter(held -> !held.writable()).isPresent();
+  }
+
+  /// What it holds for a row: a copy, or the shards of its position.
+  Optional<Inventory.Holding> holding(Volume row) {
+    return row.striped() && !row.members().contains(id())
+        ? Optional.empty()
+        : holding(row.storedAs(id()));
+  }
+
+  boolean failing(Volume row) {
+    return holding(row).filter(held -> !held.writable()).isPresent();
   }
 
   /// The disks that have space for another volume.

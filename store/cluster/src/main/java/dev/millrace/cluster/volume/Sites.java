@@ -3,11 +3,13 @@ package dev.millrace.cluster.volume;
 import dev.millrace.cluster.Partitions;
 import dev.millrace.cluster.VolumePlacement;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Shard;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.cluster.Standing;
 import dev.millrace.wire.volume.Inventory;
+import dev.millrace.wire.volume.VolumePart;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,9 @@ final class Sites {
   private final int domains;
   private final Partitions partitions;
   private final @Nullable Sites ofLeader;
+
+  /// The parts that are shards, by the volume that they belong to. Made at its first use.
+  private volatile @Nullable Map<VolumeId, List<VolumePart>> shards;
 
   Sites(List<Site> all) {
     this(all, Partitions.NONE, null);
@@ -94,8 +100,7 @@ final class Sites {
 
   /// The nodes that have a copy of a volume and are not its members.
   List<Site> strays(Volume volume) {
-    return where(
-        site -> site.holding(volume.id()).isPresent() && !volume.members().contains(site.id()));
+    return where(site -> site.holding(volume).isPresent() && !volume.members().contains(site.id()));
   }
 
   /// The members and the strays that answer, the members first.
@@ -114,6 +119,48 @@ final class Sites {
         .orElse(0);
   }
 
+  /// All that the nodes hold of a volume, whether they are its members or not: copies, then shards.
+  List<VolumePart> parts(VolumeId volume) {
+    Stream<VolumePart> copies =
+        where(site -> site.holding(volume).isPresent()).stream()
+            .map(site -> new VolumePart(site.id(), volume));
+    return Stream.concat(copies, shards(volume).stream()).toList();
+  }
+
+  /// The shards that the nodes hold of a volume, of any policy.
+  List<VolumePart> shards(VolumeId volume) {
+    Map<VolumeId, List<VolumePart>> known = shards;
+    if (known == null) {
+      known =
+          sites.values().stream()
+              .flatMap(Sites::shards)
+              .collect(Collectors.groupingBy(part -> Shard.owner(part.stored())));
+      shards = known;
+    }
+    return known.getOrDefault(volume, List.of());
+  }
+
+  private static Stream<VolumePart> shards(Site site) {
+    return site.inventory().stream()
+        .flatMap(known -> known.volumes().keySet().stream())
+        .filter(stored -> Shard.in(stored).isPresent())
+        .sorted()
+        .map(stored -> new VolumePart(site.id(), stored));
+  }
+
+  Optional<Inventory.Holding> holding(VolumePart part) {
+    return site(part.node()).flatMap(site -> site.holding(part.stored()));
+  }
+
+  /// The highest epoch that any node has seen of a volume.
+  long epoch(VolumeId volume) {
+    return parts(volume).stream()
+        .flatMap(part -> holding(part).stream())
+        .mapToLong(held -> held.epoch().number())
+        .max()
+        .orElse(0);
+  }
+
   long bytes(VolumeId volume) {
     return highest(volume, Inventory.Holding::bytes);
   }
@@ -123,7 +170,8 @@ final class Sites {
   }
 
   /// Chooses the members for a policy: the first node of each domain, up to the target. Nodes share
-  /// a domain only when the policy asks for more copies than there are domains.
+  /// a domain only when the policy asks for more copies than there are domains, and never in a
+  /// stripe.
   ///
   /// @param preferred the best first
   List<Site> spread(StoragePolicy policy, List<Site> preferred) {
@@ -134,7 +182,7 @@ final class Sites {
         chosen.put(site.id(), site);
       }
     }
-    if (target(policy) > domains) {
+    if (target(policy) > domains && !(policy instanceof StoragePolicy.Erasure)) {
       preferred.forEach(site -> chosen.putIfAbsent(site.id(), site));
     }
     return chosen.values().stream().limit(target(policy)).toList();

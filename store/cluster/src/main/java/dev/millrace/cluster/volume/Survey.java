@@ -20,15 +20,17 @@ record Survey(ChunkSet named, Map<NodeId, ChunkSet> held) {
   /// Asks the catalog, then the nodes. In this order, a chunk that is committed meanwhile can't
   /// look missing. One that is freed meanwhile can, so a difference counts only after a second
   /// question.
-  static Survey take(VolumeId volume, List<Site> sites, Catalog catalog, Fleet fleet) {
+  static Survey take(Volume row, List<Site> sites, Catalog catalog, Fleet fleet) {
+    VolumeId volume = row.id();
     ChunkSet named = named(volume, catalog);
     Map<NodeId, ChunkSet> held = new LinkedHashMap<>();
-    sites.forEach(site -> held.put(site.id(), fleet.at(site.id()).census(volume, named)));
+    sites.forEach(
+        site -> held.put(site.id(), fleet.at(site.id()).census(row.storedAs(site.id()), named)));
     boolean differs = held.values().stream().anyMatch(chunks -> !named.minus(chunks).isEmpty());
     return new Survey(differs ? named.within(named(volume, catalog)) : named, held);
   }
 
-  private static ChunkSet named(VolumeId volume, Catalog catalog) {
+  static ChunkSet named(VolumeId volume, Catalog catalog) {
     return ChunkSet.listed(after -> catalog.query(new CatalogQuery.ListChunks(volume, after)));
   }
 
@@ -54,8 +56,7 @@ record Survey(ChunkSet named, Map<NodeId, ChunkSet> held) {
   /// @param sites as they were before the survey
   Count count(Volume row, List<Site> sites, long fingerprint, long nowNanos) {
     Map<NodeId, Count.Copy> copies = new HashMap<>();
-    sites.forEach(
-        site -> copies.put(site.id(), Count.Copy.at(site, row.id(), named, at(site.id()))));
+    sites.forEach(site -> copies.put(site.id(), Count.Copy.at(site, row, named, at(site.id()))));
     // A write was acknowledged only if all members have it.
     ChunkSet acknowledged =
         row.members().stream()
@@ -66,14 +67,14 @@ record Survey(ChunkSet named, Map<NodeId, ChunkSet> held) {
         row.state() != Volume.State.OPEN
             && !sites.isEmpty()
             && sites.stream()
-                .flatMap(site -> site.holding(row.id()).stream())
+                .flatMap(site -> site.holding(row).stream())
                 .noneMatch(copy -> copy.epoch().open());
     return new Count(
         row.epoch(),
         fingerprint,
         nowNanos,
         named.size(),
-        named.minus(anywhere()).size(),
+        named.minus(ChunkSet.inAtLeast(row.policy().needed(), held.values())).size(),
         fenced && acknowledged.minus(named).isEmpty(),
         copies);
   }

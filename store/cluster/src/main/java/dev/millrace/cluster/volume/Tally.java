@@ -7,11 +7,13 @@ import dev.millrace.model.Extent;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.model.UploadPart;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.volume.ChunkSet;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +41,7 @@ final class Tally {
   /// The figures. A version at risk is also below its target.
   ///
   /// @param inlineShort the versions below their target whose bytes are in the catalog
+  /// @param unconverted the versions that are copies and should be stripes, or the other way round
   /// @param unknown whether a copy that was taken for good has not been verified
   /// @param losses the names of the first lost versions
   record Result(
@@ -47,9 +50,10 @@ final class Tally {
       long atRisk,
       long belowTarget,
       long inlineShort,
+      long unconverted,
       boolean unknown,
       List<String> losses) {
-    static final Result NOTHING = new Result(0, 0, 0, 0, 0, true, List.of());
+    static final Result NOTHING = new Result(0, 0, 0, 0, 0, 0, true, List.of());
   }
 
   private final Sites sites;
@@ -59,6 +63,7 @@ final class Tally {
   private final Map<Grade, Long> counts = new EnumMap<>(Grade.class);
   private final List<String> losses = new ArrayList<>();
   private long inlineShort;
+  private long unconverted;
   private boolean unknown;
 
   /// @param masterDomains the failure domains of the voters that are not lost
@@ -80,7 +85,14 @@ final class Tally {
     private long fingerprint;
     private boolean lost;
 
+    /// Whether a user's bucket asks for whole copies.
+    private boolean copiesWanted;
+
+    /// How the volume is stored now.
+    private final StoragePolicy layout;
+
     Account(VolumeId volume) {
+      layout = lookUp.apply(volume).map(facts -> facts.row().policy()).orElse(StoragePolicy.AUTO);
       lookUp
           .apply(volume)
           .ifPresent(facts ->
@@ -104,6 +116,16 @@ final class Tally {
           : grade(policy, members.stream().filter(site -> has(site, local)).toList());
     }
 
+    private Grade grade(StoragePolicy policy, List<Site> holders) {
+      return isStripes(layout) || isStripes(policy)
+          ? gradeByTolerance(layout, policy, holders)
+          : gradeByCopies(policy, holders);
+    }
+
+    boolean isUnconverted(StoragePolicy policy) {
+      return (isStripes(layout) || isStripes(policy)) && !layout.equals(policy);
+    }
+
     private boolean has(Site site, long local) {
       Count.Copy copy = incomplete.get(site.id());
       return copy == null || copy.has(local);
@@ -113,29 +135,59 @@ final class Tally {
   /// Counts a version. The copies of the catalog get their repairs, and are not in the figures.
   void add(StoredVersion version, StoragePolicy policy) {
     boolean shown = !version.bucket().equals(BucketName.CATALOG);
+    boolean copiesWanted = !isStripes(policy) && !UploadPart.policyBucket(version).system();
+    boolean converted = true;
     Grade worst = Grade.COMPLETE;
     if (version.stored().content() instanceof Content.Chunked chunked) {
       for (Extent extent : chunked.manifest().extents()) {
         Account account = accounts.computeIfAbsent(extent.chunk().volume(), Account::new);
         Grade grade = account.add(extent.chunk().local(), policy);
         account.lost |= shown && grade == Grade.LOST;
+        account.copiesWanted |= copiesWanted;
+        converted &= !account.isUnconverted(policy);
         worst = grade.compareTo(worst) > 0 ? grade : worst;
       }
     } else if (shown
         && masterDomains
-            < Math.min(sites.target(policy), Math.min(ENOUGH_MASTERS, sites.domains()))) {
+            < Math.min(
+                copiesLike(policy).target(sites.domains()),
+                Math.min(ENOUGH_MASTERS, sites.domains()))) {
       inlineShort++;
       worst = masterDomains > 1 ? Grade.BELOW_TARGET : Grade.AT_RISK;
     }
     if (shown) {
       counts.merge(worst, 1L, Long::sum);
+      unconverted += converted || version.bucket().system() ? 0 : 1;
       if (worst == Grade.LOST && losses.size() < NAMED_LOSSES) {
         losses.add(Text.printable(version.bucket() + "/" + version.key()));
       }
     }
   }
 
-  private Grade grade(StoragePolicy policy, List<Site> holders) {
+  private static boolean isStripes(StoragePolicy policy) {
+    return policy instanceof StoragePolicy.Erasure;
+  }
+
+  /// The whole copies that survive as many losses as a policy does.
+  private static StoragePolicy copiesLike(StoragePolicy policy) {
+    return policy instanceof StoragePolicy.Erasure erasure
+        ? new StoragePolicy.Replicated(erasure.parity() + 1)
+        : policy;
+  }
+
+  /// Compares the losses that a chunk would survive with those that its policy promises.
+  private Grade gradeByTolerance(StoragePolicy layout, StoragePolicy policy, List<Site> holders) {
+    if (holders.size() < layout.needed()) {
+      return Grade.LOST;
+    }
+    int spare = Sites.domains(holders) - layout.needed();
+    if (spare >= sites.target(policy) - policy.needed()) {
+      return Grade.COMPLETE;
+    }
+    return spare <= 0 ? Grade.AT_RISK : Grade.BELOW_TARGET;
+  }
+
+  private Grade gradeByCopies(StoragePolicy policy, List<Site> holders) {
     if (holders.isEmpty()) {
       return Grade.LOST;
     }
@@ -155,6 +207,7 @@ final class Tally {
         atRisk,
         atRisk + counts.getOrDefault(Grade.BELOW_TARGET, 0L),
         inlineShort,
+        unconverted,
         unknown,
         List.copyOf(losses));
   }
@@ -175,6 +228,21 @@ final class Tally {
           settled,
           false);
     }
-    return new Demand(account.grades.keySet(), account.fingerprint, settled, account.lost);
+    return new Demand(policies(account), account.fingerprint, settled, account.lost);
+  }
+
+  /// Decides between copies and stripes where versions of both kinds share a volume. A user's
+  /// bucket keeps its copies, and they must then be enough for the others too. Millrace's own
+  /// buckets do with stripes that survive as many losses.
+  private Set<StoragePolicy> policies(Account account) {
+    Set<StoragePolicy> all = new HashSet<>(account.grades.keySet());
+    List<StoragePolicy> stripes = all.stream().filter(Tally::isStripes).toList();
+    int parity = stripes.stream().mapToInt(it -> it.members() - it.needed()).max().orElse(-1);
+    if (!account.copiesWanted
+        && all.stream().allMatch(it -> sites.target(it) - it.needed() <= parity)) {
+      return Set.copyOf(stripes);
+    }
+    stripes.forEach(policy -> all.add(copiesLike(policy)));
+    return all;
   }
 }

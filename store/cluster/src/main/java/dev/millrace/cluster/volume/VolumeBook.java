@@ -89,7 +89,7 @@ final class VolumeBook {
   /// The same, and on to an epoch that no node has seen. Nodes are ahead of a catalog that was
   /// restored.
   Volume advance(Volume next, Sites sites) {
-    long seen = sites.highest(next.id(), held -> held.epoch().number());
+    long seen = sites.epoch(next.id());
     Volume row = change(next);
     while (row.epoch() <= seen) {
       row = change(row.next(row.state(), row.members()));

@@ -31,8 +31,8 @@ record VolumeFacts(Volume row, Optional<Count> count, Demand demand) {
   /// census.
   Optional<Count.Copy> verified(Site site) {
     return copy(site)
-        .filter(_ -> site.holding(id()).filter(Inventory.Holding::overdue).isEmpty())
-        .filter(copy -> damaged(site.holding(id())) <= damaged(copy.holding()));
+        .filter(_ -> site.holding(row).filter(Inventory.Holding::overdue).isEmpty())
+        .filter(copy -> damaged(site.holding(row)) <= damaged(copy.holding()));
   }
 
   private static long damaged(Optional<Inventory.Holding> holding) {
@@ -62,11 +62,26 @@ record VolumeFacts(Volume row, Optional<Count> count, Demand demand) {
     return count.filter(known -> known.named() == 0).isPresent();
   }
 
-  /// The policy with the most copies among those of its versions.
+  /// The policy that it should have, as long as no [#conversion] is made.
   StoragePolicy demanded(Sites sites) {
+    return conversion(sites).isPresent() ? row.policy() : wanted(sites);
+  }
+
+  /// The policy that it should have, when it must be cut into stripes for that, or joined.
+  Optional<StoragePolicy> conversion(Sites sites) {
+    StoragePolicy wanted = wanted(sites);
+    boolean stripes = row.striped() || wanted instanceof StoragePolicy.Erasure;
+    return stripes && !wanted.equals(row.policy()) ? Optional.of(wanted) : Optional.empty();
+  }
+
+  /// Among the policies of its versions, that with the most copies. When all are erasure codes,
+  /// that with the most parity.
+  private StoragePolicy wanted(Sites sites) {
     return demand.policies().stream()
         .max(
-            Comparator.comparingInt(sites::target)
+            Comparator.comparing(
+                    (StoragePolicy policy) -> !(policy instanceof StoragePolicy.Erasure))
+                .thenComparingInt(policy -> sites.target(policy) - policy.needed())
                 .thenComparing(row.policy()::equals)
                 .thenComparing(StoragePolicy::toString))
         .orElse(row.policy());
@@ -83,6 +98,11 @@ record VolumeFacts(Volume row, Optional<Count> count, Demand demand) {
 
   /// What it lacks of the copies of a policy. As for a write, a member that is away does not count.
   Optional<Shortfall> shortfall(StoragePolicy wanted, Sites sites) {
+    boolean shards = wanted instanceof StoragePolicy.Erasure;
+    if ((shards || row.striped()) && !wanted.equals(row.policy())) {
+      return Optional.of(
+          new Shortfall(0, sites.target(wanted), "it is stored as " + row.policy(), shards));
+    }
     List<Site> good = new ArrayList<>();
     String reason = "the source has only these copies, and repair will add the rest";
     for (Site member : sites.members(row)) {
@@ -94,7 +114,7 @@ record VolumeFacts(Volume row, Optional<Count> count, Demand demand) {
     }
     int copies = sites.copies(wanted, good);
     return copies < sites.target(wanted)
-        ? Optional.of(new Shortfall(copies, sites.target(wanted), reason))
+        ? Optional.of(new Shortfall(copies, sites.target(wanted), reason, shards))
         : Optional.empty();
   }
 }

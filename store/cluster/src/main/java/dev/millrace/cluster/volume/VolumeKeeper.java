@@ -2,9 +2,11 @@ package dev.millrace.cluster.volume;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.cluster.Copies;
 import dev.millrace.cluster.Roster;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.PolicyAdvice;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VolumeId;
@@ -181,6 +183,25 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
   }
 
   @Override
+  public void admit(StoragePolicy policy) {
+    int domains = Sites.domains(fleet.sites().where(Site::serving));
+    if (policy instanceof StoragePolicy.Erasure && policy.members() > domains) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "policy "
+              + policy
+              + ": each of its "
+              + policy.members()
+              + " shards needs a machine of its own, and data is kept on "
+              + domains
+              + ": join "
+              + (policy.members() - domains)
+              + " more, or choose "
+              + PolicyAdvice.thrifty(domains));
+    }
+  }
+
+  @Override
   public Redundancy redundancy() {
     Ledger.Reading reading = ledger.read();
     Tally.Result figures = reading.figures();
@@ -206,9 +227,13 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
 
   @Override
   public List<Problem> problems() {
-    List<Problem> problems =
-        new ArrayList<>(
-            Advice.of(ledger.read(), fleet.sites(), masters(), repairs.progress().volumes() > 0));
+    Ledger.Reading reading = ledger.read();
+    Sites sites = fleet.sites();
+    boolean repairing = repairs.progress().volumes() > 0;
+    List<Problem> problems = new ArrayList<>(Advice.of(reading, sites, masters(), repairing));
+    long converting =
+        book.all().stream().filter(facts -> facts.conversion(sites).isPresent()).count();
+    Advice.ofConversion(reading.figures(), converting, repairing).ifPresent(problems::add);
     repairs.problem().ifPresent(problems::add);
     problems.addAll(departures.problems());
     return problems;

@@ -10,7 +10,8 @@ import java.util.List;
 /// OPEN   → CLOSED  a member is away, full, failing, draining or lacks chunks, or the policy changes
 /// OPEN   → SEALED  a writer found it full
 /// CLOSED → OPEN    a writer needs it, and its members are in order
-/// any    → LOST    each member is lost, or has none of the chunks that the catalog names
+/// any    → LOST    each member is lost, or has none of the chunks that the catalog names;
+///                  in a striped volume, all but fewer than k
 /// LOST   → CLOSED  a member is back, or nothing names the missing chunks any more
 /// ```
 final class VolumeLife {
@@ -23,7 +24,8 @@ final class VolumeLife {
   /// The state that the facts call for. Only a writer opens or seals a volume.
   static Volume.State state(VolumeFacts facts, Sites sites) {
     List<Site> members = sites.members(facts.row());
-    if (members.stream().allMatch(site -> site.lost() || facts.emptyAt(site))) {
+    if (members.stream().filter(site -> !site.lost() && !facts.emptyAt(site)).count()
+        < facts.row().policy().needed()) {
       return Volume.State.LOST;
     }
     return switch (facts.row().state()) {
@@ -37,10 +39,13 @@ final class VolumeLife {
   }
 
   private static boolean inOrder(VolumeFacts facts, List<Site> members, Sites sites) {
+    // Copies that wait to become stripes get no more company, which could keep them from it.
     return facts.demanded(sites).equals(facts.row().policy())
+        && facts.conversion(sites).isEmpty()
+        && (facts.row().striped() || !facts.demand().hasStripes())
         && members.stream()
             .allMatch(site ->
-                site.mayTakeWrites() && !site.failing(facts.id()) && facts.lacking(site) == 0);
+                site.mayTakeWrites() && !site.failing(facts.row()) && facts.lacking(site) == 0);
   }
 
   /// The members with which a volume can be opened again; none when it can't.
@@ -53,8 +58,9 @@ final class VolumeLife {
     boolean fit =
         members.size() == row.members().size()
             ? members.stream()
-                .allMatch(site -> facts.completeAt(site) || site.holding(row.id()).isPresent())
-            : sites.bytes(row.id()) < SMALL_BYTES
+                .allMatch(site -> facts.completeAt(site) || site.holding(row).isPresent())
+            : !row.striped()
+                && sites.bytes(row.id()) < SMALL_BYTES
                 && members.stream().allMatch(facts::completeAt)
                 && sites.members(row).stream().filter(Site::ready).count() == members.size();
     return fit ? members : List.of();
@@ -68,7 +74,7 @@ final class VolumeLife {
         : sites.members(row).stream()
             .filter(Site::ready)
             .filter(site ->
-                site.holding(row.id())
+                site.holding(row)
                     .filter(held -> held.writable() && held.epoch().open())
                     .isPresent())
             .toList();

@@ -6,6 +6,8 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Shard;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
@@ -18,6 +20,7 @@ import dev.millrace.model.cluster.Redundancy;
 import dev.millrace.model.cluster.Standing;
 import dev.millrace.net.VolumeLease;
 import dev.millrace.testkit.MemoryChunks;
+import dev.millrace.wire.volume.VolumePart;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -36,15 +39,32 @@ import java.util.function.Supplier;
 final class Simulation implements World.Wire {
   private static final int EVENTS = 2_500;
   private static final int DEEPEST = 3;
-  private static final List<String> MACHINES = List.of("abc", "abcd", "abcde", "aabbc", "ab");
-  private static final List<String> POLICIES =
-      List.of("auto", "auto", "replicated(1)", "replicated(2)");
+
+  /// The clusters of a kind of history, and the policies that its bucket gets, beginning with the
+  /// first.
+  record Kind(List<String> machines, List<String> policies) {
+    static final Kind COPIES =
+        new Kind(
+            List.of("abc", "abcd", "abcde", "aabbc", "ab"),
+            List.of("auto", "auto", "replicated(1)", "replicated(2)"));
+    static final Kind STRIPES =
+        new Kind(
+            List.of("abcd", "abcde", "abcdef", "aabcde"),
+            List.of(
+                "erasure(2,2)",
+                "erasure(2,2)",
+                "erasure(2,1)",
+                "erasure(3,2)",
+                "auto",
+                "replicated(2)"));
+  }
 
   /// A chunk on its way to the members that are left.
   private record Upload(VolumeLease lease, ChunkId chunk, Deque<NodeId> left) {}
 
   private record Running(VolumeKeeper keeper, String loop) {}
 
+  private final List<String> policies;
   private final World world;
   private final SplittableRandom random;
 
@@ -64,8 +84,10 @@ final class Simulation implements World.Wire {
   private int depth;
   private int events;
 
-  Simulation(long seed) {
-    this.world = new World(MACHINES.get(Math.floorMod(seed, MACHINES.size())), seed);
+  Simulation(Kind kind, long seed) {
+    this.policies = kind.policies();
+    this.world = new World(kind.machines().get(Math.floorMod(seed, kind.machines().size())), seed);
+    world.policy(World.BUCKET, policies.getFirst());
     this.random = world.random;
     this.destructive = random.nextBoolean();
   }
@@ -196,7 +218,7 @@ final class Simulation implements World.Wire {
         world.nodes.node(node).recover(); // Cut off from the leader, and not from the writers.
       }
       case 4 -> world.elect();
-      case 5 -> world.policy(World.BUCKET, any(POLICIES));
+      case 5 -> world.policy(World.BUCKET, any(policies));
       case 6 ->
           world.clock.advanceMillis(
               any(List.of(World.REPAIR_AFTER, Garbage.GRACE, Garbage.ORPHAN_AGE)).toMillis());
@@ -232,30 +254,44 @@ final class Simulation implements World.Wire {
       return;
     }
     Predicate<ChunkId> spare =
-        chunk ->
-            !(committed.containsKey(chunk) || acknowledged.contains(chunk))
-                || world.holders(chunk).stream()
-                    .anyMatch(other -> other != node && world.membersOf(chunk).contains(other));
+        stored -> {
+          ChunkId chunk = Shard.owner(stored);
+          List<VolumePart> others = new ArrayList<>(world.parts(chunk));
+          others.retainAll(VolumePart.of(world.row(chunk)));
+          others.removeIf(part -> part.node().equals(World.id(node)));
+          return !(committed.containsKey(chunk) || acknowledged.contains(chunk))
+              || World.areEnough(others);
+        };
     if (random.nextBoolean()) {
       held.stream().filter(spare).filter(_ -> random.nextInt(3) == 0).forEach(disk::rot);
     } else if (held.stream().allMatch(spare)) {
       disk.wipe();
     }
-    uploads.removeIf(upload -> held.contains(upload.chunk()));
+    uploads.removeIf(upload -> held.stream().map(Shard::owner).anyMatch(upload.chunk()::equals));
   }
 
   /// No committed chunk is ever lost. While the disks are sound, every member has every one.
   private void check() {
+    Map<ChunkId, List<VolumePart>> all = world.parts();
     for (ChunkId chunk : committed.keySet()) {
-      List<Integer> holders = world.holders(chunk);
-      if (holders.isEmpty()
+      List<VolumePart> parts = all.getOrDefault(chunk, List.of());
+      Volume row = world.row(chunk);
+      if (!World.areEnough(parts)
           || (!destructive
               && !salvaged.contains(chunk.volume())
-              && !holders.containsAll(world.membersOf(chunk)))) {
-        throw new AssertionError(
-            "chunk " + chunk + " is at " + holders + ", its members are " + world.membersOf(chunk));
+              && !parts.containsAll(VolumePart.of(row)))) {
+        throw new AssertionError("chunk " + chunk + " is at " + parts + ", its volume is " + row);
+      }
+      if (row.striped()
+          && Set.copyOf(domainsOf(chunk)).size()
+              < Math.max(row.members().size(), row.policy().needed() + 1)) {
+        throw new AssertionError(row + " has its members on " + domainsOf(chunk));
       }
     }
+  }
+
+  private List<String> domainsOf(ChunkId chunk) {
+    return world.membersOf(chunk).stream().map(node -> world.member(node).domain()).toList();
   }
 
   /// Without faults every chunk gets its copies, nothing else stays on the disks, and the log stops
@@ -275,12 +311,8 @@ final class Simulation implements World.Wire {
             .map(Member::domain)
             .distinct()
             .count();
-    int target =
-        world
-            .catalog
-            .query(new CatalogQuery.GetBucket(World.BUCKET))
-            .policy()
-            .target((int) domains);
+    StoragePolicy policy = world.catalog.query(new CatalogQuery.GetBucket(World.BUCKET)).policy();
+    int target = policy.target((int) domains);
     long serving =
         world.nodes().stream()
             .map(NodeStatus::member)
@@ -290,18 +322,18 @@ final class Simulation implements World.Wire {
             .count();
     if (serving >= target) {
       for (ChunkId chunk : committed.keySet()) {
-        assertThat(world.holders(chunk))
+        world.assertInPlace(chunk);
+        assertThat(domainsOf(chunk))
             .as("%s", world.row(chunk))
             .hasSize(target)
-            .isEqualTo(world.membersOf(chunk))
-            .extracting(node -> world.member(node).domain())
             .doesNotHaveDuplicates();
+        assertThat(world.row(chunk).policy().needed()).isEqualTo(policy.needed());
       }
       assertThat(world.keeper.redundancy())
           .matches(Redundancy::complete)
           .returns((long) committed.size(), Redundancy::versions);
       for (int node = 1; node <= world.nodes().size(); node++) {
-        assertThat(world.nodes.node(node).all()).isSubsetOf(committed.keySet());
+        assertThat(world.nodes.node(node).all()).map(Shard::owner).isSubsetOf(committed.keySet());
       }
     }
     int commands = world.catalog.executed().size();

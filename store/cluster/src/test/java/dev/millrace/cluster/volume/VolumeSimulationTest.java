@@ -10,12 +10,21 @@ import org.junit.jupiter.api.Test;
 final class VolumeSimulationTest {
   @Test
   void noCommittedChunkIsLostAndAllGetTheirCopies() {
+    simulate(Simulation.Kind.COPIES);
+  }
+
+  @Test
+  void noStripeIsLostAndAllAreCompletedOrConverted() {
+    simulate(Simulation.Kind.STRIPES);
+  }
+
+  private static void simulate(Simulation.Kind kind) {
     long first = Seeds.seed("VolumeSimulationTest");
     int rounds = Seeds.rounds(20);
     int chunks = 0;
     for (long seed = first; seed != first + rounds; seed++) {
       try {
-        chunks += new Simulation(seed).run();
+        chunks += new Simulation(kind, seed).run();
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
       }

@@ -1,5 +1,7 @@
 package dev.millrace.cluster.volume;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
@@ -14,6 +16,7 @@ import dev.millrace.model.Extent;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Shard;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
@@ -36,15 +39,20 @@ import dev.millrace.net.Catalog;
 import dev.millrace.net.Term;
 import dev.millrace.net.VolumeLease;
 import dev.millrace.net.VolumeService;
+import dev.millrace.net.stripe.StripeCoder;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryChunks;
 import dev.millrace.testkit.MemoryCluster;
 import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.SampleChunks;
 import dev.millrace.testkit.SettableClock;
+import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.Inventory;
+import dev.millrace.wire.volume.VolumePart;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -57,6 +65,7 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// A cluster in memory and on one thread, around the real [VolumeKeeper]. Nodes are numbered from
 /// 1. Every call of a leader passes the [Wire], where a test can delay it, lose it, or let other
@@ -198,9 +207,15 @@ final class World implements Roster {
   }
 
   void send(VolumeLease lease, ChunkId chunk, NodeId member) {
+    Volume row = lease.volume();
+    SealedChunk whole = SampleChunks.of(chunk, CHUNK_BYTES);
     nodes
         .chunks(member)
-        .put(SampleChunks.context(lease.volume().epoch()), SampleChunks.of(chunk, CHUNK_BYTES));
+        .put(
+            SampleChunks.context(row.epoch()),
+            row.policy() instanceof StoragePolicy.Erasure policy
+                ? StripeCoder.cut(whole, policy).get(row.members().indexOf(member))
+                : whole);
   }
 
   /// Stores a chunk at all members, and does not commit it.
@@ -263,6 +278,60 @@ final class World implements Roster {
   /// The nodes that have a good copy, running or not.
   List<Integer> holders(ChunkId chunk) {
     return members.keySet().stream().filter(node -> nodes.node(node).hasGood(chunk)).toList();
+  }
+
+  /// The good copies and shards of a chunk, on nodes that run or not.
+  List<VolumePart> parts(ChunkId chunk) {
+    return parts().getOrDefault(chunk, List.of());
+  }
+
+  /// The same for all chunks.
+  Map<ChunkId, List<VolumePart>> parts() {
+    Map<ChunkId, List<VolumePart>> parts = new HashMap<>();
+    for (int node : members.keySet()) {
+      for (ChunkId stored : nodes.node(node).all()) {
+        if (nodes.node(node).hasGood(stored)) {
+          parts
+              .computeIfAbsent(Shard.owner(stored), _ -> new ArrayList<>())
+              .add(new VolumePart(id(node), stored.volume()));
+        }
+      }
+    }
+    return parts;
+  }
+
+  /// Whether these parts include a copy, or enough shards of one policy.
+  static boolean areEnough(List<VolumePart> parts) {
+    List<Optional<Shard>> shards =
+        parts.stream().map(part -> Shard.in(part.stored())).distinct().toList();
+    return shards.contains(Optional.empty())
+        || shards.stream()
+            .flatMap(Optional::stream)
+            .collect(Collectors.groupingBy(Shard::policy, Collectors.counting()))
+            .entrySet()
+            .stream()
+            .anyMatch(found -> found.getValue() >= found.getKey().data());
+  }
+
+  /// Requires that exactly the members hold a chunk, each with the bytes that a writer would send.
+  void assertInPlace(ChunkId chunk) {
+    Volume row = row(chunk);
+    List<VolumePart> places = VolumePart.of(row);
+    assertThat(parts(chunk)).as("%s", row).containsExactlyInAnyOrderElementsOf(places);
+    SealedChunk whole = SampleChunks.of(chunk, CHUNK_BYTES);
+    List<SealedChunk> expected =
+        row.policy() instanceof StoragePolicy.Erasure policy
+            ? StripeCoder.cut(whole, policy)
+            : Collections.nCopies(places.size(), whole);
+    for (int i = 0; i < places.size(); i++) {
+      SealedChunk found =
+          nodes
+              .chunks(places.get(i).node())
+              .readWhole(SampleChunks.context(0), expected.get(i).id())
+              .orElseThrow();
+      assertThat(SampleChunks.sealed(found)).isEqualTo(SampleChunks.sealed(expected.get(i)));
+      assertThat(found.recovery()).isEqualTo(expected.get(i).recovery());
+    }
   }
 
   @Override
@@ -427,6 +496,12 @@ final class World implements Roster {
     @Override
     public ChunkSet pull(VolumeId volume, long epoch, ChunkSet chunks, NodeId from) {
       return ask("pull", () -> node.pull(volume, epoch, chunks, from));
+    }
+
+    @Override
+    public ChunkSet rebuild(
+        VolumeId volume, long epoch, ChunkSet chunks, List<VolumePart> sources) {
+      return ask("rebuild", () -> node.rebuild(volume, epoch, chunks, sources));
     }
 
     @Override

@@ -3,21 +3,25 @@ package dev.millrace.storage.upkeep;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Shard;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.StorageNodes;
+import dev.millrace.net.stripe.ChunkAssembly;
 import dev.millrace.volumes.ChunkRepair;
 import dev.millrace.volumes.Damage;
 import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.volume.VolumePart;
 import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gets a good copy of a damaged chunk from another member of its volume.
+/// Gets a good copy of a damaged chunk from another member of its volume, and decodes a damaged
+/// shard from the other shards.
 public final class MemberRepair implements ChunkRepair {
   private static final Logger LOG = LoggerFactory.getLogger(MemberRepair.class);
 
@@ -42,12 +46,27 @@ public final class MemberRepair implements ChunkRepair {
     if (chunk == null) {
       return Optional.empty();
     }
-    Optional<Volume> volume = rows.apply(chunk.volume());
+    Optional<Volume> volume = rows.apply(Shard.owner(chunk.volume()));
+    if (Shard.in(chunk.volume()).isPresent()) {
+      return volume.flatMap(row -> decode(chunk, row));
+    }
     return volume.flatMap(row ->
         row.members().stream()
             .filter(member -> !member.equals(self))
             .flatMap(member -> copy(ChunkContext.of(row.epoch()), chunk, member).stream())
             .findFirst());
+  }
+
+  private Optional<SealedChunk> decode(ChunkId shard, Volume row) {
+    try {
+      return ChunkAssembly.rebuild(
+          shard,
+          VolumePart.of(row).stream().filter(part -> !part.node().equals(self)).toList(),
+          nodes);
+    } catch (MillraceException e) {
+      LOG.warn("event=repair-failed chunk={} reason=\"{}\"", shard, e.getMessage());
+      return Optional.empty();
+    }
   }
 
   private Optional<SealedChunk> copy(ChunkContext context, ChunkId chunk, NodeId member) {

@@ -36,12 +36,12 @@ final class ArchitectureTest {
     RULES.modulesKeepToTheTable().check(classes);
   }
 
-  /// `bench`, and `erasure` which it alone uses yet, are not among these classes; the node finds
-  /// `instructions` at run time (`ServiceLoader`).
+  /// `bench` is not among these classes; the node finds `instructions` at run time
+  /// (`ServiceLoader`).
   @Test
   void theTableAllowsNothingThatIsNotUsed() {
     assertThat(RULES.unusedArrows(classes))
-        .allMatch(arrow -> arrow.matches("(bench|erasure) → .*|node → instructions"));
+        .allMatch(arrow -> arrow.matches("bench →  .*|node → instructions"));
   }
 
   @Test

@@ -16,7 +16,7 @@ final class Modules {
           Map.entry("model", Set.of("base", "plugin")),
           Map.entry("wire", Set.of("model")),
           Map.entry("http", Set.of("base")),
-          Map.entry("net", Set.of("wire", "http")),
+          Map.entry("net", Set.of("wire", "http", "erasure")),
           Map.entry("erasure", Set.of("base")),
           Map.entry("volumes", Set.of("wire")),
           Map.entry("catalog", Set.of("net")),
@@ -49,7 +49,7 @@ final class Modules {
                   "console",
                   "cli")),
           Map.entry("testkit", Set.of("net")),
-          Map.entry("bench", Set.of("node", "erasure")));
+          Map.entry("bench", Set.of("node")));
 
   private Modules() {}
 

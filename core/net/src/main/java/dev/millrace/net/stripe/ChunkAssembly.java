@@ -1,0 +1,90 @@
+package dev.millrace.net.stripe;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Shard;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.net.ChunkContext;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.volume.VolumePart;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Gets one chunk back from whatever is left of it: a whole copy, or enough shards of one policy.
+/// Not thread-safe.
+public final class ChunkAssembly {
+  private final Map<StoragePolicy.Erasure, Map<ChunkId, SealedChunk>> shards = new HashMap<>();
+
+  /// Makes a whole chunk or a shard from other parts of its volume. They are asked in order, until
+  /// there are enough.
+  ///
+  /// @param wanted its id at the node that will keep it
+  /// @return absent when too little of the chunk is left
+  /// @throws MillraceException when a node did not answer, and the others did not have enough
+  public static Optional<SealedChunk> rebuild(
+      ChunkId wanted, List<VolumePart> sources, StorageNodes nodes) {
+    Optional<Shard> shard = Shard.in(wanted.volume());
+    return fetch(wanted, sources, nodes)
+        .map(whole ->
+            shard.map(it -> StripeCoder.cut(whole, it.policy()).get(it.index())).orElse(whole));
+  }
+
+  private static Optional<SealedChunk> fetch(
+      ChunkId chunk, List<VolumePart> sources, StorageNodes nodes) {
+    ChunkAssembly assembly = new ChunkAssembly();
+    MillraceException unanswered = null;
+    for (VolumePart source : sources) {
+      try {
+        Optional<SealedChunk> whole =
+            nodes
+                .chunks(source.node())
+                .readWhole(ChunkContext.of(0), chunk.in(source.stored()))
+                .flatMap(assembly::add);
+        if (whole.isPresent()) {
+          return whole;
+        }
+      } catch (MillraceException e) {
+        switch (e.code()) {
+          case CORRUPT_DATA, IO_ERROR, NO_SUCH_KEY -> {}
+          case INTERRUPTED -> throw e;
+          default -> unanswered = e;
+        }
+      }
+    }
+    if (unanswered != null) {
+      throw unanswered;
+    }
+    return Optional.empty();
+  }
+
+  /// Takes a copy of the chunk, or one of its shards.
+  ///
+  /// @return the chunk, as soon as it is known
+  public Optional<SealedChunk> add(SealedChunk part) {
+    Shard shard = Shard.in(part.id().volume()).orElse(null);
+    if (shard == null) {
+      return Optional.of(part);
+    }
+    Map<ChunkId, SealedChunk> known = shards.computeIfAbsent(shard.policy(), _ -> new TreeMap<>());
+    known.put(part.id(), part);
+    List<SealedChunk> all = List.copyOf(known.values());
+    int needed = shard.policy().data();
+    if (all.size() <= needed) {
+      return all.size() == needed ? StripeCoder.join(all) : Optional.empty();
+    }
+    // One of them has wrong bytes under good checksums, so each is left out in turn.
+    for (SealedChunk suspect : all) {
+      Optional<SealedChunk> whole =
+          StripeCoder.join(
+              all.stream().filter(it -> !it.id().equals(suspect.id())).limit(needed).toList());
+      if (whole.isPresent()) {
+        return whole;
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,139 @@
+package dev.millrace.net.stripe;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.erasure.ReedSolomon;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Shard;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stripe;
+import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.volume.ShardHeader;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Cuts sealed chunks into shards, and joins them again. It needs no key: parity is computed over
+/// sealed bytes, with the shorter shards filled up with zeros. Thread-safe.
+///
+/// A shard has the shape of a chunk, so volumes store, verify and scrub it like one. An empty data
+/// shard is stored as one byte, so that every member has a record of every chunk.
+public final class StripeCoder {
+  private static final Logger LOG = LoggerFactory.getLogger(StripeCoder.class);
+  private static final Map<StoragePolicy.Erasure, ReedSolomon> CODES = new ConcurrentHashMap<>();
+
+  private StripeCoder() {}
+
+  private static ReedSolomon code(StoragePolicy.Erasure policy) {
+    return CODES.computeIfAbsent(
+        policy,
+        _ -> {
+          LOG.info(
+              "event=erasure-code policy={} vectorized={}", policy, ReedSolomon.isVectorized());
+          return new ReedSolomon(policy.data(), policy.parity());
+        });
+  }
+
+  /// The sealed size of a stripe's longest shard.
+  public static int shardBytes(Stripe stripe) {
+    return SealedChunk.sealedLength(stripe.shardBytes(0));
+  }
+
+  /// All shards of a chunk, in new arrays.
+  public static List<SealedChunk> cut(SealedChunk chunk, StoragePolicy.Erasure policy) {
+    return cut(
+        chunk,
+        policy,
+        new byte[policy.members()][shardBytes(new Stripe(policy, chunk.plainBytes()))]);
+  }
+
+  /// All shards of a chunk, by position.
+  ///
+  /// @param buffers take the shards: one for each, of at least [#shardBytes]
+  public static List<SealedChunk> cut(
+      SealedChunk chunk, StoragePolicy.Erasure policy, byte[][] buffers) {
+    Stripe stripe = new Stripe(policy, chunk.plainBytes());
+    int longest = shardBytes(stripe);
+    int at = 0;
+    for (int index = 0; index < policy.data(); index++) {
+      int length = SealedChunk.sealedLength(stripe.shardBytes(index));
+      System.arraycopy(chunk.buffer(), at, buffers[index], 0, length);
+      Arrays.fill(buffers[index], length, longest, (byte) 0);
+      at += length;
+    }
+    code(policy)
+        .encode(
+            Arrays.copyOf(buffers, policy.data()),
+            Arrays.copyOfRange(buffers, policy.data(), policy.members()),
+            0,
+            longest);
+    Bytes header = ShardHeader.of(chunk).encode();
+    List<SealedChunk> shards = new ArrayList<>();
+    for (int index = 0; index < policy.members(); index++) {
+      ChunkId id = chunk.id().in(new Shard(chunk.id().volume(), policy, index).stored());
+      int plainBytes = Math.max(1, stripe.shardBytes(index));
+      shards.add(
+          new SealedChunk(
+              id, plainBytes, header, buffers[index], SealedChunk.sealedLength(plainBytes)));
+    }
+    return shards;
+  }
+
+  /// Restores `length` bytes of one shard from the same part of k others.
+  ///
+  /// @param sources the positions of `inputs`
+  public static void restore(
+      StoragePolicy.Erasure policy,
+      int[] sources,
+      byte[][] inputs,
+      int wanted,
+      byte[] output,
+      int length) {
+    code(policy).restore(sources, inputs, wanted, output, length);
+  }
+
+  /// The chunk of which these are k different shards. Absent when the result does not have the
+  /// checksum that the chunk had when it was cut.
+  public static Optional<SealedChunk> join(List<SealedChunk> shards) {
+    SealedChunk first = shards.getFirst();
+    StoragePolicy.Erasure policy = position(first).policy();
+    ShardHeader header = ShardHeader.decode(first.recovery()).orElse(null);
+    if (header == null || !shards.stream().allMatch(it -> it.recovery().equals(first.recovery()))) {
+      return Optional.empty();
+    }
+    Stripe stripe = new Stripe(policy, header.chunkBytes());
+    int longest = shardBytes(stripe);
+    int[] sources = shards.stream().mapToInt(shard -> position(shard).index()).toArray();
+    byte[][] inputs = shards.stream().map(shard -> padded(shard, longest)).toArray(byte[][]::new);
+    byte[] sealed = new byte[SealedChunk.sealedLength(header.chunkBytes())];
+    byte[] part = new byte[longest];
+    int at = 0;
+    for (int index = 0; at < sealed.length; index++) {
+      int length = SealedChunk.sealedLength(stripe.shardBytes(index));
+      restore(policy, sources, inputs, index, part, length);
+      System.arraycopy(part, 0, sealed, at, length);
+      at += length;
+    }
+    SealedChunk chunk =
+        new SealedChunk(
+            Shard.owner(first.id()), header.chunkBytes(), header.recovery(), sealed, sealed.length);
+    return ShardHeader.of(chunk).equals(header) ? Optional.of(chunk) : Optional.empty();
+  }
+
+  private static Shard position(SealedChunk shard) {
+    return Shard.in(shard.id().volume()).orElseThrow();
+  }
+
+  private static byte[] padded(SealedChunk shard, int length) {
+    if (shard.sealedBytes() >= length) {
+      return shard.buffer();
+    }
+    byte[] padded = new byte[length];
+    System.arraycopy(shard.buffer(), 0, padded, 0, shard.sealedBytes());
+    return padded;
+  }
+}

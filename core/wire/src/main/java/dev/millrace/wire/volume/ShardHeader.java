@@ -1,0 +1,66 @@
+package dev.millrace.wire.volume;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Limits;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Shard;
+import dev.millrace.wire.ChunkInfo;
+import dev.millrace.wire.Crc;
+import dev.millrace.wire.SealedChunk;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/// What each shard of a chunk carries in the place of a recovery header. It is the same for all
+/// shards, and needs no key.
+///
+/// ```
+/// 0  format, 3. Formats 1 and 2 are the recovery headers of whole chunks
+/// 1  plaintext bytes of the whole chunk (4, big-endian)
+/// 5  CRC32C of the sealed frames of the whole chunk (4, big-endian)
+/// 9  the chunk's recovery header
+/// ```
+public record ShardHeader(int chunkBytes, int crc, Bytes recovery) {
+  private static final byte FORMAT = 3;
+  private static final int HEAD_BYTES = 1 + 2 * Integer.BYTES;
+
+  public static ShardHeader of(SealedChunk chunk) {
+    return new ShardHeader(
+        chunk.plainBytes(), Crc.of(chunk.buffer(), 0, chunk.sealedBytes()), chunk.recovery());
+  }
+
+  public Bytes encode() {
+    return Bytes.copyOf(
+        ByteBuffer.allocate(HEAD_BYTES + recovery.length())
+            .put(FORMAT)
+            .putInt(chunkBytes)
+            .putInt(crc)
+            .put(recovery.toArray())
+            .array());
+  }
+
+  /// Absent when the bytes are not as [#encode] writes them.
+  public static Optional<ShardHeader> decode(Bytes header) {
+    byte[] bytes = header.toArray();
+    if (bytes.length < HEAD_BYTES || bytes[0] != FORMAT) {
+      return Optional.empty();
+    }
+    ByteBuffer in = ByteBuffer.wrap(bytes, 1, 2 * Integer.BYTES);
+    int chunkBytes = in.getInt();
+    return chunkBytes < 1 || chunkBytes > Limits.CHUNK_BYTES
+        ? Optional.empty()
+        : Optional.of(
+            new ShardHeader(
+                chunkBytes,
+                in.getInt(),
+                Bytes.copyOf(bytes, HEAD_BYTES, bytes.length - HEAD_BYTES)));
+  }
+
+  /// What is known of a whole chunk, from the header of that chunk or of one of its shards.
+  public static Optional<ChunkInfo> owner(ChunkInfo stored) {
+    ChunkId whole = Shard.owner(stored.id());
+    return whole.equals(stored.id())
+        ? Optional.of(stored)
+        : decode(stored.recovery())
+            .map(header -> new ChunkInfo(whole, header.chunkBytes(), header.recovery()));
+  }
+}

@@ -1,0 +1,344 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.model.NodeId;
+import dev.millrace.model.Shard;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.wire.volume.Inventory;
+import dev.millrace.wire.volume.VolumePart;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Decides the next move of a volume that has shards, or is to have them. Not thread-safe.
+///
+/// The first of these that is needed and possible is done:
+/// 1. Repair. A position gets a new member when it has none, or its member must leave. A member
+///    gets the shards that it lacks.
+/// 2. Conversion to another policy.
+/// 3. Clearing away strays, after the members have taken what they need of them.
+///
+/// No two members of a stripe are in one failure domain. A member stays until another one has its
+/// shards.
+final class StripePlanner {
+  private final Sites sites;
+  private final ToLongFunction<Site> roomBytes;
+
+  /// @param roomBytes of a node, less what other moves will take
+  StripePlanner(Sites sites, ToLongFunction<Site> roomBytes) {
+    this.sites = sites;
+    this.roomBytes = roomBytes;
+  }
+
+  /// What a volume needs. Absent also while too little is known to decide.
+  Optional<Move> move(VolumeFacts facts) {
+    Volume row = facts.row();
+    Optional<StoragePolicy> conversion =
+        facts.conversion(sites).filter(next -> mayConvert(facts, next));
+    if ((!row.striped() && conversion.isEmpty() && sites.shards(row.id()).isEmpty())
+        || !isCounted(facts)) {
+      return Optional.empty();
+    }
+    return repair(facts)
+        .or(() -> conversion.flatMap(policy -> convert(facts, policy)))
+        .or(() -> clear(facts));
+  }
+
+  private boolean isCounted(VolumeFacts facts) {
+    return facts.count().filter(count -> count.epoch() == facts.row().epoch()).isPresent()
+        && sites.members(facts.row()).stream()
+            .allMatch(site -> site.lost() || (site.ready() && facts.copy(site).isPresent()));
+  }
+
+  /// As for copies, a policy is lowered only when no version can come that was promised more.
+  private boolean mayConvert(VolumeFacts facts, StoragePolicy next) {
+    StoragePolicy now = facts.row().policy();
+    boolean lower = sites.target(next) - next.needed() < sites.target(now) - now.needed();
+    return facts.nowhere() == 0
+        && !awaitsMember(facts.row())
+        && (!lower || facts.demand().settledEpoch().equals(OptionalLong.of(facts.row().epoch())));
+  }
+
+  private boolean awaitsMember(Volume row) {
+    return sites.members(row).stream().anyMatch(site -> site.presence() == Site.Presence.LOST);
+  }
+
+  private Optional<Move> repair(VolumeFacts facts) {
+    Volume row = facts.row();
+    if (!(row.policy() instanceof StoragePolicy.Erasure policy)) {
+      return Optional.empty();
+    }
+    List<NodeId> members = new ArrayList<>(row.members());
+    List<VolumePart> filled = new ArrayList<>();
+    for (int index = 0; index < policy.members() && index <= members.size(); index++) {
+      Shard shard = new Shard(row.id(), policy, index);
+      Optional<Site> member =
+          index < members.size() ? sites.site(members.get(index)) : Optional.empty();
+      if (member.filter(site -> canStay(facts, shard, site, members)).isPresent()) {
+        if (member.get().ready() && canHeal(facts, member.get())) {
+          filled.add(new VolumePart(member.get().id(), shard.stored()));
+        }
+        continue;
+      }
+      Optional<Site> successor =
+          successor(row, shard, members).filter(_ -> canSupply(facts, shard));
+      if (successor.isPresent()) {
+        filled.add(new VolumePart(successor.get().id(), shard.stored()));
+        if (index < members.size()) {
+          members.set(index, successor.get().id());
+        } else {
+          members.add(successor.get().id());
+        }
+      }
+    }
+    return filled.isEmpty()
+        ? Optional.empty()
+        : Optional.of(move(facts, row.next(row.state(), members), filled));
+  }
+
+  private boolean canStay(VolumeFacts facts, Shard shard, Site member, List<NodeId> members) {
+    // While files can't be read, a stray with the shards of a lost member does not wait for it.
+    boolean awaited =
+        member.presence() == Site.Presence.LOST && (facts.nowhere() == 0 || !isHeld(shard));
+    return member.serving()
+        && (member.ready() || awaited)
+        && !member.failing(shard.stored())
+        && !domains(members.subList(0, shard.index())).contains(member.member().domain())
+        && (member.lost()
+            || !canHeal(facts, member)
+            || hasRoom(member, facts.row(), shard.stored()));
+  }
+
+  /// Whether a member lacks a chunk of which enough others have their shards.
+  private boolean canHeal(VolumeFacts facts, Site member) {
+    Count.Copy own = facts.copy(member).orElseThrow();
+    List<Count.Copy> all =
+        sites.members(facts.row()).stream().flatMap(site -> facts.copy(site).stream()).toList();
+    return own.lacking() > facts.nowhere()
+        || own.missing()
+            .locals()
+            .anyMatch(local ->
+                all.stream().filter(copy -> copy.has(local)).count()
+                    >= facts.row().policy().needed());
+  }
+
+  /// Whether a new member could get anything: by a copy, or by decoding.
+  private boolean canSupply(VolumeFacts facts, Shard shard) {
+    long ready = sites.members(facts.row()).stream().filter(Site::ready).count();
+    return isHeld(shard)
+        || (ready >= shard.policy().data()
+            && (facts.unused() || facts.nowhere() < facts.count().orElseThrow().named()));
+  }
+
+  private boolean isHeld(Shard shard) {
+    return !sites.where(site -> site.ready() && site.holding(shard.stored()).isPresent()).isEmpty();
+  }
+
+  /// The node that could take over a member's shards.
+  Optional<Site> successor(Volume row, NodeId member) {
+    return successor(row, Shard.in(row.storedAs(member)).orElseThrow(), row.members());
+  }
+
+  private Optional<Site> successor(Volume row, Shard shard, List<NodeId> members) {
+    List<NodeId> others = new ArrayList<>(members);
+    if (shard.index() < others.size()) {
+      others.remove(shard.index());
+    }
+    Set<String> taken = domains(others);
+    return candidates(row, shard.stored()).stream()
+        .filter(site -> !members.contains(site.id()) && !taken.contains(site.member().domain()))
+        .findFirst();
+  }
+
+  /// The nodes that could take a part, first those that have some of it. They are drawn by the
+  /// volume's number, so that one plan after the other makes the same choice.
+  private List<Site> candidates(Volume next, VolumeId stored) {
+    return sites.byRoom(new SplittableRandom(next.id().value())).stream()
+        .filter(site -> !site.failing(stored) && hasRoom(site, next, stored))
+        .sorted(Comparator.comparing(site -> site.holding(stored).isEmpty()))
+        .toList();
+  }
+
+  private Set<String> domains(List<NodeId> nodes) {
+    return nodes.stream()
+        .flatMap(node -> sites.site(node).stream())
+        .map(site -> site.member().domain())
+        .collect(Collectors.toSet());
+  }
+
+  private boolean hasRoom(Site site, Volume next, VolumeId stored) {
+    return roomBytes.applyAsLong(site) > missingBytes(new VolumePart(site.id(), stored), next);
+  }
+
+  private long missingBytes(VolumePart part, Volume next) {
+    return Math.max(
+        0, partBytes(next) - sites.holding(part).map(Inventory.Holding::bytes).orElse(0L));
+  }
+
+  /// About how much each member of this row holds.
+  long partBytes(Volume next) {
+    long whole = 0;
+    for (VolumePart part : sites.parts(next.id())) {
+      int share = Shard.in(part.stored()).map(shard -> shard.policy().data()).orElse(1);
+      whole = Math.max(whole, share * sites.holding(part).orElseThrow().bytes());
+    }
+    return whole / next.policy().needed();
+  }
+
+  /// Gives a volume all the members of a policy at once.
+  private Optional<Move> convert(VolumeFacts facts, StoragePolicy policy) {
+    Volume row = facts.row();
+    Volume empty = new Volume(row.id(), policy, List.of(), row.state(), row.epoch());
+    List<NodeId> members =
+        policy instanceof StoragePolicy.Erasure erasure
+            ? place(empty, erasure)
+            : Sites.ids(sites.spread(policy, candidates(empty, row.id())));
+    Volume next = empty.next(row.state(), members);
+    return members.size() < sites.target(policy)
+        ? Optional.empty()
+        : Optional.of(move(facts, next, VolumePart.of(next)));
+  }
+
+  /// A node for each position, as far as there are any. Nodes keep the shards that they got in an
+  /// earlier try.
+  private List<NodeId> place(Volume next, StoragePolicy.Erasure policy) {
+    Map<Integer, NodeId> members = new TreeMap<>();
+    Set<String> taken = new HashSet<>();
+    for (boolean anyNode : List.of(false, true)) {
+      for (int index = 0; index < policy.members(); index++) {
+        VolumeId stored = new Shard(next.id(), policy, index).stored();
+        for (Site site : candidates(next, stored)) {
+          if (!members.containsKey(index)
+              && (anyNode || site.holding(stored).isPresent())
+              && taken.add(site.member().domain())) {
+            members.put(index, site.id());
+          }
+        }
+      }
+    }
+    return List.copyOf(members.values());
+  }
+
+  /// Strays of another policy remain of a conversion, or are all that a restored catalog finds.
+  private Optional<Move> clear(VolumeFacts facts) {
+    Volume row = facts.row();
+    Volume next = row.next(row.state(), row.members());
+    StripeMove all = new StripeMove(next, List.of(), List.of(), List.of());
+    List<VolumePart> strays =
+        strays(row).stream()
+            .filter(part -> row.striped() || Shard.in(part.stored()).isPresent())
+            .toList();
+    List<VolumePart> filled =
+        strays.stream()
+            .map(all::replacing)
+            .filter(members -> !members.isEmpty() && members.stream().allMatch(this::isSound))
+            .flatMap(List::stream)
+            .distinct()
+            .toList();
+    Optional<Move> move =
+        Optional.of(filled)
+            .filter(parts -> !parts.isEmpty())
+            .map(parts -> move(facts, next, parts))
+            .filter(it -> !it.dropped().isEmpty());
+    if (move.isPresent()) {
+      return move;
+    }
+    return facts.nowhere() > 0 && strays.stream().anyMatch(part -> !isOf(part, row.policy()))
+        ? convert(facts, row.policy())
+        : Optional.empty();
+  }
+
+  private static boolean isOf(VolumePart part, StoragePolicy policy) {
+    return Shard.in(part.stored())
+        .map(shard -> shard.policy().equals(policy))
+        .orElse(!(policy instanceof StoragePolicy.Erasure));
+  }
+
+  /// The parts that are not those of a row's members, and can be deleted.
+  private List<VolumePart> strays(Volume row) {
+    List<VolumePart> members = VolumePart.of(row);
+    return sites.parts(row.id()).stream()
+        .filter(part -> !members.contains(part) && isSound(part))
+        .toList();
+  }
+
+  private boolean isSound(VolumePart part) {
+    return sites
+        .site(part.node())
+        .filter(site -> site.ready() && !site.failing(part.stored()))
+        .isPresent();
+  }
+
+  /// Moves the shards of a full volume from one node to an emptier one.
+  Optional<Move> balance(VolumeFacts facts, Site from, Site to) {
+    Volume row = facts.row();
+    List<NodeId> members =
+        row.members().stream().map(node -> node.equals(from.id()) ? to.id() : node).toList();
+    if (row.state() != Volume.State.SEALED
+        || !row.members().contains(from.id())
+        || row.members().contains(to.id())
+        || domains(members).size() < row.policy().members()
+        || !isCounted(facts)) {
+      return Optional.empty();
+    }
+    VolumePart part = new VolumePart(to.id(), row.storedAs(from.id()));
+    long bytes = partBytes(row);
+    boolean useful =
+        sites.members(row).stream().allMatch(facts::completeAt)
+            && isSound(part)
+            && hasRoom(to, row, part.stored())
+            && to.fill(bytes) < from.fill(-bytes);
+    return useful
+        ? Optional.of(move(facts, row.next(row.state(), members), List.of(part)))
+        : Optional.empty();
+  }
+
+  /// A stray is dropped when all members that replace it are filled, which verifies them.
+  private Move move(VolumeFacts facts, Volume next, List<VolumePart> filled) {
+    Volume row = facts.row();
+    List<VolumePart> sources =
+        Stream.concat(VolumePart.of(row).stream(), sites.parts(row.id()).stream())
+            .distinct()
+            .filter(part -> sites.site(part.node()).filter(Site::ready).isPresent())
+            .toList();
+    StripeMove kept = new StripeMove(next, filled, sources, List.of());
+    boolean whole = next.members().size() >= sites.target(next.policy());
+    List<VolumePart> dropped =
+        strays(next).stream()
+            .filter(part ->
+                filled.containsAll(kept.replacing(part))
+                    && (whole || !kept.replacing(part).equals(VolumePart.of(next))))
+            .toList();
+    List<Site> receivers = sitesOf(filled);
+    List<Site> members = sites.members(row).stream().filter(Site::ready).toList();
+    long bytes = filled.stream().mapToLong(part -> missingBytes(part, next)).sum();
+    return new Move(
+        facts,
+        next.policy(),
+        sites.members(next),
+        receivers,
+        members.isEmpty() ? receivers : members,
+        sitesOf(dropped),
+        bytes,
+        Optional.of(new StripeMove(next, filled, sources, dropped)));
+  }
+
+  private List<Site> sitesOf(List<VolumePart> parts) {
+    return parts.stream()
+        .map(VolumePart::node)
+        .distinct()
+        .flatMap(node -> sites.site(node).stream())
+        .toList();
+  }
+}

@@ -1,0 +1,271 @@
+package dev.millrace.content;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stripe;
+import dev.millrace.model.Volume;
+import dev.millrace.net.ChunkContext;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.net.stripe.StripeCoder;
+import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.volume.VolumePart;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Reads a run of frames from the shards of a striped volume. Frames come from the member that has
+/// them. Only when it fails are they decoded, from the same frames of k other shards. Not
+/// thread-safe.
+final class StripeRead {
+  private static final Logger LOG = LoggerFactory.getLogger(StripeRead.class);
+  private static final int NO_SHARD = -1;
+
+  /// The cause of a failure whose message is for people already.
+  static final class TooFewShards extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    TooFewShards(ChunkId chunk) {
+      super("chunk " + chunk);
+    }
+  }
+
+  /// Frames of one data shard.
+  ///
+  /// @param first counted from the beginning of the shard
+  private record Span(Volume row, Stripe stripe, int shard, int first, int count) {
+    /// How many sealed bytes any shard has at these frames.
+    int bytesOf(int index) {
+      long rest =
+          SealedChunk.sealedLength(stripe.shardBytes(index))
+              - (long) first * SealedChunk.SEALED_FRAME_BYTES;
+      return Math.clamp(rest, 0, count * SealedChunk.SEALED_FRAME_BYTES);
+    }
+
+    VolumePart part(int index) {
+      NodeId member = row.members().get(index);
+      return new VolumePart(member, row.storedAs(member));
+    }
+  }
+
+  private final StorageNodes nodes;
+  private final ReadOrder order;
+  private final ChunkReads.Wanted wanted;
+  private final long patienceNanos;
+  private final Map<VolumePart, MemberFailure> failures = new ConcurrentHashMap<>();
+
+  /// @param patienceNanos the time that each member has
+  StripeRead(StorageNodes nodes, ReadOrder order, ChunkReads.Wanted wanted, long patienceNanos) {
+    this.nodes = nodes;
+    this.order = order;
+    this.wanted = wanted;
+    this.patienceNanos = patienceNanos;
+  }
+
+  /// Those of all members that were asked so far.
+  List<MemberFailure> failures() {
+    return List.copyOf(failures.values());
+  }
+
+  /// Asks the members that have not failed yet. False when they have too few good shards.
+  boolean from(Volume row) {
+    if (!fetch(row, NO_SHARD)) {
+      return false;
+    }
+    boolean taken = take();
+    // A shard has wrong bytes under good checksums, so each is left out in turn.
+    for (int suspect = 0; !taken && suspect < row.members().size(); suspect++) {
+      taken = fetch(row, suspect) && take();
+    }
+    return taken;
+  }
+
+  private boolean take() {
+    try {
+      wanted.taker().take(wanted.sealed());
+      return true;
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.CORRUPT_DATA) {
+        throw e;
+      }
+      LOG.warn("event=stripe-bad chunk={} reason=\"{}\"", wanted.run().chunk(), e.getMessage());
+      return false;
+    }
+  }
+
+  /// Fills the buffer from its end, because each read delivers to its beginning.
+  private boolean fetch(Volume row, int without) {
+    ChunkReads.Run run = wanted.run();
+    Stripe stripe = new Stripe((StoragePolicy.Erasure) row.policy(), run.chunkBytes());
+    byte[] sealed = wanted.sealed();
+    for (int end = run.firstFrame() + run.frameCount(); end > run.firstFrame(); ) {
+      int shard = (end - 1) / stripe.shardFrames();
+      int begin = Math.max(run.firstFrame(), shard * stripe.shardFrames());
+      Span span = new Span(row, stripe, shard, begin % stripe.shardFrames(), end - begin);
+      if (!fetch(span, without)) {
+        return false;
+      }
+      if (begin > run.firstFrame()) {
+        System.arraycopy(
+            sealed,
+            0,
+            sealed,
+            (begin - run.firstFrame()) * SealedChunk.SEALED_FRAME_BYTES,
+            span.bytesOf(shard));
+      }
+      end = begin;
+    }
+    return true;
+  }
+
+  private boolean fetch(Span span, int without) {
+    int shard = span.shard();
+    if (shard == without || shard >= span.row().members().size()) {
+      return decode(span, without);
+    }
+    return order.isDoubtful(span.part(shard).node(), Clock.system().nanoTime())
+        ? decode(span, without) || read(span, shard, wanted.sealed())
+        : read(span, shard, wanted.sealed()) || decode(span, without);
+  }
+
+  private boolean decode(Span span, int without) {
+    StoragePolicy.Erasure policy = span.stripe().policy();
+    Deque<Integer> untried = sources(span);
+    untried.removeIf(index -> index == without || index == span.shard());
+    int length = span.bytesOf(span.shard());
+    int[] sources = new int[policy.data()];
+    Arrays.fill(sources, NO_SHARD);
+    try (ShardBuffers buffers = new ShardBuffers(sources.length, span.bytesOf(0))) {
+      byte[][] inputs = buffers.arrays();
+      for (List<Integer> open = open(sources); !open.isEmpty(); open = open(sources)) {
+        if (untried.size() < open.size()) {
+          return false;
+        }
+        List<FutureTask<Boolean>> reads = new ArrayList<>();
+        for (int slot : open) {
+          int index = untried.removeFirst();
+          reads.add(
+              new FutureTask<>(
+                  () -> {
+                    if (span.bytesOf(index) == 0 || read(span, index, inputs[slot])) {
+                      Arrays.fill(
+                          inputs[slot], Math.min(length, span.bytesOf(index)), length, (byte) 0);
+                      sources[slot] = index;
+                    }
+                  },
+                  true));
+        }
+        runAll(reads);
+      }
+      StripeCoder.restore(policy, sources, inputs, span.shard(), wanted.sealed(), length);
+      return true;
+    }
+  }
+
+  /// The positions to decode from, the best first. A shard that ends before the span is all zeros
+  /// there, and needs no member.
+  private Deque<Integer> sources(Span span) {
+    List<NodeId> members = span.row().members();
+    return order.order(members, Clock.system().nanoTime()).stream()
+        .map(members::indexOf)
+        .sorted(Comparator.comparing(index -> span.bytesOf(index) > 0))
+        .collect(Collectors.toCollection(ArrayDeque::new));
+  }
+
+  private static List<Integer> open(int[] sources) {
+    return IntStream.range(0, sources.length)
+        .filter(slot -> sources[slot] == NO_SHARD)
+        .boxed()
+        .toList();
+  }
+
+  /// Returns when no buffer is written to any more.
+  private static void runAll(List<FutureTask<Boolean>> reads) {
+    reads.forEach(read -> Thread.ofVirtual().name("millrace-read").start(read));
+    List<Throwable> thrown = reads.stream().flatMap(read -> Waiting.forEnd(read).stream()).toList();
+    if (!thrown.isEmpty()) {
+      throw MemberFailure.reason(thrown.getFirst());
+    }
+  }
+
+  /// Reads what one shard has of a span. False when its member fails, or has failed before.
+  private boolean read(Span span, int index, byte[] target) {
+    VolumePart part = span.part(index);
+    if (failures.containsKey(part)) {
+      return false;
+    }
+    NodeId member = part.node();
+    ChunkId id = wanted.run().chunk().in(part.stored());
+    int frames = Math.ceilDiv(span.bytesOf(index), SealedChunk.SEALED_FRAME_BYTES);
+    order.began(member);
+    try {
+      ChunkContext context = nodes.context(member, span.row().epoch(), patienceNanos);
+      wanted
+          .tally()
+          .delivered(member, nodes.chunks(member).read(context, id, span.first(), frames, target));
+      return true;
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.INTERRUPTED) {
+        throw e;
+      }
+      if (ChunkReads.mayChange(e.code())) {
+        order.failed(member, Clock.system().nanoTime());
+      }
+      LOG.warn(
+          "event=shard-bad chunk={} node={} code={} reason=\"{}\"",
+          id,
+          member,
+          e.code(),
+          e.getMessage());
+      wanted.tally().replaced();
+      failures.put(
+          part, new MemberFailure(member, nodes.reach(member) != StorageNodes.Reach.SELF, e));
+      return false;
+    } finally {
+      order.ended(member);
+    }
+  }
+
+  /// The failure of a read that has found too few shards in this row.
+  MillraceException failure(Volume row) {
+    List<MemberFailure> failed =
+        VolumePart.of(row).stream().flatMap(part -> Stream.ofNullable(failures.get(part))).toList();
+    TooFewShards cause = new TooFewShards(wanted.run().chunk());
+    failed.forEach(failure -> cause.addSuppressed(failure.reason()));
+    List<String> silent =
+        failed.stream()
+            .filter(failure -> ChunkReads.mayChange(failure.code()))
+            .map(failure -> failure.member().brief())
+            .toList();
+    String need = row.policy() + " needs " + row.policy().needed() + " good shards";
+    return silent.isEmpty()
+        ? new MillraceException(
+            ErrorCode.CORRUPT_DATA,
+            "stored bytes are damaged: "
+                + need
+                + ", and fewer are left: put the file again, or restore it from a backup",
+            cause)
+        : new MillraceException(
+            ErrorCode.UNAVAILABLE,
+            "stored bytes can't be reached: "
+                + need
+                + ", and these nodes do not answer: "
+                + String.join(", ", silent)
+                + ": start them, and try again",
+            cause);
+  }
+}
