@@ -34,6 +34,7 @@
     <module>jobs/analysis</module>
     <module>jobs/balancer</module>
     <module>access/service</module>
+    <module>access/foreign</module>
     <module>access/gateway</module>
     <module>access/console</module>
     <module>access/cli</module>
@@ -149,6 +150,7 @@
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-analysis</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-balancer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-service</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-foreign</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-cli</artifactId><version>${project.version}</version></dependency>

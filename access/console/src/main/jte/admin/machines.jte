@@ -4,6 +4,7 @@
 !{var off = view.machines().stream().filter(machine -> machine.lost()).count();}
 @template.frame.layout(visit = visit, title = "Machines", actions = @`
   <button class="button" type="button" hx-post="/machines/scrub">@template.frame.icon("check")Check all stored bytes</button>
+  <a class="button" href="/machines/volunteers">@template.frame.icon("people")Invite a volunteer</a>
   <button class="button button--primary" type="button" hx-post="/machines/add">@template.frame.icon("plus")Add a machine</button>
 `, content = @`
 <div class="page__body">
@@ -37,6 +38,9 @@
           </div>
         @endif
       </section>
+    @endfor
+    @for(var volunteer : view.volunteers())
+      @template.admin.volunteer(visit = visit, volunteer = volunteer)
     @endfor
   </div>
 </div>

@@ -34,6 +34,7 @@
     <label class="check"><input type="checkbox" name="each">One output for each input; those that are up to date stay</label>
     <label class="check"><input type="checkbox" name="replace">Replace what has this name</label>
     <label class="check"><input type="checkbox" name="fresh">Compute again, even if the result is known</label>
+    <label class="check"><input type="checkbox" name="volunteers">Let volunteers help, if the bucket allows it</label>
     <div class="row"><button class="button button--primary" type="submit">@template.frame.icon("run")Start the job</button></div>
   </form>
 </div>

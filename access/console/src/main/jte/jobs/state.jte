@@ -34,6 +34,9 @@
       <p class="voice">The job is running. <span>There is no estimate at the moment.</span></p>
       <p class="status__detail">You can close this page: it goes on without you.</p>
     @endif
+    @if(progress.volunteers().isPresent())
+      <p class="status__detail" id="job-volunteers">${progress.volunteers().get().describe()}.</p>
+    @endif
   </div>
   @if(!summary.ended())
     <div class="job-progress" id="job-progress">

@@ -9,11 +9,13 @@ import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.console.Console;
+import dev.millrace.foreign.volunteer.VolunteerDesk;
 import dev.millrace.gateway.ApiConfig;
 import dev.millrace.gateway.ApiServer;
 import dev.millrace.gateway.HostNames;
 import dev.millrace.gateway.Site;
 import dev.millrace.http.HttpLimits;
+import dev.millrace.http.Route;
 import dev.millrace.http.tls.OwnCertificate;
 import dev.millrace.http.tls.ServerCertificates;
 import dev.millrace.http.tls.ServerKey;
@@ -21,9 +23,11 @@ import dev.millrace.model.Endpoint;
 import dev.millrace.node.config.SiteConfig;
 import dev.millrace.node.home.Home;
 import dev.millrace.node.home.RunningNode;
+import dev.millrace.service.Service;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -60,7 +64,8 @@ final class ApiListener implements AutoCloseable {
       Home home,
       Place place,
       Supplier<BearerToken> token,
-      Access access,
+      Service access,
+      VolunteerDesk volunteers,
       Supplier<Optional<String>> notReady) {
     Site site = place.web().site();
     warnWhenWide(place.bind(), site.plainHttp());
@@ -85,7 +90,10 @@ final class ApiListener implements AutoCloseable {
             HttpLimits.standard(),
             site,
             Optional.of(certificates));
-    this.server = ApiServer.start(config, access, Console.routes(access, Clock.system()), notReady);
+    access.volunteers().showCertificate(certificates::fingerprint);
+    List<Route> further = new ArrayList<>(Console.routes(access, Clock.system()));
+    further.add(volunteers.route());
+    this.server = ApiServer.start(config, access, further, notReady);
     try {
       this.address =
           URI.create(

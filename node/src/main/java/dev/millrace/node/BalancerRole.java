@@ -22,6 +22,7 @@ import dev.millrace.net.storage.RemoteLeases;
 import dev.millrace.net.task.RemoteWorkers;
 import dev.millrace.net.task.TaskCarrier;
 import dev.millrace.program.Programs;
+import dev.millrace.service.volunteers.VolunteerRecords;
 import dev.millrace.wire.peer.BalancerCalls;
 import java.time.Duration;
 import java.util.Optional;
@@ -100,9 +101,11 @@ final class BalancerRole implements AutoCloseable {
           Workers workers = closing.add(new RemoteWorkers(view, carrier, keys, epoch, clock));
           JobContent content =
               JobContent.withoutKeys(keys::newSessionKey, new RemoteLeases(view, peers));
-          return closing.add(
-              new Balancer(
-                  tenure.fence(catalog), content, workers, programs, epoch, basis.ids(), clock));
+          Catalog fenced = tenure.fence(catalog);
+          var balancer =
+              new Balancer(fenced, content, workers, programs, epoch, basis.ids(), clock);
+          balancer.admitVolunteers(new VolunteerRecords(fenced));
+          return closing.add(balancer);
         };
     return new BalancerRole(
         bid -> peers.callLeader(BalancerCalls.BID, bid, BID),

@@ -8,6 +8,9 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.Plans;
 import dev.millrace.content.GatewayPlans;
 import dev.millrace.content.LocalFiles;
+import dev.millrace.foreign.ClientDesk;
+import dev.millrace.foreign.KnownClients;
+import dev.millrace.foreign.volunteer.VolunteerDesk;
 import dev.millrace.gateway.PeerApi;
 import dev.millrace.model.cluster.Addresses;
 import dev.millrace.model.cluster.ClientUsage;
@@ -21,8 +24,6 @@ import dev.millrace.net.member.NodeFacts;
 import dev.millrace.node.cluster.GatewayMillrace;
 import dev.millrace.node.cluster.Listeners;
 import dev.millrace.node.cluster.PrimaryLink;
-import dev.millrace.node.foreign.ClientDesk;
-import dev.millrace.node.foreign.KnownClients;
 import dev.millrace.node.home.GatewayList;
 import dev.millrace.service.Service.Parts;
 import dev.millrace.service.guard.ClientFiles;
@@ -188,6 +189,13 @@ final class ClusterNode implements AutoCloseable {
                     basis.clock(),
                     () -> Optional.ofNullable(api).map(it -> it.publicUrl().toString()),
                     requests)));
+    var volunteers =
+        gateway.add(
+            new VolunteerDesk(
+                service.volunteers(),
+                workers.foreignHost(basis.clock()),
+                basis.ids(),
+                basis.clock()));
     Listeners listeners = basis.listeners();
     Addresses own = listeners.addresses();
     String host = listeners.apiBind().equals(listeners.bind()) ? own.host() : listeners.apiBind();
@@ -205,7 +213,9 @@ final class ClusterNode implements AutoCloseable {
                     Optional.of(network::serverKey)),
                 keys::token,
                 service,
+                volunteers,
                 this::notReady));
+    volunteers.advertise(basis.home().node());
     admin.reachableAt(listener.address().toString());
     serveClients(keys, service.guard().clientFiles());
     return listener;

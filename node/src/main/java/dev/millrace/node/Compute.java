@@ -7,15 +7,17 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.Slots;
 import dev.millrace.content.ContentStore;
+import dev.millrace.foreign.ForeignHost;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.LocalWorkers;
 import dev.millrace.net.Periodic;
-import dev.millrace.net.Workers;
 import dev.millrace.node.config.NodeConfig;
 import dev.millrace.node.home.Home;
 import dev.millrace.program.Instructions;
 import dev.millrace.sandbox.BubblewrapSandbox;
 import dev.millrace.sandbox.SandboxReport.Property;
 import dev.millrace.sandbox.SharedFolders;
+import dev.millrace.service.volunteers.VolunteerRecords;
 import dev.millrace.worker.LocalWorker;
 import dev.millrace.worker.data.CatalogTaskData;
 import dev.millrace.worker.data.TaskData;
@@ -92,21 +94,23 @@ final class Compute implements AutoCloseable {
     return Stream.concat(sandbox.report().properties().stream(), Stream.of(views.test())).toList();
   }
 
+  /// The balancer of a single machine, and the host of its volunteers.
+  record Local(Balancer balancer, ForeignHost host) {}
+
   /// Starts a balancer with a worker of this node. It has not resumed any job yet.
   ///
   /// @param closing stops both
-  Balancer start(Catalog catalog, ContentStore content, Closing closing) {
+  Local start(Catalog catalog, ContentStore content, Closing closing) {
+    var data = new CatalogTaskData.Source(catalog, content, ids);
     LocalPrograms programs = programs(plugins.instructions());
-    LocalWorker worker =
+    LocalWorker worker = closing.add(new LocalWorker(data, programs, home.node(), slots, clock));
+    var workers = new LocalWorkers();
+    var _ = workers.add(worker);
+    Balancer balancer =
         closing.add(
-            new LocalWorker(
-                new CatalogTaskData.Source(catalog, content, ids),
-                programs,
-                home.node(),
-                slots,
-                clock));
-    return closing.add(
-        new Balancer(catalog, JobContent.of(content), Workers.of(worker), programs, 0, ids, clock));
+            new Balancer(catalog, JobContent.of(content), workers, programs, 0, ids, clock));
+    balancer.admitVolunteers(new VolunteerRecords(catalog));
+    return new Local(balancer, new ForeignHost(programs, data, workers::add, clock));
   }
 
   /// Starts a worker for the balancers of a cluster. The caller closes it.

@@ -20,6 +20,7 @@ import dev.millrace.client.operation.Operation;
 import dev.millrace.cluster.OpenVolumes;
 import dev.millrace.content.LocalFiles;
 import dev.millrace.content.SealedContentStore;
+import dev.millrace.foreign.volunteer.VolunteerDesk;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeLeases;
@@ -61,6 +62,7 @@ public final class EmbeddedNode implements Millrace {
   private final Jobs jobs;
   private final NodeAdmin admin;
   private final Supplier<Service> newService;
+  private final Supplier<VolunteerDesk> newDesk;
   private volatile Optional<String> publicUrl = Optional.empty();
 
   @GuardedBy("this")
@@ -122,7 +124,9 @@ public final class EmbeddedNode implements Millrace {
     closing.add(() -> upkeep.lastRound(new SoleWriter()));
     Compute compute = closing.add(new Compute(home, config, ids, clock));
     ResumeRule underWay = compute.resumeRule();
-    Balancer balancer = compute.start(catalog, content, closing);
+    Compute.Local local = compute.start(catalog, content, closing);
+    Balancer balancer = local.balancer();
+    this.newDesk = () -> new VolunteerDesk(service().volunteers(), local.host(), ids, clock);
     if (resume == Resume.AT_ONCE) {
       balancer.resumeAll(underWay);
     } else {
@@ -225,6 +229,11 @@ public final class EmbeddedNode implements Millrace {
   @Override
   public <Q extends Record, A extends Record> A call(Operation<Q, A> operation, Q request) {
     return service().as(Caller.HOME).call(operation, request);
+  }
+
+  /// Begins to serve volunteers. The caller closes the desk before this node.
+  VolunteerDesk openVolunteerDesk() {
+    return newDesk.get();
   }
 
   /// Sets the address of this node's API.

@@ -14,6 +14,7 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.NoCluster;
 import dev.millrace.client.login.Login;
 import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.foreign.pc.Volunteer;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.net.member.Enrollment;
 import dev.millrace.node.EmbeddedNode.Resume;
@@ -32,6 +33,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Connects to the node of a home. When the home is free, it opens the node in this process.
@@ -122,6 +124,17 @@ final class HomeAccess implements NodeAccess {
       }
     }
     return 0;
+  }
+
+  @Override
+  public void volunteer(VolunteerRequest request, Consumer<String> owner, Terminal terminal) {
+    var settings =
+        new Volunteer.Settings(
+            request.gateway(), request.token(), request.limits(), request.controlGroup());
+    var volunteer = new Volunteer(settings, Instructions.load(), owner, clock);
+    try (var _ = terminal.interrupts().on(volunteer::stop)) {
+      volunteer.run();
+    }
   }
 
   @Override

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.cli.Terminal;
 import dev.millrace.client.api.BearerToken;
+import dev.millrace.foreign.volunteer.VolunteerDesk;
 import dev.millrace.node.config.NodeConfig;
 import dev.millrace.node.home.Home;
 import dev.millrace.node.home.RunningNode;
@@ -35,8 +36,10 @@ final class UpService {
             Optional.empty());
     CountDownLatch asked = new CountDownLatch(1);
     try (var _ = terminal.interrupts().on(asked::countDown);
+        VolunteerDesk volunteers = node.openVolunteerDesk();
         ApiListener api =
-            new ApiListener(node.home(), place, () -> token, node.service(), Optional::empty)) {
+            new ApiListener(
+                node.home(), place, () -> token, node.service(), volunteers, Optional::empty)) {
       node.listensAt(api.address(), api.publicUrl());
       sayRunning(terminal, node.home(), Optional.of(api.address()));
       say(terminal, api.describeHttps());

@@ -1,10 +1,10 @@
 package dev.millrace.node;
 
 import dev.millrace.base.Clock;
+import dev.millrace.foreign.ForeignHost;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Registration;
 import dev.millrace.net.task.WorkerHost;
-import dev.millrace.node.foreign.ForeignHost;
 import dev.millrace.worker.LocalWorker;
 import dev.millrace.worker.data.TaskData;
 import java.util.Optional;

@@ -38,7 +38,13 @@ class LoginTest {
     var place = new ApiListener.Place(host, host, host, port, web, Optional.empty());
     BearerToken token = BearerToken.readOrCreate(RunningNode.tokenFile(node.home().folder()));
     ApiListener api =
-        new ApiListener(node.home(), place, () -> token, node.service(), Optional::empty);
+        new ApiListener(
+            node.home(),
+            place,
+            () -> token,
+            node.service(),
+            node.openVolunteerDesk(),
+            Optional::empty);
     assertThat(api.describeHttps()).endsWith(fingerprint());
     return api;
   }

@@ -23,6 +23,8 @@ import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobState;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VolunteerUse;
+import dev.millrace.model.VolunteerWork;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -41,12 +43,13 @@ final class AnalyseCommand implements Command {
   private final Deque<Started> running = new ArrayDeque<>();
   private final Totals.Sum sum = new Totals.Sum();
   private int reused;
+  private Optional<VolunteerWork> volunteered = Optional.empty();
 
   private record Started(String name, JobId job) {}
 
   @Override
   public void define(Syntax syntax) {
-    AnalysisWords.defineTemplate(syntax)
+    VolunteerOptions.define(AnalysisWords.defineTemplate(syntax))
         .value("DIR", "The folder for the results: local, or mr://BUCKET/PREFIX/", "-o", "--output")
         .words(
             "INPUT…",
@@ -65,8 +68,14 @@ final class AnalyseCommand implements Command {
             .value("--output")
             .filter(typed -> !typed.isEmpty())
             .orElseThrow(() -> new UsageException("no folder for the results: add -o DIR"));
+    VolunteerUse volunteers = VolunteerOptions.of(arguments);
     Template template = AnalysisWords.template(arguments, session);
     List<Recordings.Found> recordings = AnalysisWords.recordings(arguments.words(), session);
+    if (volunteers.wanted()
+        && !arguments.words().stream().allMatch(word -> word.startsWith(ObjectName.SCHEME))) {
+      throw new UsageException(
+          "--volunteers: local files never go to volunteers: store them in a bucket that allows them");
+    }
     AnalysisFolder folder = AnalysisFolder.of(output, session);
     for (Recordings.Found recording : recordings) {
       session.stop().check();
@@ -86,7 +95,8 @@ final class AnalyseCommand implements Command {
             one ->
                 running.add(
                     new Started(
-                        one.name(), folder.start(one.name(), inputs(one, session), template))),
+                        one.name(),
+                        folder.start(one.name(), inputs(one, session), template, volunteers))),
             e -> fail(recording.name(), e, session));
       }
       while (!running.isEmpty()) {
@@ -100,6 +110,7 @@ final class AnalyseCommand implements Command {
     Totals totals = sum.totals();
     folder.writeTotals(Json.indented(totals).getBytes(UTF_8));
     print(totals, session);
+    volunteered.ifPresent(work -> session.remark(work.describe()));
   }
 
   /// Stores the local files of a recording, unless they are stored already.
@@ -130,6 +141,9 @@ final class AnalyseCommand implements Command {
       return;
     }
     reused += progress.job().reusedFrom().isPresent() ? 1 : 0;
+    progress
+        .volunteers()
+        .ifPresent(work -> volunteered = Optional.of(volunteered.map(work::plus).orElse(work)));
     Report report = folder.receive(oldest.name(), oldest.job());
     sum.add(oldest.name(), report);
     report

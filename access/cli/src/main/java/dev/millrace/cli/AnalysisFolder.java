@@ -18,6 +18,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VolunteerUse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -31,7 +32,7 @@ import java.util.Set;
 /// The folder to which `analyse` writes.
 sealed interface AnalysisFolder {
   /// Starts the job of a recording.
-  JobId start(String name, List<Input> inputs, Template template);
+  JobId start(String name, List<Input> inputs, Template template, VolunteerUse volunteers);
 
   /// Completes the folder of a recording whose job has succeeded.
   Report receive(String name, JobId job);
@@ -56,8 +57,11 @@ sealed interface AnalysisFolder {
   /// The jobs publish to it themselves.
   record Stored(Millrace millrace, BucketName bucket, String prefix) implements AnalysisFolder {
     @Override
-    public JobId start(String name, List<Input> inputs, Template template) {
-      return new Analyses(millrace).start(bucket, prefix + name, inputs, template).job();
+    public JobId start(
+        String name, List<Input> inputs, Template template, VolunteerUse volunteers) {
+      return new Analyses(millrace, volunteers)
+          .start(bucket, prefix + name, inputs, template)
+          .job();
     }
 
     @Override
@@ -87,7 +91,8 @@ sealed interface AnalysisFolder {
             "beats.csv");
 
     @Override
-    public JobId start(String name, List<Input> inputs, Template template) {
+    public JobId start(
+        String name, List<Input> inputs, Template template, VolunteerUse volunteers) {
       if (!folder.resolve(name).normalize().startsWith(folder)
           || folder.resolve(name).normalize().equals(folder)) {
         throw new MillraceException(
@@ -97,7 +102,7 @@ sealed interface AnalysisFolder {
       return session
           .millrace()
           .jobs()
-          .submit(Analyses.job(inputs, template, Optional.empty(), Optional.empty()))
+          .submit(Analyses.job(inputs, template, Optional.empty(), Optional.empty(), volunteers))
           .job()
           .id();
     }

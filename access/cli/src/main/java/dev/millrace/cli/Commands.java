@@ -53,6 +53,8 @@ final class Commands {
           new Summary("records", "export KIND", "Export accounts, links or the audit log"),
           new Summary("nodes", "", "List nodes, their disks and damage"),
           new Summary("health", "", "Show what is lost or at risk, and what to do"),
+          new Summary("volunteers", "[add|allow …]", "List or invite PCs that help with jobs"),
+          new Summary("volunteer", "URL", "Lend this PC to a cluster"),
           new Summary("clients", "[add|revoke …]", "List or change the keys of ZeroMQ programs"),
           new Summary(
               "token", "[ls|revoke ID]", "Make a token with which a node joins the cluster"),
@@ -125,6 +127,8 @@ final class Commands {
       case "records" -> new RecordsCommand();
       case "nodes" -> new NodesCommand();
       case "health" -> new HealthCommand();
+      case "volunteers" -> new VolunteersCommand();
+      case "volunteer" -> new VolunteerCommand();
       case "clients" -> new ClientsCommand();
       case "token" -> new TokenCommand();
       case "masters" -> new MastersCommand();

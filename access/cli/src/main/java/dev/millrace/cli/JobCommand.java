@@ -116,6 +116,7 @@ final class JobCommand implements Command {
         .flatMap(JobSpread::restriction)
         .ifPresent(only -> line(session, "note", only));
     progress.notes().forEach(note -> line(session, "note", note));
+    progress.volunteers().ifPresent(work -> line(session, "checks", work.describe()));
     if (!progress.notLimited().isEmpty()) {
       line(session, "limits", JobText.notLimited(progress) + " not limited: see 'millrace doctor'");
     }

@@ -1,9 +1,13 @@
 package dev.millrace.cli;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.cli.local.Stop;
 import dev.millrace.client.Admin;
 import dev.millrace.client.Millrace;
+import dev.millrace.http.client.ClientSocket;
 import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.VolunteerLimits;
 import dev.millrace.model.cluster.Role;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,6 +54,26 @@ public interface NodeAccess {
   ///
   /// @return the exit status
   int up(UpRequest request, Waiting waiting, Terminal terminal);
+
+  /// Lends this PC to a cluster until the terminal's interrupts ask it to stop. Needs no home.
+  ///
+  /// @param owner gets a line whenever the PC does something else
+  default void volunteer(VolunteerRequest request, Consumer<String> owner, Terminal terminal) {
+    throw new MillraceException(
+        ErrorCode.UNSUPPORTED, "volunteer: not a part of this program: use the command millrace");
+  }
+
+  /// How to lend a PC.
+  ///
+  /// @param controlGroup whether to try to make one
+  record VolunteerRequest(
+      ClientSocket.Address gateway, String token, VolunteerLimits limits, boolean controlGroup) {
+    /// Leaves the token out: it is a secret.
+    @Override
+    public String toString() {
+      return "VolunteerRequest[" + gateway + ", " + limits + "]";
+    }
+  }
 
   /// How long a command waits for a home that another process has open.
   ///

@@ -44,6 +44,7 @@ final class RunCommand implements Command {
             + " output). An answer that consists of files needs mr://BUCKET/PREFIX/, or with --each a local folder",
         "-o",
         "--output");
+    VolunteerOptions.define(syntax);
     ExecutableOptions.define(syntax);
     SelectionOptions.defineFilter(syntax)
         .flag(
@@ -87,7 +88,11 @@ final class RunCommand implements Command {
               filter(arguments, words),
               arguments.flag(RunWords.DETACH),
               arguments.flag(RunWords.EACH));
-      JobOptions options = executable.options().with(priority(arguments, words.priority()));
+      JobOptions options =
+          executable
+              .options()
+              .with(priority(arguments, words.priority()))
+              .with(VolunteerOptions.of(arguments));
       executable.program(List.of()); // refuses a wrong program before anything is sent
       run(running, () -> program(executable, session), options, session);
       return;
@@ -125,7 +130,10 @@ final class RunCommand implements Command {
             sorted.arguments(),
             ProgramSettings.NONE.withEach(running.each()).withUnpack(unpack));
     JobOptions options =
-        executable.ofInstruction(sorted.mostOutput()).with(priority(arguments, sorted.priority()));
+        executable
+            .ofInstruction(sorted.mostOutput())
+            .with(priority(arguments, sorted.priority()))
+            .with(VolunteerOptions.of(arguments, sorted));
     run(running, () -> program, options, session);
   }
 
@@ -243,6 +251,11 @@ final class RunCommand implements Command {
       }
       if (!running.detach()) {
         follow(jobs, begun.job(), sink, words, session, running.json());
+        if (options.volunteers().wanted()) {
+          jobs.progress(begun.job().id())
+              .volunteers()
+              .ifPresent(work -> session.remark(work.describe()));
+        }
       } else if (running.json()) {
         JsonOut.object(session.out(), Shapes.job(begun));
       } else {

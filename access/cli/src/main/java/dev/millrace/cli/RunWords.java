@@ -20,7 +20,8 @@ record RunWords(
   static final String DETACH = "--detach";
   static final String EACH = "--each";
   private static final String PRIORITY = "--priority";
-  static final Set<String> ONCE = Set.of(OUTPUT, PRIORITY, ExecutableOptions.MOST_OUTPUT);
+  static final Set<String> ONCE =
+      Set.of(OUTPUT, PRIORITY, VolunteerOptions.VERIFY, ExecutableOptions.MOST_OUTPUT);
   private static final Set<String> OFTEN =
       Set.of(SelectionOptions.INCLUDE, SelectionOptions.EXCLUDE);
   static final Set<String> FLAGS =
@@ -31,7 +32,8 @@ record RunWords(
           "--fresh",
           ExecutableOptions.UNPACK,
           DETACH,
-          EACH);
+          EACH,
+          VolunteerOptions.VOLUNTEERS);
 
   RunWords {
     arguments = List.copyOf(arguments);

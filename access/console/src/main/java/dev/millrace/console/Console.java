@@ -9,6 +9,7 @@ import dev.millrace.console.admin.GroupPages;
 import dev.millrace.console.admin.MachinePages;
 import dev.millrace.console.admin.PeoplePages;
 import dev.millrace.console.admin.SettingsPages;
+import dev.millrace.console.admin.VolunteerPages;
 import dev.millrace.console.analyses.ListPages;
 import dev.millrace.console.files.Downloads;
 import dev.millrace.console.files.FileChanges;
@@ -55,6 +56,7 @@ public final class Console {
     JobLogs.addTo(routes, live);
     Routes admin = routes.forAdministrators();
     MachinePages.addTo(admin);
+    VolunteerPages.addTo(admin);
     PeoplePages.addTo(admin);
     GroupPages.addTo(admin);
     AuditPages.addTo(admin);

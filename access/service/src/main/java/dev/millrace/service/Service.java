@@ -32,6 +32,7 @@ import dev.millrace.service.records.Records;
 import dev.millrace.service.retention.KeepRules;
 import dev.millrace.service.retention.Requests;
 import dev.millrace.service.uploads.ResumableUploads;
+import dev.millrace.service.volunteers.VolunteerAdmin;
 import dev.millrace.wire.seal.MasterKeys;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -84,6 +85,7 @@ public final class Service implements Access, AutoCloseable {
   private final Accounts accounts;
   private final Guard guard;
   private final PublicLinks publicLinks;
+  private final VolunteerAdmin volunteers;
 
   public Service(Parts parts) {
     Millrace engine = parts.engine();
@@ -135,6 +137,14 @@ public final class Service implements Access, AutoCloseable {
     new KeepRules(parts.catalog(), rights, audit, parts.requests(), parts.clock()).addTo(handlers);
     new AnalysisRecords(records, guard, engine).addTo(handlers);
     new TemplateRecords(records, audit).addTo(handlers);
+    this.volunteers =
+        new VolunteerAdmin(
+            parts.catalog(),
+            audit,
+            () -> parts.publicUrl().get().orElse(""),
+            parts.clock(),
+            random);
+    volunteers.addTo(handlers);
   }
 
   @Override
@@ -155,6 +165,11 @@ public final class Service implements Access, AutoCloseable {
   /// The layer that checks rights, for doors whose callers are not accounts.
   public Guard guard() {
     return guard;
+  }
+
+  /// For the door at which volunteers connect.
+  public VolunteerAdmin volunteers() {
+    return volunteers;
   }
 
   /// Writes the rest of the audit log.

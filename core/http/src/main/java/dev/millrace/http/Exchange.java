@@ -97,6 +97,12 @@ public interface Exchange {
   /// @param length of the body if it is known; otherwise the answer is sent in chunks
   void respond(int status, Map<String, String> headers, OptionalLong length, BodyWriter body);
 
+  /// Answers by opening a WebSocket, which outlives the request.
+  ///
+  /// @param limitBytes of one message that arrives
+  /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT when the request is no handshake
+  void upgrade(int limitBytes, TextSocket.Listener listener);
+
   /// Whether the head of the answer was sent, so that the answer can't be replaced any more.
   boolean committed();
 

@@ -303,6 +303,12 @@ final class JettyExchange implements Exchange {
     }
   }
 
+  @Override
+  public void upgrade(int limitBytes, TextSocket.Listener listener) {
+    JettySocket.accept(request, response, limitBytes, listener);
+    answered = true;
+  }
+
   private void begin(int status, Map<String, String> headers) {
     if (answered && response.isCommitted()) {
       throw new IllegalStateException("bug: a second answer to " + method() + " " + path());

@@ -99,6 +99,22 @@ public record Job(
     return with(state, endedMillis, failure, setAside);
   }
 
+  /// The job with the share that volunteers have in its answer.
+  public Job with(VolunteerWork work) {
+    return new Job(
+        id,
+        spec,
+        state,
+        createdMillis,
+        endedMillis,
+        sessionKey,
+        output,
+        failure,
+        failures,
+        provenance.map(from -> from.with(work)),
+        files);
+  }
+
   /// The job without an answer.
   ///
   /// @param end FAILED or CANCELLED

@@ -5,11 +5,22 @@ package dev.millrace.model;
 /// @param limits of each task of an executable
 /// @param unsandboxed whether an executable may run without its sandbox
 /// @param priority compared with other jobs
-public record JobOptions(TaskLimits limits, boolean unsandboxed, Priority priority) {
+/// @param volunteers whether they may compute its pieces
+public record JobOptions(
+    TaskLimits limits, boolean unsandboxed, Priority priority, VolunteerUse volunteers) {
   public static final JobOptions USUAL = new JobOptions(TaskLimits.USUAL, false, Priority.NORMAL);
+
+  /// The options of a job without volunteers.
+  public JobOptions(TaskLimits limits, boolean unsandboxed, Priority priority) {
+    this(limits, unsandboxed, priority, VolunteerUse.NONE);
+  }
+
+  public JobOptions with(VolunteerUse other) {
+    return new JobOptions(limits, unsandboxed, priority, other);
+  }
 
   /// The same with another priority.
   public JobOptions with(Priority other) {
-    return new JobOptions(limits, unsandboxed, other);
+    return new JobOptions(limits, unsandboxed, other, volunteers);
   }
 }

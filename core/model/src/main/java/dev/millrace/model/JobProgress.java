@@ -130,6 +130,13 @@ public record JobProgress(
         said);
   }
 
+  /// The share of volunteers so far. Absent for a job that does not use them.
+  public Optional<VolunteerWork> volunteers() {
+    return job.provenance()
+        .filter(_ -> job.spec().options().volunteers().wanted())
+        .map(Provenance::volunteers);
+  }
+
   /// The resources that the machine can't limit for the job's programs, such as `processors`.
   public List<String> notLimited() {
     return job.provenance().map(Provenance::notLimited).orElse(List.of());

@@ -21,10 +21,22 @@ public record Provenance(
     Optional<JobId> reusedFrom,
     Optional<JobId> tookFrom,
     List<NodeId> nodes,
-    List<String> notLimited) {
+    List<String> notLimited,
+    VolunteerWork volunteers) {
   public Provenance {
     nodes = List.copyOf(nodes);
     notLimited = List.copyOf(notLimited);
+  }
+
+  /// The provenance of an answer without volunteers.
+  public Provenance(
+      Sha256 program,
+      Optional<Sha256> result,
+      Optional<JobId> reusedFrom,
+      Optional<JobId> tookFrom,
+      List<NodeId> nodes,
+      List<String> notLimited) {
+    this(program, result, reusedFrom, tookFrom, nodes, notLimited, VolunteerWork.NONE);
   }
 
   /// The provenance of a job that is going to run.
@@ -34,18 +46,25 @@ public record Provenance(
   }
 
   public Provenance withNothingTaken() {
-    return new Provenance(program, result, reusedFrom, Optional.empty(), nodes, notLimited);
+    return new Provenance(
+        program, result, reusedFrom, Optional.empty(), nodes, notLimited, volunteers);
   }
 
   public Provenance withTaken(JobId from) {
-    return new Provenance(program, result, reusedFrom, Optional.of(from), nodes, notLimited);
+    return new Provenance(
+        program, result, reusedFrom, Optional.of(from), nodes, notLimited, volunteers);
   }
 
   public Provenance withNodes(List<NodeId> computedBy) {
-    return new Provenance(program, result, reusedFrom, tookFrom, computedBy, notLimited);
+    return new Provenance(
+        program, result, reusedFrom, tookFrom, computedBy, notLimited, volunteers);
   }
 
   public Provenance withNotLimited(List<String> lacking) {
-    return new Provenance(program, result, reusedFrom, tookFrom, nodes, lacking);
+    return new Provenance(program, result, reusedFrom, tookFrom, nodes, lacking, volunteers);
+  }
+
+  public Provenance with(VolunteerWork work) {
+    return new Provenance(program, result, reusedFrom, tookFrom, nodes, notLimited, work);
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.model;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
 import java.util.Map;
+import java.util.Optional;
 
 /// The result of a finished task: its part of the answer, by reference.
 ///
@@ -12,6 +13,7 @@ import java.util.Map;
 /// @param counters the figures that the program returned, by name
 /// @param state a value for the step that combines the results, for example the state of a digest
 /// @param slot of its worker in which it computed last, from 1; 0 when that is not known
+/// @param evidence only for a piece of a job with volunteers
 public record TaskResult(
     TaskId id,
     long inputOffset,
@@ -21,9 +23,34 @@ public record TaskResult(
     Bytes state,
     NodeId node,
     long elapsedMillis,
-    int slot) {
+    int slot,
+    Optional<Evidence> evidence) {
   private static final int OBJECT_BYTES = 512;
   private static final int ENTRY_BYTES = 64;
+
+  /// A result without evidence.
+  public TaskResult(
+      TaskId id,
+      long inputOffset,
+      long inputBytes,
+      Manifest output,
+      Map<String, Long> counters,
+      Bytes state,
+      NodeId node,
+      long elapsedMillis,
+      int slot) {
+    this(
+        id,
+        inputOffset,
+        inputBytes,
+        output,
+        counters,
+        state,
+        node,
+        elapsedMillis,
+        slot,
+        Optional.empty());
+  }
 
   /// A result whose slot is not known.
   public TaskResult(
@@ -58,5 +85,19 @@ public record TaskResult(
   /// Position in the order of the stage's output, from 0.
   public int task() {
     return id.task();
+  }
+
+  public TaskResult with(Evidence other) {
+    return new TaskResult(
+        id,
+        inputOffset,
+        inputBytes,
+        output,
+        counters,
+        state,
+        node,
+        elapsedMillis,
+        slot,
+        Optional.of(other));
   }
 }

@@ -41,7 +41,8 @@ final class AnswerFinder {
     LiveJob live = found.get();
     int first =
         switch (live.call.combine()) {
-          case Combine.ConcatenateInOrder _ -> task;
+          // A piece of a volunteer can be replaced until the job ends.
+          case Combine.ConcatenateInOrder _ -> live.usesVolunteers() ? Integer.MAX_VALUE : task;
           case Combine.Aggregate _, Combine.Stages _ ->
               Integer.MAX_VALUE; // only its end is awaited
           case Combine.Files _ -> throw files(live.job);

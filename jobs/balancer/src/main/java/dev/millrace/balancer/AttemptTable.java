@@ -148,8 +148,9 @@ final class AttemptTable {
       }
       case TaskReport.Finished finished -> {
         remove(attempt);
-        if (attempt.wanted && finish(attempt, finished.result(), now)) {
-          accepted.accept(attempt.live, finished.result());
+        if (attempt.wanted) {
+          finish(attempt, finished.result(), now)
+              .ifPresent(result -> accepted.accept(attempt.live, result));
         } else {
           refusedReports++;
         }
@@ -157,7 +158,11 @@ final class AttemptTable {
       case TaskReport.Failed failed -> {
         remove(attempt);
         if (attempt.wanted) {
-          FailureKind kind = attempt.live.run.rule().kind(failed.code());
+          // A volunteer's word does not fail a job.
+          FailureKind kind =
+              attempt.worker.volunteer()
+                  ? FailureKind.LOST
+                  : attempt.live.run.rule().kind(failed.code());
           fail(
               attempt,
               attempt.failure(kind, failed.message(), failed.log()),
@@ -169,8 +174,8 @@ final class AttemptTable {
     return Optional.of(attempt.live);
   }
 
-  /// Returns whether the result is valid.
-  private boolean finish(LiveAttempt attempt, TaskResult result, long now) {
+  /// Returns the result if it has won.
+  private Optional<TaskResult> finish(LiveAttempt attempt, TaskResult result, long now) {
     LiveJob live = attempt.live;
     Optional<String> flaw = attempt.flaw(result);
     if (flaw.isPresent()) {
@@ -184,9 +189,26 @@ final class AttemptTable {
               + flaw.get()
               + ": look at that node's log";
       fail(attempt, attempt.failure(FailureKind.LOST, message, ""), Outcome.REFUSED, now);
-      return false;
+      refusedReports++;
+      return Optional.empty();
     }
     live.run.attempts().slot(attempt.id, result.slot());
+    Optional<TaskResult> judged = live.checks.judge(result, attempt.worker.offer);
+    judged.ifPresentOrElse(winner -> accept(attempt, winner, now), () -> awaitCheck(attempt, now));
+    return judged;
+  }
+
+  /// Only the digest of the result is kept. An attempt that still runs serves as the check.
+  private void awaitCheck(LiveAttempt attempt, long now) {
+    directives.accept(new Directive.Discard(attempt.worker.node(), attempt.id));
+    detach(attempt, Outcome.COMPARED, "", now);
+    if (!attempt.live.attempts.containsKey(attempt.piece.task())) {
+      attempt.live.run.check(attempt.piece);
+    }
+  }
+
+  private void accept(LiveAttempt attempt, TaskResult result, long now) {
+    LiveJob live = attempt.live;
     if (attempt.id.epoch() < epoch) {
       live.run.attempts().finishedAfter(attempt.id, result.elapsedMillis());
     }
@@ -196,13 +218,15 @@ final class AttemptTable {
     }
     live.unreleased.add(new LiveJob.Won(attempt.id, result));
     live.run.finished(result, now);
-    return true;
   }
 
   private void fail(LiveAttempt attempt, TaskFailure how, Outcome outcome, long now) {
     LiveJob live = attempt.live;
     int task = attempt.piece.task();
     detach(attempt, attempt.cancelled ? Outcome.CANCELLED : outcome, how.message(), now);
+    if (attempt.worker.volunteer()) {
+      live.checks.withhold(task);
+    }
     if (how.kind() == FailureKind.LOST) {
       live.placement.avoid(how.node(), now);
     }
@@ -227,7 +251,8 @@ final class AttemptTable {
   /// Ends the attempts of a worker that is gone.
   void lost(WorkerLoad worker, long now) {
     for (LiveAttempt attempt : of(worker)) {
-      boolean blamed = worker.suspect ? attempt.blamed : attempt.computing();
+      boolean blamed =
+          !worker.volunteer() && (worker.suspect ? attempt.blamed : attempt.computing());
       remove(attempt);
       if (attempt.wanted) {
         if (blamed) {

@@ -33,6 +33,7 @@ import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Pages;
+import dev.millrace.net.VolunteerLedger;
 import dev.millrace.net.Workers;
 import dev.millrace.program.Programs;
 import java.io.OutputStream;
@@ -101,6 +102,11 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
     this.live = new LiveJobs(catalog, workers, epoch, ids, clock);
     this.answers = new AnswerFinder(live, catalog);
+  }
+
+  /// Lets jobs use volunteers. Call it before the first job begins.
+  public void admitVolunteers(VolunteerLedger ledger) {
+    live.volunteers().use(ledger);
   }
 
   /// Continues all jobs that have not ended.
@@ -306,6 +312,9 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     wake();
     live.checkRoom();
     Asked asked = admission.ask(id, request);
+    if (request.options().volunteers().wanted()) {
+      VolunteerRule.check(request, asked.call(), live.volunteers().ledger());
+    }
     if (!request.program().settings().each()) {
       return accept(id, request, asked);
     }
@@ -330,8 +339,11 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
         request.reuse() == JobRequest.Reuse.ALLOWED
             ? partial.find(admitted, layout -> live.cutter(id, admitted, layout).cut())
             : Optional.empty();
+    // What volunteers have computed is never given to another job.
     Optional<Sha256> record =
-        request.reuse() == JobRequest.Reuse.APART ? Optional.empty() : Optional.of(asked.result());
+        request.options().volunteers().wanted() || request.reuse() == JobRequest.Reuse.APART
+            ? Optional.empty()
+            : Optional.of(asked.result());
     Provenance provenance =
         Provenance.of(asked.digest(), record).withNotLimited(asked.notLimited());
     var accept =

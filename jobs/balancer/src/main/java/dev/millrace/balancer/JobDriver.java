@@ -13,6 +13,7 @@ import dev.millrace.model.Provenance;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.VolunteerWork;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Precondition;
@@ -92,9 +93,16 @@ final class JobDriver implements Runnable {
   }
 
   private void save(List<TaskResult> results) {
+    saveVerdicts();
     JobHistory history = jobs.unsaved(live);
     catalog.execute(new CatalogCommand.RecordTasks(id, results, history, jobs.outputsLost(live)));
     jobs.saved(live, history);
+  }
+
+  private void saveVerdicts() {
+    if (live.usesVolunteers()) {
+      jobs.volunteers().saveVerdicts();
+    }
   }
 
   private void record(List<TaskResult> results) {
@@ -165,10 +173,15 @@ final class JobDriver implements Runnable {
   private void publishFiles(Duty.Publish duty) {
     Job succeeded;
     try {
+      saveVerdicts();
       succeeded =
           catalog.execute(
               new CatalogCommand.PublishFiles(
-                  id, FilesAnswer.of(duty.job(), duty.results()), nodes(duty), jobs.unsaved(live)));
+                  id,
+                  FilesAnswer.of(duty.job(), duty.results()),
+                  nodes(duty),
+                  jobs.unsaved(live),
+                  VolunteerWork.of(duty.pieces().stream())));
     } catch (MillraceException e) {
       refused(e);
       return;
@@ -197,10 +210,17 @@ final class JobDriver implements Runnable {
     StoredVersion version;
     List<NodeId> nodes = nodes(duty);
     try {
+      saveVerdicts();
       version =
           catalog.execute(
               new CatalogCommand.PublishJob(
-                  id, JobVersions.answer(id), made.get(), nodes, kept(duty), jobs.unsaved(live)));
+                  id,
+                  JobVersions.answer(id),
+                  made.get(),
+                  nodes,
+                  kept(duty),
+                  jobs.unsaved(live),
+                  VolunteerWork.of(duty.pieces().stream())));
     } catch (MillraceException e) {
       refused(e);
       return;

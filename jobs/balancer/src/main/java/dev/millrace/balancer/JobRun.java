@@ -11,7 +11,9 @@ import dev.millrace.model.JobState;
 import dev.millrace.model.Program;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.VolunteerWork;
 import dev.millrace.model.task.ReductionInput;
+import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.program.Combine;
 import dev.millrace.program.InputKind;
 import dev.millrace.program.Piece;
@@ -223,6 +225,33 @@ final class JobRun {
     revision++;
   }
 
+  /// A volunteer has finished a piece, which must be computed a second time.
+  void check(Piece piece) {
+    stage.stopped(piece.task());
+    if (phase instanceof Phase.Running) {
+      stage.waitAgain(piece, TaskAttempt.Cause.CHECK);
+    }
+    revision++;
+  }
+
+  /// Runs finished pieces again whose results can't be believed. A reduction begins again after
+  /// them.
+  ///
+  /// @return whether there were any
+  boolean withdraw(Predicate<TaskResult> doubted) {
+    if (stopping()
+        || ended()
+        || cancelled()
+        || stages.getFirst().finishedResults().stream().noneMatch(doubted)) {
+      return false;
+    }
+    stages.subList(1, stages.size()).clear();
+    unrecorded.removeIf(result -> result.stage() > 0);
+    turnTo(0);
+    repeat(doubted, TaskAttempt.Cause.CHECK);
+    return true;
+  }
+
   /// A task failed: it is tried again when that makes sense, else it is set aside, or the job ends.
   ///
   /// @param how where and how the attempt failed
@@ -269,16 +298,20 @@ final class JobRun {
   /// Runs the tasks again whose outputs are lost and still needed. When the present stage reads
   /// such an output, its running tasks wait again, and the job goes back to the stage before.
   void repeat(Predicate<TaskResult> lost) {
+    repeat(lost, TaskAttempt.Cause.OUTPUT_LOST);
+  }
+
+  private void repeat(Predicate<TaskResult> lost, TaskAttempt.Cause cause) {
     unrecorded.removeIf(lost);
     if (stopping() || ended() || cancelled()) {
       return;
     }
-    boolean any = repeat(stage, lost);
-    stages.subList(stage.stage() + 1, stages.size()).forEach(later -> later.repeat(lost));
+    boolean any = repeat(stage, lost, cause);
+    stages.subList(stage.stage() + 1, stages.size()).forEach(later -> later.repeat(lost, cause));
     while (!stage.complete()
         && stage.setAsideTasks() == 0
         && stage.stage() > 0
-        && repeat(stages.get(stage.stage() - 1), lost)) {
+        && repeat(stages.get(stage.stage() - 1), lost, cause)) {
       stage.interrupt();
       turnTo(stage.stage() - 1);
       any = true;
@@ -291,8 +324,8 @@ final class JobRun {
     }
   }
 
-  private boolean repeat(StageRun of, Predicate<TaskResult> lost) {
-    List<TaskResult> gone = of.repeat(lost);
+  private boolean repeat(StageRun of, Predicate<TaskResult> lost, TaskAttempt.Cause cause) {
+    List<TaskResult> gone = of.repeat(lost, cause);
     files.ifPresent(answer -> gone.forEach(answer::remove));
     return !gone.isEmpty();
   }
@@ -531,7 +564,11 @@ final class JobRun {
           case Phase.Running _, Phase.Planning _, Phase.Publishing _ -> true;
           case Phase.Stopping _, Phase.Ended _ -> false;
         };
-    JobProgress progress = meter.progress(job, revision, shown, goesOn, now, usableSlots);
+    Job seen =
+        job.spec().options().volunteers().wanted()
+            ? job.with(VolunteerWork.of(stages.getFirst().finishedResults().stream()))
+            : job;
+    JobProgress progress = meter.progress(seen, revision, shown, goesOn, now, usableSlots);
     return ended() && job.spec().program() instanceof Program.Executable
         ? progress.withNotes(InputKind.notes(stages.getFirst().finishedResults()))
         : progress;

@@ -48,6 +48,7 @@ final class JobTable {
   private final Consumer<Directive> directives;
   private final AttemptTable attempts;
   private final WorkerPool pool;
+  private final VolunteerTrust trust;
   private final Inheritance inheritance = new Inheritance();
   private final SequencedMap<JobId, LiveJob> jobs = new LinkedHashMap<>();
   private final LearnedCosts costs = new LearnedCosts();
@@ -69,12 +70,22 @@ final class JobTable {
 
   /// @param epoch of the balancer; 0 outside a cluster
   /// @param here the node of the balancer
-  JobTable(long epoch, Optional<NodeId> here, Consumer<Directive> directives, long now) {
+  JobTable(
+      long epoch,
+      Optional<NodeId> here,
+      Consumer<Directive> directives,
+      VolunteerTrust trust,
+      long now) {
+    this.trust = trust;
     this.epoch = epoch;
     this.pool = new WorkerPool(here);
     this.directives = directives;
     this.attempts = new AttemptTable(epoch, directives);
     this.statusAsked = now;
+  }
+
+  VolunteerTrust trust() {
+    return trust;
   }
 
   private boolean clustered() {
@@ -86,6 +97,7 @@ final class JobTable {
     if (clustered()) {
       live.run.follow(FailureRule.inCluster(live.admitted));
     }
+    live.checks = new PieceChecks(live.program.options().volunteers(), trust);
     live.cutForSlots = pool.slots(live.program);
     jobs.put(live.job.id(), live);
     changed(live, now);
@@ -303,6 +315,9 @@ final class JobTable {
   /// outputs are lost, and does what has waited for the time or the catalog.
   void survey(LiveJob live, VolumeSites sites, long now) {
     live.missing.judge(live.run, now);
+    if (live.checks.reviewDue()) {
+      repeatDoubted(live, now);
+    }
     changed(live, now);
     if (sites.equals(live.locality.sites())) {
       return;
@@ -315,6 +330,18 @@ final class JobTable {
       if (live.run.stage().stage() != stage) {
         attempts.discardAll(
             live, TaskAttempt.Outcome.LOST, "an output of the stage before was lost", now);
+      }
+    }
+  }
+
+  /// Repeats the unchecked pieces of volunteers that were suspended or revoked.
+  private void repeatDoubted(LiveJob live, long now) {
+    boolean reducing = live.run.reducing();
+    if (live.run.withdraw(trust::doubts)) {
+      live.unreleased.removeIf(won -> won.result().stage() > 0 || trust.doubts(won.result()));
+      if (reducing) {
+        attempts.discardAll(
+            live, TaskAttempt.Outcome.LOST, "pieces of a volunteer are computed again", now);
       }
     }
   }

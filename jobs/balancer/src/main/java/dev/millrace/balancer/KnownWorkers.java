@@ -51,7 +51,10 @@ final class KnownWorkers implements Workers.Listener {
 
   @Override
   public void offered(Worker worker) {
-    add(new Known(worker, worker.offer()));
+    WorkerOffer offer = worker.offer();
+    if (offer.volunteer().isEmpty()) {
+      add(new Known(worker, offer));
+    }
   }
 
   private synchronized void add(Known known) {

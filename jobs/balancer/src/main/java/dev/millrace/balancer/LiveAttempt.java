@@ -55,7 +55,7 @@ final class LiveAttempt {
         switch (choice.cause()) {
           case SUSPECT, RETRY, RESUMED ->
               onTrial && live.run.rule().unconfined() ? TaskAttempt.Cause.TRIAL : choice.cause();
-          case FIRST, STRAGGLER, TRIAL, OUTPUT_LOST, ADOPTED -> choice.cause();
+          case FIRST, STRAGGLER, TRIAL, OUTPUT_LOST, ADOPTED, CHECK -> choice.cause();
         };
   }
 

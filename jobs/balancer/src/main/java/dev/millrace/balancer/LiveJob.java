@@ -10,6 +10,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.Stored;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.VolunteerUse;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.InputPart;
@@ -80,6 +81,9 @@ final class LiveJob {
   /// Set before it is added to the table.
   MissingAttempts missing = new MissingAttempts(JobHistory.NONE);
 
+  /// Set when it is added to the table.
+  PieceChecks checks = new PieceChecks(VolunteerUse.NONE, new VolunteerTrust(() -> 0));
+
   /// The workers that have had an attempt.
   final Set<NodeId> workers = new HashSet<>();
 
@@ -125,6 +129,18 @@ final class LiveJob {
       bytes += spec.inputs().get(i).key().value().length() + spec.labels().get(i).length();
     }
     return bytes;
+  }
+
+  boolean usesVolunteers() {
+    return program.options().volunteers().wanted();
+  }
+
+  /// Those of the workers that may get a piece of the present stage.
+  List<WorkerLoad> admitted(Piece piece, List<WorkerLoad> among) {
+    TaskId task = new TaskId(run.stage().stage(), piece.task());
+    return usesVolunteers()
+        ? among.stream().filter(worker -> checks.admits(task, worker.offer)).toList()
+        : among;
   }
 
   List<LiveAttempt> attemptsOf(int task) {

@@ -54,6 +54,7 @@ final class LiveJobs implements AutoCloseable {
   private final Map<NodeId, Worker> present = new ConcurrentHashMap<>();
   private final Registration watch;
   private final VolumeWatch volumes;
+  private final VolunteerWatch volunteers;
   private final long epoch;
   private final IdSource ids;
   private final Clock clock;
@@ -73,7 +74,10 @@ final class LiveJobs implements AutoCloseable {
     this.epoch = epoch;
     this.clock = clock;
     this.volumes = new VolumeWatch(catalog, clock);
-    this.table = new JobTable(epoch, workers.here(), this::send, clock.nanoTime());
+    this.volunteers = new VolunteerWatch(this::withTrust, clock);
+    this.table =
+        new JobTable(
+            epoch, workers.here(), this::send, new VolunteerTrust(ids::random64), clock.nanoTime());
     this.watch = workers.watch(new WorkerEvents());
   }
 
@@ -142,6 +146,14 @@ final class LiveJobs implements AutoCloseable {
       lock.unlock();
       outbox.send();
     }
+  }
+
+  private <T> T withTrust(Function<VolunteerTrust, T> step) {
+    return locked(jobs -> step.apply(jobs.trust()));
+  }
+
+  VolunteerWatch volunteers() {
+    return volunteers;
   }
 
   /// Decides what the workers are to do now.
@@ -250,7 +262,13 @@ final class LiveJobs implements AutoCloseable {
   private JobProgress begin(
       Job job, Admitted admitted, List<TaskResult> done, List<Piece> rest, JobHistory earlier) {
     List<TaskResult> pieces = done.stream().filter(task -> task.stage() == 0).toList();
-    List<TaskResult> later = done.stream().filter(task -> task.stage() > 0).toList();
+    boolean withVolunteers = job.spec().options().volunteers().wanted();
+    if (withVolunteers) {
+      volunteers.refresh();
+    }
+    // A recorded reduction may rest on pieces of a volunteer that have to be computed again.
+    List<TaskResult> later =
+        done.stream().filter(task -> task.stage() > 0 && !withVolunteers).toList();
     // Above any revision that an earlier balancer gave the job, also when the clock was set back.
     long revision =
         epoch > 0
@@ -431,6 +449,9 @@ final class LiveJobs implements AutoCloseable {
   }
 
   private Optional<Duty> duty(LiveJob live) {
+    if (live.usesVolunteers()) {
+      volunteers.refreshIfDue();
+    }
     VolumeSites sites = epoch > 0 ? volumes.read(List.of()) : VolumeSites.NONE;
     return locked(jobs -> {
       if (jobs.closed()) {

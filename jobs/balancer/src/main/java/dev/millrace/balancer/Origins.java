@@ -12,6 +12,7 @@ import dev.millrace.model.JobSpec;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VolunteerUse;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import java.util.ArrayList;
@@ -117,7 +118,7 @@ final class Origins {
         spec.labels(),
         Optional.empty(),
         Optional.empty(),
-        spec.options(),
+        spec.options().with(VolunteerUse.NONE),
         JobRequest.Reuse.APART,
         List.of(),
         spec.owner());

@@ -13,8 +13,11 @@ import java.util.stream.Stream;
 /// - A straggler gets one when its job has no waiting piece and a slot is free. A straggler has run
 ///   for [#STRAGGLER_NANOS], and twice as long as the median of its stage. Such attempts use at
 ///   most a tenth of all slots, or one slot.
+/// - While no median is known, an attempt of a volunteer straggles after [#VOLUNTEER_NANOS].
 final class SecondAttempts {
   static final long STRAGGLER_NANOS = TimeUnit.SECONDS.toNanos(3);
+  static final long VOLUNTEER_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private static final int STRAGGLER_FACTOR = 2;
   private static final int SLOTS_PER_STRAGGLER = 10;
 
@@ -56,8 +59,9 @@ final class SecondAttempts {
         && attempt.sent()
         && !attempt.worker.suspect
         && answering(attempt) == 1
-        && stage.measured()
-        && elapsed / STRAGGLER_FACTOR > stage.medianNanos(attempt.piece);
+        && (stage.measured()
+            ? elapsed / STRAGGLER_FACTOR > stage.medianNanos(attempt.piece)
+            : attempt.worker.volunteer() && elapsed > VOLUNTEER_NANOS);
   }
 
   /// How many attempts of the same task are on workers that answer.

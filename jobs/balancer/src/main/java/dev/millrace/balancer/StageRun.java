@@ -250,7 +250,7 @@ final class StageRun {
     notBeforeNanos.put(piece.task(), notBefore);
   }
 
-  private void waitAgain(Piece piece, TaskAttempt.Cause cause) {
+  void waitAgain(Piece piece, TaskAttempt.Cause cause) {
     waiting.put(piece.task(), piece);
     note(piece.task(), before -> before.next(cause));
   }
@@ -270,7 +270,7 @@ final class StageRun {
   /// The finished tasks whose outputs are lost wait again.
   ///
   /// @return their results
-  List<TaskResult> repeat(Predicate<TaskResult> lost) {
+  List<TaskResult> repeat(Predicate<TaskResult> lost, TaskAttempt.Cause cause) {
     boolean wasComplete = complete() || !lostWhenComplete.isEmpty();
     List<TaskResult> gone = new ArrayList<>();
     for (TaskResult result : results) {
@@ -279,9 +279,7 @@ final class StageRun {
         results[result.task()] = null;
         finished--;
         finishedBytes -= result.inputBytes();
-        waitBlameless(
-            new Piece(result.task(), result.inputOffset(), result.inputBytes()),
-            TaskAttempt.Cause.OUTPUT_LOST);
+        waitBlameless(new Piece(result.task(), result.inputOffset(), result.inputBytes()), cause);
       }
     }
     if (wasComplete) {

@@ -69,7 +69,10 @@ final class TaskPlacement {
       Piece piece = pieces.next();
       boolean first = stage.past(piece.task()).cause() == TaskAttempt.Cause.FIRST;
       left -= first ? 1 : 0;
-      List<WorkerLoad> possible = first ? usual : forRepeat(piece, capable, pool, now);
+      List<WorkerLoad> possible =
+          first && !live.usesVolunteers()
+              ? usual
+              : forRepeat(piece, live.admitted(piece, capable), pool, now);
       if (!possible.contains(worker)) {
         continue;
       }
@@ -137,7 +140,7 @@ final class TaskPlacement {
   }
 
   /// The worker for a further attempt of a running task: one with a free slot before others, and
-  /// then a holder before others.
+  /// then a holder before others. It is never a volunteer.
   ///
   /// @param withRoom the least loaded first
   Optional<WorkerLoad> another(Piece piece, List<WorkerLoad> withRoom, WorkerPool pool) {
@@ -145,7 +148,7 @@ final class TaskPlacement {
     live.attemptsOf(piece.task()).forEach(attempt -> excluded.add(attempt.worker.node()));
     List<WorkerLoad> others =
         pool.capable(live.program).stream()
-            .filter(worker -> !excluded.contains(worker.node()))
+            .filter(worker -> !worker.volunteer() && !excluded.contains(worker.node()))
             .toList();
     return withRoom.stream()
         .filter(riskable(piece, others, pool)::contains)

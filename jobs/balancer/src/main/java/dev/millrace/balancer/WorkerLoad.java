@@ -26,6 +26,10 @@ final class WorkerLoad {
     return offer.node();
   }
 
+  boolean volunteer() {
+    return offer.volunteer().isPresent();
+  }
+
   /// Whether it may be given tasks.
   boolean usable() {
     return !suspect && offer.places() > 0;

@@ -95,7 +95,7 @@ final class WorkerPool {
     return found;
   }
 
-  /// The slots of all usable workers.
+  /// The slots of all usable workers, with those of volunteers.
   int slots() {
     return slotsOf(usable(_ -> true));
   }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class OwnedProgramTest {
   @Test
   void whatAProgramCostsOneOwnerDoesNotChangeThePiecesOfAnother() {
-    var table = new JobTable(1, Optional.empty(), _ -> {}, 0);
+    var table = new JobTable(1, Optional.empty(), _ -> {}, new VolunteerTrust(() -> 0), 0);
     var piece =
         new TaskAttempt(
             0,

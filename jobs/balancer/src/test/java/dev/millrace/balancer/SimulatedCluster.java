@@ -29,6 +29,7 @@ import dev.millrace.model.Stored;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
+import dev.millrace.model.VolunteerId;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.task.Directive;
@@ -73,6 +74,11 @@ final class SimulatedCluster {
   final List<SimulatedJob> jobs = new ArrayList<>();
   JobTable table;
 
+  /// What the next draws of a check give: 0 checks.
+  long draw = 1;
+
+  final VolunteerTrust trust = new VolunteerTrust(() -> draw);
+
   /// The node of the balancer after the next takeover.
   Optional<NodeId> primary = Optional.empty();
 
@@ -83,7 +89,7 @@ final class SimulatedCluster {
   private long epoch = 1;
 
   SimulatedCluster(int workerCount) {
-    table = new JobTable(epoch, Optional.empty(), this::send, now);
+    table = new JobTable(epoch, Optional.empty(), this::send, trust, now);
     table.resumed();
     for (int first = 0; first < HOLDERS; first++) {
       addVolume(List.of(node(first), node((first + 1) % HOLDERS), node((first + 2) % HOLDERS)));
@@ -114,12 +120,16 @@ final class SimulatedCluster {
 
   /// Adds a worker. Its outputs have a copy on a node that never fails.
   SimulatedWorker join() {
+    return join(Optional.empty());
+  }
+
+  SimulatedWorker join(Optional<VolunteerId> volunteer) {
     NodeId node = node(workers.size());
     Equipment equipment =
         new Equipment(SLOTS, 0, Map.of(PROGRAM.name(), DIGEST.toString()), Map.of());
     SimulatedWorker worker =
         new SimulatedWorker(
-            new WorkerOffer(node, node, SLOTS, 3 * SLOTS, equipment, 1),
+            new WorkerOffer(node, node, SLOTS, 3 * SLOTS, equipment, 1, volunteer),
             addVolume(List.of(node, node(-1))));
     workers.add(worker);
     offer(worker, worker.offer);
@@ -154,6 +164,10 @@ final class SimulatedCluster {
   }
 
   SimulatedJob submit(Call call, int mebibytes, Priority priority) {
+    return submit(call, mebibytes, JobOptions.USUAL.with(priority));
+  }
+
+  SimulatedJob submit(Call call, int mebibytes, JobOptions options) {
     long sizeBytes = mebibytes * ByteUnits.MIB;
     List<Extent> extents = new ArrayList<>();
     for (long at = 0; at < sizeBytes; at += Limits.CHUNK_BYTES) {
@@ -174,13 +188,7 @@ final class SimulatedCluster {
             new ObjectRef(
                 JobHouse.BUCKET, new ObjectKey("in"), Optional.of(new VersionId(new Id128(1, 1)))));
     JobSpec spec =
-        new JobSpec(
-            PROGRAM,
-            inputs,
-            List.of("in"),
-            BucketName.RESULTS,
-            JobHouse.OUT,
-            JobOptions.USUAL.with(priority));
+        new JobSpec(PROGRAM, inputs, List.of("in"), BucketName.RESULTS, JobHouse.OUT, options);
     Admitted admitted =
         new Admitted(
             spec,
@@ -202,7 +210,7 @@ final class SimulatedCluster {
   /// @param slowNanos between asking the workers and beginning the jobs
   void takeOver(long slowNanos) {
     table.close(now);
-    table = new JobTable(++epoch, primary, this::send, now);
+    table = new JobTable(++epoch, primary, this::send, trust, now);
     for (SimulatedWorker worker : workers) {
       worker.inbox.clear();
       if (worker.silent || worker.silentNanos > 0) {

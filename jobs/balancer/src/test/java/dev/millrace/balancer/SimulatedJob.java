@@ -12,6 +12,7 @@ import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.program.Combine;
 import dev.millrace.program.Piece;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ final class SimulatedJob {
   final Job job;
   final NavigableMap<TaskId, TaskResult> recorded = new TreeMap<>();
   List<TaskResult> published = List.of();
+  List<TaskResult> pieces = List.of();
   Optional<Duty.End> end = Optional.empty();
   LiveJob live;
 
@@ -108,7 +110,9 @@ final class SimulatedJob {
         }
       }
       case Duty.Plan plan -> {
-        if (plan.stage() == 0) {
+        if (plan.stage() == 0 && live.call.combine() instanceof Combine.Aggregate) {
+          live.beginReduction(plan.results());
+        } else if (plan.stage() == 0) {
           live.begin(LATER_TASKS, true, plan.results());
         } else {
           run.planned();
@@ -120,6 +124,7 @@ final class SimulatedJob {
         } else {
           assertWhole(publish.pieces());
           published = publish.results();
+          pieces = publish.pieces();
           run.ended(job.succeeded(2, JobVersions.answer(job.id()), List.of()));
         }
       }

@@ -5,9 +5,11 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.Evidence;
 import dev.millrace.model.Extent;
 import dev.millrace.model.Manifest;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Sha256;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.Directive;
@@ -30,6 +32,9 @@ import java.util.stream.Stream;
 
 /// A worker without threads, whose tasks take a time that depends on their bytes.
 final class SimulatedWorker {
+  static final Sha256 RIGHT = Sha256.of(new byte[] {1});
+  private static final Sha256 WRONG = Sha256.of(new byte[] {2});
+
   final NodeId node;
   final Queue<Directive> inbox = new ArrayDeque<>();
   final Map<AttemptId, HeldAttempt> kept = new LinkedHashMap<>();
@@ -47,6 +52,13 @@ final class SimulatedWorker {
   long volume;
 
   Bytes state = Bytes.EMPTY;
+
+  /// The pieces of jobs with volunteers for which it computes something wrong.
+  Predicate<TaskOrder> lies = _ -> false;
+
+  /// Whether its tasks have an output, or only a state.
+  boolean writes = true;
+
   boolean silent;
   long silentNanos;
 
@@ -108,16 +120,21 @@ final class SimulatedWorker {
 
   TaskResult result(TaskOrder order) {
     ChunkId chunk = new ChunkId(volume, order.attempt().epoch() << 32 | order.attempt().number());
-    Manifest output = new Manifest(List.of(new Extent(chunk, Limits.CHUNK_BYTES)));
-    return new TaskResult(
-        order.task(),
-        order.inputOffset(),
-        order.inputBytes(),
-        output,
-        Map.of(),
-        state,
-        node,
-        neededNanos(order) / 1_000_000);
+    Manifest output =
+        new Manifest(writes ? List.of(new Extent(chunk, Limits.CHUNK_BYTES)) : List.of());
+    TaskResult result =
+        new TaskResult(
+            order.task(),
+            order.inputOffset(),
+            order.inputBytes(),
+            output,
+            Map.of(),
+            state,
+            node,
+            neededNanos(order) / 1_000_000);
+    return order.job().options().volunteers().wanted() && order.task().stage() == 0
+        ? result.with(Evidence.of(lies.test(order) ? WRONG : RIGHT))
+        : result;
   }
 
   private void obey(Directive directive, List<TaskReport> reports) {

@@ -63,6 +63,13 @@ public interface Call {
     return List.of();
   }
 
+  /// A piece as a volunteer may see it. It has the same answer, and the same number of segments.
+  /// Absent when the piece must stay in the cluster.
+  default Optional<PieceInput> forVolunteer(PieceInput input, TaskContext context)
+      throws IOException {
+    return Optional.of(input);
+  }
+
   /// Processes one piece. The memory use must be limited, whatever the size of the piece. So read a
   /// part, process it, and write the result before reading more.
   ///

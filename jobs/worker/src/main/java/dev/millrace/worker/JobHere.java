@@ -71,7 +71,10 @@ final class JobHere {
   synchronized Later later(TaskOrder order, TaskData data) {
     int number = order.task().stage();
     Later made = later;
-    if (made == null || made.number() != number || order.tried().number() > 1) {
+    if (made == null
+        || made.number() != number
+        || order.tried().number() > 1
+        || order.reduction().isPresent()) {
       List<TaskResult> parts =
           order
               .reduction()

@@ -4,6 +4,7 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.model.Evidence;
 import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectRef;
@@ -268,7 +269,11 @@ final class LocalAttempt implements Runnable {
         part.state(),
         parts.node(),
         computed.elapsedMillis(),
-        pipeline.slot());
+        pipeline.slot(),
+        computed
+            .output()
+            .digest
+            .map(digest -> Evidence.of(digest.finish(computed.state(), computed.counters()))));
   }
 
   private MillraceException failure(ErrorCode code, Throwable cause) {
@@ -301,6 +306,7 @@ final class LocalAttempt implements Runnable {
     @Override
     public void beginFile(String name) {
       output.beginFile(name);
+      output.digest.ifPresent(digest -> digest.beginFile(name));
     }
 
     @Override

@@ -55,6 +55,7 @@ public final class LocalWorker implements Worker {
   private volatile Consumer<TaskReport> balancer = _ -> {};
   private volatile Supplier<Equipment> equipment = () -> Equipment.UNKNOWN;
   private volatile LongSupplier scratchBytes = () -> Long.MAX_VALUE;
+  private volatile Optional<WorkerOffer> fixedOffer = Optional.empty();
 
   /// @param node named in task results
   /// @param slots usually the number of cores
@@ -84,11 +85,17 @@ public final class LocalWorker implements Worker {
     scratchBytes = freeBytes;
   }
 
+  /// Makes it stand for another machine, which computes the tasks and makes this offer.
+  public void advertise(WorkerOffer offer) {
+    fixedOffer = Optional.of(offer);
+  }
+
   @Override
   public WorkerOffer offer() {
     NodeId node = parts.node();
-    return new WorkerOffer(
-        node, node, slots, slots * PLACES_PER_SLOT, equipment.get(), scratchBytes.getAsLong());
+    return fixedOffer.orElseGet(() ->
+        new WorkerOffer(
+            node, node, slots, slots * PLACES_PER_SLOT, equipment.get(), scratchBytes.getAsLong()));
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.millrace.program.Combine;
 import dev.millrace.worker.data.TaskData;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Optional;
 
 /// The output of a task, which is written to volumes. If it is closed before [#finish], everything
 /// that was written is discarded. Only one thread at a time may use it.
@@ -22,9 +23,16 @@ abstract sealed class TaskOutput extends OutputStream
   private final LocalAttempt attempt;
   private long writtenBytes;
 
+  /// Present for a piece of a job with volunteers.
+  final Optional<ResultDigest> digest;
+
   TaskOutput(TaskOrder order, LocalAttempt attempt) {
     this.order = order;
     this.attempt = attempt;
+    this.digest =
+        order.job().options().volunteers().wanted() && order.task().stage() == 0
+            ? Optional.of(new ResultDigest())
+            : Optional.empty();
   }
 
   /// @param combine how the program's answers go together
@@ -60,6 +68,9 @@ abstract sealed class TaskOutput extends OutputStream
               + " of input: if that is right, allow more with --max-output");
     }
     writtenBytes += length;
+    if (digest.isPresent()) {
+      digest.get().write(source, offset, length);
+    }
     take(source, offset, length);
   }
 

@@ -145,7 +145,10 @@ final class MemoryJobs {
     release(row);
     rows.put(
         job.id(),
-        row.with(job.withoutSessionKey().succeeded(now, command.versionId(), command.nodes())));
+        row.with(
+            job.withoutSessionKey()
+                .with(command.volunteers())
+                .succeeded(now, command.versionId(), command.nodes())));
     note(job, command.history());
     command.parts().ifPresent(kept -> keep(job.id(), kept));
     job.provenance()
@@ -320,6 +323,7 @@ final class MemoryJobs {
     Row ended =
         row.with(
             job.withoutSessionKey()
+                .with(command.volunteers())
                 .succeeded(now, new JobFiles(command.files().size(), sizeBytes), command.nodes()));
     rows.put(job.id(), ended);
     note(job, command.history());

@@ -120,6 +120,12 @@ public final class Shapes {
     fields.put("outputBytes", progress.outputBytes());
     fields.put("notLimited", progress.notLimited());
     fields.put("notes", progress.notes());
+    progress
+        .volunteers()
+        .ifPresent(work -> {
+          fields.put("volunteerPieces", work.pieces());
+          fields.put("uncheckedPieces", work.unchecked());
+        });
     progress.spread().ifPresent(spread -> fields.putAll(WorkShapes.spread(spread)));
     return fields;
   }

@@ -74,6 +74,7 @@ public final class WorkText {
     return switch (attempt.outcome()) {
       case RUNNING, FINISHED, LOST, FAILED, LIMIT, REFUSED -> word;
       case BLAMED -> word + ": its worker ended while it ran";
+      case COMPARED -> word + ": another attempt checks this result of a volunteer";
       case SUPERSEDED -> word + ": another attempt finished first";
       case CANCELLED -> word + ": the job ended first";
       case ABANDONED -> word + ": its balancer stopped before a result was recorded";
@@ -89,6 +90,7 @@ public final class WorkText {
       case SUSPECT -> " (repeat: the node of the attempt before fell silent)";
       case OUTPUT_LOST -> " (repeat: the output of the attempt before was lost)";
       case RESUMED -> " (repeat: the job was resumed without a result for these bytes)";
+      case CHECK -> " (repeat: the result of a volunteer is checked)";
       case ADOPTED -> " (ordered by an earlier balancer)";
     };
   }

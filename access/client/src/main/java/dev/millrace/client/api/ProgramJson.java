@@ -16,10 +16,12 @@ import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskLimits;
+import dev.millrace.model.VolunteerUse;
 import dev.millrace.model.WithFiles;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /// Programs, their limits and their failures as JSON.
 final class ProgramJson {
@@ -157,6 +159,9 @@ final class ProgramJson {
   static JsonObject of(JobOptions options) {
     return new JsonObject()
         .with("limits", of(options.limits()))
+        .withOptional(
+            "volunteers",
+            Optional.of(options.volunteers()).filter(VolunteerUse::wanted).map(VolunteerUse::word))
         .with("unsandboxed", options.unsandboxed())
         .with("priority", options.priority().word());
   }
@@ -166,7 +171,10 @@ final class ProgramJson {
     return new JobOptions(
         json.has("limits") ? limits(json.object("limits")) : TaskLimits.USUAL,
         json.has("unsandboxed") && json.flag("unsandboxed"),
-        json.has("priority") ? json.parsed("priority", Priority::parse) : Priority.NORMAL);
+        json.has("priority") ? json.parsed("priority", Priority::parse) : Priority.NORMAL,
+        json.optionalText("volunteers")
+            .map(text -> parse(VolunteerUse.values(), "use of volunteers", text))
+            .orElse(VolunteerUse.NONE));
   }
 
   private static JsonObject of(TaskLimits limits) {

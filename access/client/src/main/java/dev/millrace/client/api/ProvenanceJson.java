@@ -4,6 +4,7 @@ import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.Sha256;
+import dev.millrace.model.VolunteerWork;
 import java.util.List;
 
 /// Where answers come from, as JSON.
@@ -11,8 +12,12 @@ final class ProvenanceJson {
   private ProvenanceJson() {}
 
   static JsonObject of(Provenance provenance) {
-    return new JsonObject()
-        .with("programDigest", provenance.program().toString())
+    JsonObject json = new JsonObject();
+    VolunteerWork work = provenance.volunteers();
+    if (work.pieces() > 0) {
+      json.with("volunteerPieces", work.pieces()).with("uncheckedPieces", work.unchecked());
+    }
+    return json.with("programDigest", provenance.program().toString())
         .withOptional("result", provenance.result())
         .withOptional("reusedFrom", provenance.reusedFrom())
         .withOptional("tookFrom", provenance.tookFrom())
@@ -27,6 +32,9 @@ final class ProvenanceJson {
         json.optionalParsed("reusedFrom", JobId::parse),
         json.optionalParsed("tookFrom", JobId::parse),
         json.texts("nodes").stream().map(NodeId::parse).toList(),
-        json.has("notLimited") ? json.texts("notLimited") : List.of());
+        json.has("notLimited") ? json.texts("notLimited") : List.of(),
+        json.has("volunteerPieces")
+            ? new VolunteerWork(json.integer("volunteerPieces"), json.integer("uncheckedPieces"))
+            : VolunteerWork.NONE);
   }
 }

@@ -7,6 +7,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.VolunteerUse;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,7 +24,17 @@ public final class AnalysisOperations {
   /// @param path the folder for the result, without a final `/`
   /// @param inputs the main file first
   /// @param template its JSON, or the name of a built-in one
-  public record Start(BucketName bucket, ObjectKey path, List<Input> inputs, String template) {}
+  /// @param volunteers absent for none
+  public record Start(
+      BucketName bucket,
+      ObjectKey path,
+      List<Input> inputs,
+      String template,
+      Optional<VolunteerUse> volunteers) {
+    public Start(BucketName bucket, ObjectKey path, List<Input> inputs, String template) {
+      this(bucket, path, inputs, template, Optional.empty());
+    }
+  }
 
   public enum State {
     WAITING,

@@ -17,6 +17,7 @@ public final class Operations {
     all.addAll(LinkOperations.ALL);
     all.addAll(RetentionOperations.ALL);
     all.addAll(UploadOperations.ALL);
+    all.addAll(VolunteerOperations.ALL);
     return all;
   }
 }

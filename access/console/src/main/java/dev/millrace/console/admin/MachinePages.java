@@ -3,6 +3,7 @@ package dev.millrace.console.admin;
 import dev.millrace.client.Admin;
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.ClusterAdmin.Removal;
+import dev.millrace.client.operation.VolunteerOperations;
 import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
@@ -24,7 +25,10 @@ public final class MachinePages {
       Set.of(Role.STORAGE, Role.GATEWAY, Role.BALANCER, Role.WORKER);
 
   public record View(
-      List<Machine> machines, boolean cluster, Optional<BackgroundScrub.State> scrub) {}
+      List<Machine> machines,
+      boolean cluster,
+      Optional<BackgroundScrub.State> scrub,
+      List<VolunteerOperations.Volunteer> volunteers) {}
 
   private MachinePages() {}
 
@@ -37,7 +41,10 @@ public final class MachinePages {
           visit.page(
               "admin/machines",
               new View(
-                  machines(visit.millrace().admin(), status), status.isPresent(), scrub.last()));
+                  machines(visit.millrace().admin(), status),
+                  status.isPresent(),
+                  scrub.last(),
+                  VolunteerPages.all(visit).volunteers()));
         });
     routes.post(PATH + "/add", MachinePages::add);
     routes.post(

@@ -16,6 +16,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
 import dev.millrace.model.Program.Cut.Unit;
 import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.VolunteerUse;
 import dev.millrace.model.WithFiles;
 import dev.millrace.plugin.Option;
 import java.util.ArrayList;
@@ -209,7 +210,7 @@ public final class JobForm {
         labels,
         output.map(Location::bucket),
         output.map(it -> new ObjectKey(it.path())),
-        JobOptions.USUAL,
+        JobOptions.USUAL.with(form.checked("volunteers") ? VolunteerUse.SAMPLE : VolunteerUse.NONE),
         form.checked("fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED,
         folders);
   }

@@ -54,6 +54,7 @@ public final class JobLogs {
       case LOST, ABANDONED -> "Lost";
       case FAILED -> "Failed";
       case LIMIT -> "Reached a limit";
+      case COMPARED -> "Done by a volunteer, then checked";
       case SUPERSEDED -> "Another was faster";
       case REFUSED -> "Gave no valid result";
       case BLAMED -> "Its worker stopped";

@@ -27,7 +27,7 @@ public final class PieceChart {
       return switch (attempt.outcome()) {
         case RUNNING -> "piece piece--running";
         case FINISHED -> attempt.unusual() ? "piece piece--retry" : "piece";
-        case CANCELLED, SUPERSEDED -> "piece piece--planned";
+        case CANCELLED, SUPERSEDED, COMPARED -> "piece piece--planned";
         case LOST, FAILED, LIMIT, REFUSED, BLAMED, ABANDONED -> "piece piece--lost";
       };
     }

@@ -8,6 +8,7 @@ import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.net.Catalog;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
+import dev.millrace.service.volunteers.VolunteerRecords;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -18,7 +19,10 @@ import java.util.stream.Stream;
 public final class RestoredAccess {
   /// The kinds of record that let their holder in.
   private static final List<String> SECRETS =
-      List.of(Credentials.KIND.name(), "link", "link-of-user", "setup");
+      Stream.concat(
+              Stream.of(Credentials.KIND.name(), "link", "link-of-user", "setup"),
+              VolunteerRecords.ACCESS_KINDS.stream())
+          .toList();
 
   private static final List<String> PEOPLE =
       List.of(Account.KIND.name(), Account.Name.KIND.name(), StoredGroup.KIND.name());

@@ -24,6 +24,7 @@ import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobState;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VolunteerUse;
 import dev.millrace.service.guard.Guard;
 import dev.millrace.service.records.Handlers;
 import dev.millrace.service.records.Kind;
@@ -94,7 +95,8 @@ public final class AnalysisRecords {
                     request.inputs(),
                     template,
                     Optional.of(request.bucket()),
-                    Optional.of(request.path())));
+                    Optional.of(request.path()),
+                    request.volunteers().orElse(VolunteerUse.NONE)));
     var started =
         new Started(
             request.bucket(),

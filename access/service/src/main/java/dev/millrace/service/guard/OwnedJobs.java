@@ -9,6 +9,7 @@ import dev.millrace.model.JobOwner;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VolunteerUse;
 import dev.millrace.model.task.JobHistory;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -81,7 +82,7 @@ final class OwnedJobs implements Jobs {
             from.inputs().stream().map(Explanation.Input::label).toList(),
             Optional.empty(),
             Optional.empty(),
-            spec.options(),
+            spec.options().with(VolunteerUse.NONE),
             JobRequest.Reuse.APART,
             List.of()));
   }

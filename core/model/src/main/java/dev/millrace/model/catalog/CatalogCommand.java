@@ -30,6 +30,7 @@ import dev.millrace.model.TaskResult;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
+import dev.millrace.model.VolunteerWork;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.cluster.Lease;
 import dev.millrace.model.task.JobHistory;
@@ -317,7 +318,8 @@ public sealed interface CatalogCommand<R> {
       Stored stored,
       List<NodeId> nodes,
       Optional<AnswerParts> parts,
-      JobHistory history)
+      JobHistory history,
+      VolunteerWork volunteers)
       implements CatalogCommand<StoredVersion> {
     /// The number of jobs in a kin whose parts are kept.
     public static final int KEPT_KIN = 4;
@@ -335,6 +337,16 @@ public sealed interface CatalogCommand<R> {
       this(id, versionId, stored, nodes, parts, JobHistory.NONE);
     }
 
+    public PublishJob(
+        JobId id,
+        VersionId versionId,
+        Stored stored,
+        List<NodeId> nodes,
+        Optional<AnswerParts> parts,
+        JobHistory history) {
+      this(id, versionId, stored, nodes, parts, history, VolunteerWork.NONE);
+    }
+
     /// An answer without the nodes that computed it.
     public PublishJob(JobId id, VersionId versionId, Stored stored) {
       this(id, versionId, stored, List.of(), Optional.empty());
@@ -346,7 +358,12 @@ public sealed interface CatalogCommand<R> {
   /// recorded. When the command is executed again, it returns the same job.
   ///
   /// @param nodes the nodes that wrote the files
-  record PublishFiles(JobId id, List<PublishedFile> files, List<NodeId> nodes, JobHistory history)
+  record PublishFiles(
+      JobId id,
+      List<PublishedFile> files,
+      List<NodeId> nodes,
+      JobHistory history,
+      VolunteerWork volunteers)
       implements CatalogCommand<Job> {
     /// The most files of one job. With names of usual length they take a quarter of the largest log
     /// entry.
@@ -368,6 +385,11 @@ public sealed interface CatalogCommand<R> {
 
     public PublishFiles(JobId id, List<PublishedFile> files, List<NodeId> nodes) {
       this(id, files, nodes, JobHistory.NONE);
+    }
+
+    public PublishFiles(
+        JobId id, List<PublishedFile> files, List<NodeId> nodes, JobHistory history) {
+      this(id, files, nodes, history, VolunteerWork.NONE);
     }
 
     /// Files without the nodes that wrote them.

@@ -48,7 +48,9 @@ public record TaskAttempt(
     /// An earlier balancer ordered it, and its worker told the present one.
     ADOPTED,
     /// The job went on from its recorded tasks, and an earlier attempt had left no result.
-    RESUMED
+    RESUMED,
+    /// The result of a volunteer is checked.
+    CHECK
   }
 
   /// How an attempt ended. The catalog stores these names.
@@ -71,7 +73,9 @@ public record TaskAttempt(
     /// The job ended first.
     CANCELLED,
     /// Its balancer stopped before it had recorded a result, and the next one got none.
-    ABANDONED;
+    ABANDONED,
+    /// A volunteer finished it, and its result is only compared with that of another attempt.
+    COMPARED;
 
     public static Outcome of(FailureKind kind) {
       return switch (kind) {

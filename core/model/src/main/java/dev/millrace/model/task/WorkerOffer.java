@@ -3,7 +3,9 @@ package dev.millrace.model.task;
 import dev.millrace.base.Check;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Program;
+import dev.millrace.model.VolunteerId;
 import dev.millrace.model.cluster.Equipment;
+import java.util.Optional;
 
 /// What a worker can take.
 ///
@@ -14,8 +16,15 @@ import dev.millrace.model.cluster.Equipment;
 /// @param places how many tasks may have begun and not left their slot. Those beyond `slots` take
 ///   turns with the others. A worker with 0 places gets no new task, and ends those that it has.
 /// @param scratchBytes free on the disk where its programs write
+/// @param volunteer present when a volunteer computes its tasks
 public record WorkerOffer(
-    NodeId node, NodeId host, int slots, int places, Equipment equipment, long scratchBytes) {
+    NodeId node,
+    NodeId host,
+    int slots,
+    int places,
+    Equipment equipment,
+    long scratchBytes,
+    Optional<VolunteerId> volunteer) {
   /// The most slots and the most places of a worker.
   public static final int PLACES = 1 << 14;
 
@@ -26,6 +35,12 @@ public record WorkerOffer(
         slots,
         places,
         scratchBytes);
+  }
+
+  /// The offer of a worker that is no volunteer.
+  public WorkerOffer(
+      NodeId node, NodeId host, int slots, int places, Equipment equipment, long scratchBytes) {
+    this(node, host, slots, places, equipment, scratchBytes, Optional.empty());
   }
 
   public boolean foreign() {
@@ -41,6 +56,10 @@ public record WorkerOffer(
   /// Whether it has what the tasks of a job need: the same version of the instruction, or for a
   /// command a complete sandbox and free space. Free places don't matter here.
   public boolean canRun(JobProgram job) {
+    if (volunteer.isPresent()
+        && !(job.options().volunteers().wanted() && job.program() instanceof Program.Instruction)) {
+      return false;
+    }
     return embedded()
         || switch (job.program()) {
           case Program.Instruction instruction ->
@@ -53,11 +72,11 @@ public record WorkerOffer(
   }
 
   public WorkerOffer hostedBy(NodeId member) {
-    return new WorkerOffer(node, member, slots, places, equipment, scratchBytes);
+    return new WorkerOffer(node, member, slots, places, equipment, scratchBytes, volunteer);
   }
 
   /// The offer of the same worker while its node is drained.
   public WorkerOffer withoutPlaces() {
-    return new WorkerOffer(node, host, slots, 0, equipment, scratchBytes);
+    return new WorkerOffer(node, host, slots, 0, equipment, scratchBytes, volunteer);
   }
 }

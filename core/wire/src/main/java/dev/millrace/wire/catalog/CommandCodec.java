@@ -134,6 +134,7 @@ public final class CommandCodec {
                 .setStored(NounCodec.write(publish.stored()))
                 .addAllNodes(ProvenanceCodec.nodes(publish.nodes()));
         publish.parts().map(ProvenanceCodec::message).ifPresent(job::setParts);
+        VolunteerCodec.write(publish.volunteers()).ifPresent(job::setVolunteers);
         message.setPublishJob(job.setHistory(HistoryCodec.field(publish.history())));
       }
       case CatalogCommand.PublishFiles publish -> message.setPublishFiles(message(publish));
@@ -191,6 +192,7 @@ public final class CommandCodec {
               .setStored(NounCodec.write(file.stored())));
     }
     publish.nodes().forEach(node -> message.addNodes(NounCodec.write(node.value())));
+    VolunteerCodec.write(publish.volunteers()).ifPresent(message::setVolunteers);
     return message.setHistory(HistoryCodec.field(publish.history())).build();
   }
 
@@ -421,7 +423,8 @@ public final class CommandCodec {
         publish.hasParts()
             ? Optional.of(ProvenanceCodec.noun(publish.getParts()))
             : Optional.empty(),
-        HistoryCodec.read(publish.getHistory()));
+        HistoryCodec.read(publish.getHistory()),
+        VolunteerCodec.read(publish.getVolunteers()));
   }
 
   private static CatalogCommand.PublishFiles publishFiles(Command.PublishFiles publish) {
@@ -435,7 +438,8 @@ public final class CommandCodec {
                     NounCodec.read(file.getStored())))
             .toList(),
         publish.getNodesList().stream().map(node -> new NodeId(NounCodec.read(node))).toList(),
-        HistoryCodec.read(publish.getHistory()));
+        HistoryCodec.read(publish.getHistory()),
+        VolunteerCodec.read(publish.getVolunteers()));
   }
 
   private static CatalogCommand.CommitVersion commit(Command.CommitVersion commit) {

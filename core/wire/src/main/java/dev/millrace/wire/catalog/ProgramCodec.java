@@ -13,6 +13,7 @@ import dev.millrace.model.ProgramSettings;
 import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskLimits;
+import dev.millrace.model.VolunteerUse;
 import dev.millrace.model.WithFiles;
 import dev.millrace.wire.proto.CutUnitRow;
 import dev.millrace.wire.proto.FailureKindRow;
@@ -186,6 +187,8 @@ public final class ProgramCodec {
     return JobOptionsRow.newBuilder()
         .setLimits(message(options.limits()))
         .setUnsandboxed(options.unsandboxed())
+        .setVolunteers(options.volunteers().wanted())
+        .setVerifyAll(options.volunteers() == VolunteerUse.ALL)
         .setPriority(
             switch (options.priority()) {
               case LOW -> PriorityRow.PRIORITY_LOW;
@@ -203,7 +206,12 @@ public final class ProgramCodec {
           case PRIORITY_HIGH -> Priority.HIGH;
           case UNRECOGNIZED -> throw NounCodec.newer("a job's priority");
         };
-    return new JobOptions(noun(row.getLimits()), row.getUnsandboxed(), priority);
+    VolunteerUse checks = row.getVerifyAll() ? VolunteerUse.ALL : VolunteerUse.SAMPLE;
+    return new JobOptions(
+        noun(row.getLimits()),
+        row.getUnsandboxed(),
+        priority,
+        row.getVolunteers() ? checks : VolunteerUse.NONE);
   }
 
   static JobOwnerRow write(JobOwner owner) {

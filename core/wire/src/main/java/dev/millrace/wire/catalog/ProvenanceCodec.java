@@ -38,6 +38,7 @@ public final class ProvenanceCodec {
     provenance.result().ifPresent(result -> row.setResult(NounCodec.write(result.value())));
     provenance.reusedFrom().ifPresent(job -> row.setReusedFrom(NounCodec.write(job.value())));
     provenance.tookFrom().ifPresent(job -> row.setTookFrom(NounCodec.write(job.value())));
+    VolunteerCodec.write(provenance.volunteers()).ifPresent(row::setVolunteers);
     return row.addAllNodes(nodes(provenance.nodes()))
         .addAllNotLimited(provenance.notLimited())
         .build();
@@ -50,7 +51,8 @@ public final class ProvenanceCodec {
         row.hasReusedFrom() ? Optional.of(job(row.getReusedFrom())) : Optional.empty(),
         row.hasTookFrom() ? Optional.of(job(row.getTookFrom())) : Optional.empty(),
         nodesOf(row.getNodesList()),
-        row.getNotLimitedList());
+        row.getNotLimitedList(),
+        VolunteerCodec.read(row.getVolunteers()));
   }
 
   static Command.ReuseResult message(CatalogCommand.ReuseResult reuse) {

@@ -316,8 +316,9 @@ public final class RowCodec {
   }
 
   public static TaskRow message(TaskResult task) {
-    return TaskRow.newBuilder()
-        .setTask(task.task())
+    TaskRow.Builder row = TaskRow.newBuilder();
+    task.evidence().map(VolunteerCodec::write).ifPresent(row::setEvidence);
+    return row.setTask(task.task())
         .setInputOffset(task.inputOffset())
         .setInputBytes(task.inputBytes())
         .setOutput(NounCodec.write(task.output()))
@@ -348,7 +349,8 @@ public final class RowCodec {
         NounCodec.read(row.getState()),
         new NodeId(NounCodec.read(row.getNode())),
         row.getElapsedMillis(),
-        row.getSlot());
+        row.getSlot(),
+        row.hasEvidence() ? Optional.of(VolunteerCodec.read(row.getEvidence())) : Optional.empty());
   }
 
   /// The chunks that an input of a job keeps. A chunk occurs once for each extent.

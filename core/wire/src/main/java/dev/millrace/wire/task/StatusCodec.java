@@ -4,6 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskId;
+import dev.millrace.model.VolunteerId;
 import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.HeldAttempt;
@@ -78,7 +79,9 @@ final class StatusCodec {
 
   private static TaskProto.Offer.Builder write(WorkerOffer offer) {
     Equipment equipment = offer.equipment();
-    return TaskProto.Offer.newBuilder()
+    TaskProto.Offer.Builder message = TaskProto.Offer.newBuilder();
+    offer.volunteer().ifPresent(id -> message.setVolunteer(NounCodec.write(id.value())));
+    return message
         .setHost(NounCodec.write(offer.host().value()))
         .setSlots(offer.slots())
         .setPlaces(offer.places())
@@ -150,6 +153,9 @@ final class StatusCodec {
             message.getMemoryBytes(),
             message.getProgramsMap(),
             message.getSandboxMap()),
-        message.getScratchBytes());
+        message.getScratchBytes(),
+        message.hasVolunteer()
+            ? Optional.of(new VolunteerId(NounCodec.read(message.getVolunteer())))
+            : Optional.empty());
   }
 }

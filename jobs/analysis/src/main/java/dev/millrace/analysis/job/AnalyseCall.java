@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// One task that reads all files of a recording, and writes the files of its result.
 record AnalyseCall(Template template) implements Call {
@@ -38,9 +39,18 @@ record AnalyseCall(Template template) implements Call {
   }
 
   @Override
+  public Optional<PieceInput> forVolunteer(PieceInput input, TaskContext context)
+      throws IOException {
+    return RedactedInput.of(input.segments(), files(input), template, context::check);
+  }
+
+  private static List<Source> files(PieceInput input) {
+    return input.segments().stream().<Source>map(segment -> new InputFile(input, segment)).toList();
+  }
+
+  @Override
   public Bytes run(PieceInput input, OutputStream answer, TaskContext context) throws IOException {
-    List<Source> files =
-        input.segments().stream().<Source>map(segment -> new InputFile(input, segment)).toList();
+    List<Source> files = files(input);
     if (files.size() > 1 && !Signals.isMain(files.getFirst().name())) {
       throw new MillraceException(
           ErrorCode.BAD_INPUT,

@@ -15,8 +15,10 @@ import dev.millrace.client.operation.AnalysisOperations;
 import dev.millrace.client.operation.AnalysisOperations.Analysis;
 import dev.millrace.client.operation.RecordJson;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.JobOptions;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VolunteerUse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,9 +26,16 @@ import java.util.Optional;
 /// The analyses that one caller may see. Thread-safe.
 public final class Analyses {
   private final Millrace millrace;
+  private final VolunteerUse volunteers;
 
   public Analyses(Millrace millrace) {
+    this(millrace, VolunteerUse.NONE);
+  }
+
+  /// @param volunteers of the analyses that it starts
+  public Analyses(Millrace millrace, VolunteerUse volunteers) {
     this.millrace = millrace;
+    this.volunteers = volunteers;
   }
 
   /// Starts the analysis of a recording, and returns at once. An earlier answer for the same files
@@ -39,7 +48,11 @@ public final class Analyses {
     return millrace.call(
         AnalysisOperations.START_ANALYSIS,
         new AnalysisOperations.Start(
-            bucket, new ObjectKey(path), inputs, TemplateJson.argument(template)));
+            bucket,
+            new ObjectKey(path),
+            inputs,
+            TemplateJson.argument(template),
+            Optional.of(volunteers).filter(VolunteerUse::wanted)));
   }
 
   /// The job that analyses a recording. Without a place, its files are kept among the results.
@@ -47,7 +60,8 @@ public final class Analyses {
       List<AnalysisOperations.Input> inputs,
       Template template,
       Optional<BucketName> bucket,
-      Optional<ObjectKey> path) {
+      Optional<ObjectKey> path,
+      VolunteerUse volunteers) {
     return new Jobs.JobRequest(
         AnalyseInstruction.program(TemplateJson.argument(template)),
         inputs.stream()
@@ -57,7 +71,10 @@ public final class Analyses {
             .map(input -> input.name().orElse(input.key().value().replaceFirst("(?s).*/", "")))
             .toList(),
         bucket,
-        path);
+        path,
+        JobOptions.USUAL.with(volunteers),
+        Jobs.JobRequest.Reuse.ALLOWED,
+        List.of());
   }
 
   /// The analyses whose `BUCKET/PATH` begins with a text, in that order.

@@ -124,7 +124,7 @@ public final class Signals {
     return names;
   }
 
-  private static boolean isWfdb(String fileName) {
+  static boolean isWfdb(String fileName) {
     return fileName.toLowerCase(Locale.ROOT).endsWith(".hea");
   }
 }

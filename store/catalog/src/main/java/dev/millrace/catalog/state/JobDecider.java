@@ -160,7 +160,9 @@ final class JobDecider {
     records.add(new CatalogRecord.JobReleased(job.id()));
     records.add(
         new CatalogRecord.JobSet(
-            published(job).succeeded(timeMillis, publish.versionId(), publish.nodes())));
+            published(job)
+                .with(publish.volunteers())
+                .succeeded(timeMillis, publish.versionId(), publish.nodes())));
     record(job, publish.nodes(), new RecordedResult.One(ObjectRef.of(version)));
     publish.parts().ifPresent(parts -> records.add(new CatalogRecord.PartsKept(job.id(), parts)));
     return version;
@@ -298,6 +300,7 @@ final class JobDecider {
     long sizeBytes = publish.files().stream().mapToLong(file -> file.stored().sizeBytes()).sum();
     Job succeeded =
         published(job)
+            .with(publish.volunteers())
             .succeeded(
                 timeMillis, new JobFiles(publish.files().size(), sizeBytes), publish.nodes());
     records.add(new CatalogRecord.JobSet(succeeded));

@@ -1,0 +1,106 @@
+package dev.millrace.client.operation;
+
+import static dev.millrace.client.access.Permission.ADMINISTRATOR;
+
+import dev.millrace.client.operation.Operation.None;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.VolunteerLimits;
+import java.util.List;
+import java.util.Optional;
+
+/// Volunteers, and the buckets whose files they may see.
+public final class VolunteerOperations {
+  /// What a volunteer does.
+  public enum State {
+    OFFLINE,
+    /// It is connected, and has no task.
+    READY,
+    WORKING,
+    PAUSED,
+    /// One of its answers was wrong.
+    SUSPENDED
+  }
+
+  /// The last connection of a volunteer.
+  ///
+  /// @param worker its id in the attempts of jobs
+  /// @param limits by its own word
+  /// @param controlGroup whether the kernel enforces its limits, by its own word
+  /// @param pause why it takes no tasks
+  public record Connection(
+      String worker,
+      String address,
+      VolunteerLimits limits,
+      boolean controlGroup,
+      Optional<String> pause,
+      long seenMillis) {}
+
+  /// A volunteer.
+  ///
+  /// @param trusted whether only a sample of its pieces is checked
+  /// @param checkedPieces its pieces that a second computation has confirmed
+  /// @param connection absent when it has never connected
+  public record Volunteer(
+      String name,
+      State state,
+      boolean trusted,
+      long checkedPieces,
+      long uncheckedPieces,
+      long createdMillis,
+      Optional<Connection> connection) {}
+
+  /// All volunteers by name, and the buckets that allow them.
+  public record Volunteers(List<Volunteer> volunteers, List<BucketName> buckets) {}
+
+  public record Name(String name) {}
+
+  /// What the owner of a PC needs. It is shown only once.
+  ///
+  /// @param fingerprint of the gateway's certificate; absent without HTTPS
+  /// @param command a line for a shell, with all of these
+  public record Invitation(
+      String name, String token, String url, Optional<String> fingerprint, String command) {}
+
+  public record Allowance(BucketName bucket, boolean allowed) {}
+
+  public static final Operation<Name, Invitation> ADD_VOLUNTEER =
+      Operation.of(
+          "add-volunteer",
+          "POST /volunteers",
+          ADMINISTRATOR,
+          Name.class,
+          Invitation.class,
+          "Makes the token of a new volunteer");
+
+  public static final Operation<None, Volunteers> LIST_VOLUNTEERS =
+      Operation.of(
+          "list-volunteers",
+          "GET /volunteers",
+          ADMINISTRATOR,
+          None.class,
+          Volunteers.class,
+          "Lists the volunteers, and the buckets that allow them");
+
+  public static final Operation<Name, None> REVOKE_VOLUNTEER =
+      Operation.of(
+          "revoke-volunteer",
+          "DELETE /volunteers/{name}",
+          ADMINISTRATOR,
+          Name.class,
+          None.class,
+          "Revokes a volunteer's token");
+
+  public static final Operation<Allowance, None> ALLOW_VOLUNTEERS =
+      Operation.of(
+          "allow-volunteers",
+          "POST /volunteer-buckets/{bucket}",
+          ADMINISTRATOR,
+          Allowance.class,
+          None.class,
+          "Sets whether volunteers may see the files of a bucket");
+
+  static final List<Operation<?, ?>> ALL =
+      List.of(ADD_VOLUNTEER, LIST_VOLUNTEERS, REVOKE_VOLUNTEER, ALLOW_VOLUNTEERS);
+
+  private VolunteerOperations() {}
+}

@@ -1,0 +1,109 @@
+package dev.millrace.foreign;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClientKey;
+import dev.millrace.model.cluster.ClientUsage;
+import dev.millrace.net.Registration;
+import dev.millrace.net.messenger.Clients;
+import dev.millrace.program.Instruction;
+import dev.millrace.service.guard.ClientFiles;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/// Serves all clients of a gateway's control port. Thread-safe.
+public final class ClientDesk implements Clients, Registration {
+  /// How often [#step] is called.
+  public static final Duration STEP = Duration.ofMillis(250);
+
+  /// Makes a foreign worker known to the balancer.
+  public interface Host {
+    /// Runs the tasks of an instruction as a worker of its own. Closing the registration cancels
+    /// them.
+    ///
+    /// @throws MillraceException ACCESS_DENIED when this node has an instruction of that name
+    Registration host(NodeId worker, Instruction instruction);
+  }
+
+  private final Function<Bytes, Optional<ClientKey>> keys;
+  private final ClientVisit.Parts parts;
+  private final Set<ClientVisit> visits = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
+
+  /// Stopping a worker waits for its tasks, which must not delay the next revocation.
+  private final ExecutorService stopping = Executors.newVirtualThreadPerTaskExecutor();
+
+  /// @param keys as [#withKey]
+  public ClientDesk(
+      Function<Bytes, Optional<ClientKey>> keys,
+      ClientFiles files,
+      Host host,
+      IdSource ids,
+      Clock clock) {
+    this.keys = keys;
+    this.parts = new ClientVisit.Parts(files, host, ids, clock, new AtomicLong());
+  }
+
+  @Override
+  public Optional<ClientKey> withKey(Bytes publicKey) {
+    return keys.apply(publicKey);
+  }
+
+  @Override
+  public Clients.Visit begin(ClientKey key, Clients.Client client) {
+    ClientVisit visit = new ClientVisit(key, client, parts);
+    visits.add(visit);
+    if (closed) {
+      visit.ended();
+    }
+    return visit;
+  }
+
+  /// Gives up the clients that are silent or whose key was revoked, and stops the workers of those
+  /// that have gone.
+  public void step() {
+    for (ClientVisit visit : List.copyOf(visits)) {
+      if (withKey(visit.key().publicKey()).isEmpty()) {
+        visit.giveUp(
+            ErrorCode.UNAUTHENTICATED,
+            "its key was revoked: get another with 'millrace clients add'");
+      } else if (visit.isSilent()) {
+        visit.giveUp(
+            ErrorCode.NO_SUCH_SESSION,
+            "it was silent for " + Connection.PATIENCE.toSeconds() + " s: connect again");
+      }
+      if (visit.hasEnded() && visits.remove(visit)) {
+        stopping.execute(visit::stopWorker);
+      }
+    }
+  }
+
+  public ClientUsage usage() {
+    return new ClientUsage(
+        visits.stream()
+            .flatMap(visit -> visit.worker().stream())
+            .map(ForeignWorker::status)
+            .sorted(Comparator.comparing(ClientUsage.Foreign::id))
+            .toList(),
+        parts.refusals().get());
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    visits.forEach(ClientVisit::ended);
+    step();
+    stopping.close();
+  }
+}

@@ -1,0 +1,197 @@
+package dev.millrace.service.volunteers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.VolunteerOperations;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.VolunteerId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.task.Reputation;
+import dev.millrace.model.task.Verdict;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.VolunteerLedger;
+import dev.millrace.service.records.Kind;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What balancers and gateways read and write about volunteers. Balancers may use the kinds that
+/// begin with `job`. A volunteer has a reputation for as long as its token is valid. Thread-safe.
+public final class VolunteerRecords implements VolunteerLedger {
+  private static final Logger LOG = LoggerFactory.getLogger(VolunteerRecords.class);
+
+  /// By name.
+  record Token(String id, String hash, long createdMillis) {}
+
+  /// By the bucket's name. It does not hold for a later bucket of that name.
+  record Allowed(long bucketId) {}
+
+  /// By the volunteer's id. Its gateway renews it every [#PRESENCE_MILLIS].
+  ///
+  /// @param session tells one connection from the next
+  public record Presence(
+      String session, VolunteerOperations.State state, VolunteerOperations.Connection connection) {}
+
+  /// Where volunteers reach a gateway, by its node's id.
+  public record GatewayAddress(String url, Optional<String> fingerprint) {}
+
+  /// The holder of a valid token.
+  public record Holder(VolunteerId id, String name) {}
+
+  public static final long PRESENCE_MILLIS = 60_000;
+
+  static final Kind<Token> TOKENS = new Kind<>("volunteer", Token.class);
+  static final Kind<Reputation> REPUTATIONS = new Kind<>("job-volunteer", Reputation.class);
+  static final Kind<Allowed> BUCKETS = new Kind<>("job-volunteer-bucket", Allowed.class);
+  static final Kind<Presence> PRESENCES = new Kind<>("volunteer-presence", Presence.class);
+  private static final Kind<GatewayAddress> GATEWAYS =
+      new Kind<>("volunteer-gateway", GatewayAddress.class);
+
+  /// The kinds of record that give a volunteer access.
+  public static final List<String> ACCESS_KINDS =
+      List.of(TOKENS.name(), REPUTATIONS.name(), BUCKETS.name());
+
+  /// It needs no quotes in a shell, and is no option.
+  static final String NAME = "[a-z0-9][a-z0-9._-]{0,39}";
+
+  private final Catalog catalog;
+  private final Records records;
+
+  public VolunteerRecords(Catalog catalog) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+  }
+
+  static String hash(String token) {
+    return Sha256.of(token.getBytes(UTF_8)).toString();
+  }
+
+  /// Finds the holder of a token, which is a name, a colon and a secret.
+  ///
+  /// @throws MillraceException UNAUTHENTICATED
+  public Holder authenticate(String token) {
+    String name = token.substring(0, Math.max(0, token.indexOf(':')));
+    return Optional.of(name)
+        .filter(it -> it.matches(NAME))
+        .flatMap(it -> records.get(TOKENS, it))
+        .map(Row::value)
+        .filter(
+            known -> MessageDigest.isEqual(known.hash.getBytes(UTF_8), hash(token).getBytes(UTF_8)))
+        .map(known -> new Holder(VolunteerId.parse(known.id), name))
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.UNAUTHENTICATED,
+                "volunteer: its token is unknown or was revoked: ask an administrator for a new one"));
+  }
+
+  @Override
+  public void requireAllowed(BucketName bucket) {
+    if (bucket.system()) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "--volunteers: local files and the buckets of Millrace itself never go to volunteers: store the input in a bucket that allows them");
+    }
+    if (!allows(bucket)) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "bucket '"
+              + bucket
+              + "': its files may not go to volunteers: leave --volunteers out, or ask an administrator for 'millrace volunteers allow "
+              + bucket
+              + "'");
+    }
+  }
+
+  /// NO_SUCH_BUCKET for a bucket that was allowed and is removed.
+  boolean allows(BucketName bucket) {
+    return records
+        .get(BUCKETS, bucket.value())
+        .filter(row -> row.value().bucketId == bucketId(bucket))
+        .isPresent();
+  }
+
+  long bucketId(BucketName bucket) {
+    return catalog.query(new CatalogQuery.GetBucket(bucket)).id();
+  }
+
+  @Override
+  public Map<VolunteerId, Reputation> record(List<Verdict> verdicts) {
+    return Records.retrying(() -> {
+      Map<VolunteerId, Reputation> all = new HashMap<>();
+      List<RecordChange> changes = new ArrayList<>();
+      for (Row<Reputation> row : records.all(REPUTATIONS, "")) {
+        VolunteerId id = VolunteerId.parse(row.key());
+        Reputation now = after(row.value(), id, verdicts);
+        all.put(id, now);
+        if (!now.equals(row.value())) {
+          changes.add(REPUTATIONS.replace(row, now));
+        }
+        if (now.suspended() && !row.value().suspended()) {
+          LOG.warn("event=volunteer-suspended volunteer={} reason=\"an answer was wrong\"", id);
+        }
+      }
+      if (!changes.isEmpty()) {
+        records.change(changes);
+      }
+      return all;
+    });
+  }
+
+  private static Reputation after(Reputation before, VolunteerId id, List<Verdict> verdicts) {
+    Reputation now = before;
+    for (Verdict verdict : verdicts) {
+      now = verdict.volunteer().equals(id) ? now.after(verdict.kind()) : now;
+    }
+    return now;
+  }
+
+  /// The reputations of all volunteers whose tokens are valid.
+  public Map<VolunteerId, Reputation> reputations() {
+    return record(List.of());
+  }
+
+  public Map<VolunteerId, Row<Presence>> presences() {
+    return records.all(PRESENCES, "").stream()
+        .collect(Collectors.toMap(row -> VolunteerId.parse(row.key()), row -> row));
+  }
+
+  /// Notes a new connection, in place of any other.
+  public void arrive(VolunteerId id, Presence presence) {
+    records.change(PRESENCES.put(id.toString(), presence));
+  }
+
+  /// Replaces a presence. PRECONDITION_FAILED when it has changed since it was read.
+  public void renew(Row<Presence> read, Presence presence) {
+    records.change(PRESENCES.replace(read, presence));
+  }
+
+  /// Notes the address of a gateway, and returns those of all. Does nothing while there is no
+  /// volunteer.
+  public List<GatewayAddress> advertise(NodeId gateway, Supplier<GatewayAddress> address) {
+    if (records.list(TOKENS, "", Optional.empty(), 1).entries().isEmpty()) {
+      return List.of();
+    }
+    GatewayAddress own = address.get();
+    if (records
+        .get(GATEWAYS, gateway.toString())
+        .filter(row -> row.value().equals(own))
+        .isEmpty()) {
+      records.change(GATEWAYS.put(gateway.toString(), own));
+    }
+    return records.all(GATEWAYS, "").stream().map(Row::value).distinct().toList();
+  }
+}

@@ -1,0 +1,156 @@
+package dev.millrace.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.util.Blocker;
+import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.websocket.core.CloseStatus;
+import org.eclipse.jetty.websocket.core.CoreSession;
+import org.eclipse.jetty.websocket.core.Frame;
+import org.eclipse.jetty.websocket.core.FrameHandler;
+import org.eclipse.jetty.websocket.core.OpCode;
+import org.eclipse.jetty.websocket.core.WebSocketComponents;
+import org.eclipse.jetty.websocket.core.exception.MessageTooLargeException;
+import org.eclipse.jetty.websocket.core.exception.WebSocketException;
+import org.eclipse.jetty.websocket.core.server.Handshaker;
+import org.eclipse.jetty.websocket.core.server.WebSocketNegotiator;
+import org.jspecify.annotations.Nullable;
+
+/// The server's end of a WebSocket. It offers no compression, so a message is as large as it looks.
+final class JettySocket implements FrameHandler, TextSocket {
+  private static final int READ_BYTES = (int) (32 * ByteUnits.KIB);
+
+  private final int limitBytes;
+  private final TextSocket.Listener listener;
+  private ByteArrayOutputStream message = new ByteArrayOutputStream();
+  private boolean text;
+  private volatile @Nullable CoreSession session;
+
+  private JettySocket(int limitBytes, TextSocket.Listener listener) {
+    this.limitBytes = limitBytes;
+    this.listener = listener;
+  }
+
+  /// Answers the handshake. The socket opens when the request has ended.
+  static void accept(
+      Request request,
+      org.eclipse.jetty.server.Response response,
+      int limitBytes,
+      TextSocket.Listener listener) {
+    var shared = request.getComponents();
+    var components =
+        new WebSocketComponents(
+            null, null, shared.getByteBufferPool(), null, null, shared.getExecutor());
+    WebSocketNegotiator negotiator =
+        (_, answer, _) -> {
+          answer.setExtensions(List.of());
+          return new JettySocket(limitBytes, listener);
+        };
+    try (Blocker.Callback sent = Blocker.callback()) {
+      if (!Handshaker.newInstance()
+          .upgradeRequest(
+              negotiator,
+              request,
+              response,
+              sent,
+              components,
+              it -> it.setInputBufferSize(READ_BYTES))) {
+        sent.succeeded();
+        throw notAHandshake(null);
+      }
+      sent.block();
+    } catch (IOException | WebSocketException | IllegalArgumentException e) {
+      throw notAHandshake(e);
+    }
+  }
+
+  private static MillraceException notAHandshake(@Nullable Throwable cause) {
+    return new MillraceException(
+        ErrorCode.INVALID_ARGUMENT,
+        "request: not the handshake of a WebSocket: let proxies pass the headers Upgrade and Connection",
+        cause);
+  }
+
+  private CoreSession session() {
+    return Objects.requireNonNull(session);
+  }
+
+  @Override
+  public void onOpen(CoreSession opened, Callback callback) {
+    session = opened;
+    listener.opened(this);
+    callback.succeeded();
+    opened.demand();
+  }
+
+  @Override
+  public void onFrame(Frame frame, Callback callback) {
+    if (frame.getOpCode() == OpCode.PING) {
+      // Nothing is read until the answer has left, so that answers can't pile up.
+      Frame pong = new Frame(OpCode.PONG).setPayload(BufferUtil.copy(frame.getPayload()));
+      callback.succeeded();
+      session().sendFrame(pong, Callback.from(session()::demand, _ -> abort()), false);
+      return;
+    }
+    if (frame.isDataFrame()) {
+      if (frame.getPayloadLength() > limitBytes - message.size()) {
+        String why = "a message has more than " + limitBytes + " bytes";
+        listener.closed(why);
+        callback.failed(new MessageTooLargeException(why));
+        return;
+      }
+      collect(frame);
+    }
+    callback.succeeded();
+    if (frame.getOpCode() != OpCode.CLOSE) {
+      session().demand();
+    }
+  }
+
+  private void collect(Frame frame) {
+    if (frame.getOpCode() != OpCode.CONTINUATION) {
+      text = frame.getOpCode() == OpCode.TEXT;
+    }
+    if (frame.hasPayload()) {
+      message.writeBytes(BufferUtil.toArray(frame.getPayload()));
+    }
+    if (frame.isFin()) {
+      String whole = text ? message.toString(UTF_8) : "";
+      message = new ByteArrayOutputStream();
+      listener.received(whole);
+    }
+  }
+
+  @Override
+  public void onError(Throwable cause, Callback callback) {
+    callback.succeeded(); // onClosed follows.
+  }
+
+  @Override
+  public void onClosed(CloseStatus status, Callback callback) {
+    listener.closed("the connection has ended");
+    callback.succeeded();
+  }
+
+  @Override
+  public CompletableFuture<?> send(String whole) {
+    var sent = new Callback.Completable();
+    session().sendFrame(new Frame(OpCode.TEXT, whole), sent, false);
+    return sent;
+  }
+
+  @Override
+  public void abort() {
+    session().abort();
+  }
+}

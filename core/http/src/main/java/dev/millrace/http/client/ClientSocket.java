@@ -1,0 +1,142 @@
+package dev.millrace.http.client;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.http.TextSocket;
+import dev.millrace.http.tls.Fingerprint;
+import dev.millrace.http.tls.PinnedTrust;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.WebSocket;
+import java.net.http.WebSocketHandshakeException;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/// The client's end of a WebSocket, by the JDK's own client.
+public final class ClientSocket implements WebSocket.Listener, TextSocket {
+  private static final Duration CONNECT = Duration.ofSeconds(10);
+
+  /// How to reach a server.
+  ///
+  /// @param url with `http` or `https`
+  /// @param proxy an HTTP proxy, which is asked for a tunnel
+  public record Address(
+      URI url, Optional<Fingerprint> fingerprint, Optional<InetSocketAddress> proxy) {}
+
+  private final HttpClient client;
+  private final int limitChars;
+  private final TextSocket.Listener listener;
+  private final StringBuilder message = new StringBuilder();
+  private volatile @Nullable WebSocket socket;
+
+  private ClientSocket(HttpClient client, int limitChars, TextSocket.Listener listener) {
+    this.client = client;
+    this.limitChars = limitChars;
+    this.listener = listener;
+  }
+
+  /// Begins to connect. The future fails with a `MillraceException`: UNAUTHENTICATED when the token
+  /// is refused, CONFIGURATION for a certificate or an address that is wrong, else UNAVAILABLE.
+  public static CompletableFuture<TextSocket> open(
+      Address address, String token, int limitChars, TextSocket.Listener listener) {
+    HttpClient client =
+        HttpClient.newBuilder()
+            .sslContext(PinnedTrust.context(address.fingerprint()))
+            .proxy(address.proxy().map(ProxySelector::of).orElse(HttpClient.Builder.NO_PROXY))
+            .build();
+    var end = new ClientSocket(client, limitChars, listener);
+    return client
+        .newWebSocketBuilder()
+        .connectTimeout(CONNECT)
+        .header("Authorization", "Bearer " + token)
+        .buildAsync(URI.create(address.url().toString().replaceFirst("^http", "ws")), end)
+        .handle((opened, failure) -> {
+          if (failure != null) {
+            client.shutdownNow();
+            throw refusal(address.url().getAuthority(), failure);
+          }
+          end.socket = opened;
+          return end;
+        });
+  }
+
+  private static MillraceException refusal(String server, Throwable failure) {
+    String what = "gateway " + server + ": ";
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateException) {
+        return new MillraceException(
+            ErrorCode.CONFIGURATION,
+            what
+                + cause.getMessage()
+                + ": if its administrator confirms it, give it with --fingerprint",
+            failure);
+      }
+      if (cause instanceof WebSocketHandshakeException refused) {
+        int status = refused.getResponse().statusCode();
+        ErrorCode other = status / 100 == 4 ? ErrorCode.CONFIGURATION : ErrorCode.UNAVAILABLE;
+        return status == 401
+            ? new MillraceException(
+                ErrorCode.UNAUTHENTICATED,
+                what + "it does not know the token: ask its administrator for a new one",
+                failure)
+            : new MillraceException(
+                other, what + "it answered with status " + status + ": check the address", failure);
+      }
+    }
+    return new MillraceException(
+        ErrorCode.UNAVAILABLE,
+        what + "it can't be reached: check the address and the network",
+        failure);
+  }
+
+  @Override
+  public void onOpen(WebSocket opened) {
+    socket = opened;
+    listener.opened(this);
+    opened.request(1);
+  }
+
+  @Override
+  public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence part, boolean last) {
+    if (part.length() > limitChars - message.length()) {
+      listener.closed("a message is too large");
+      return null;
+    }
+    message.append(part);
+    if (last) {
+      listener.received(message.toString());
+      message.setLength(0);
+    }
+    from.request(1);
+    return null;
+  }
+
+  @Override
+  public @Nullable CompletionStage<?> onClose(WebSocket from, int status, String reason) {
+    listener.closed("the connection has ended");
+    return null;
+  }
+
+  @Override
+  public void onError(WebSocket from, Throwable error) {
+    listener.closed("the connection has broken");
+  }
+
+  @Override
+  public CompletableFuture<?> send(String whole) {
+    return Objects.requireNonNull(socket).sendText(whole, true);
+  }
+
+  @Override
+  public void abort() {
+    Objects.requireNonNull(socket).abort();
+    client.shutdownNow();
+  }
+}

@@ -1,0 +1,67 @@
+package dev.millrace.model;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.math.BigDecimal;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// What the owner of a PC lends.
+///
+/// @param cores processor time for each second
+/// @param memoryBytes resident, of the whole process
+/// @param hours such as `18-08`, in the PC's time zone; absent for all day
+/// @param onlyWhenIdle whether it pauses while other programs use the processors
+public record VolunteerLimits(
+    double cores, long memoryBytes, Optional<String> hours, boolean onlyWhenIdle) {
+  private static final double LEAST_CORES = 0.1;
+  private static final double MOST_CORES = 4096;
+  private static final Pattern HOURS = Pattern.compile("([01]?[0-9]|2[0-3])-([01]?[0-9]|2[0-4])");
+
+  /// @throws MillraceException INVALID_ARGUMENT
+  public VolunteerLimits {
+    if (!(cores >= LEAST_CORES && cores <= MOST_CORES)) {
+      throw invalid("cores " + cores + ": out of range: give 0.1 to 4096");
+    }
+    if (memoryBytes <= 0) {
+      throw invalid("memory: not a size: give one such as 1GiB");
+    }
+    if (hours.isPresent()
+        && (!HOURS.matcher(hours.get()).matches()
+            || hour(hours.get(), 0) == hour(hours.get(), 1))) {
+      throw invalid(
+          "hours '"
+              + Text.printable(hours.get())
+              + "': not two different hours: write them as 18-08");
+    }
+  }
+
+  private static MillraceException invalid(String message) {
+    return new MillraceException(ErrorCode.INVALID_ARGUMENT, message);
+  }
+
+  private static int hour(String range, int index) {
+    return Integer.parseInt(range.split("-", -1)[index]);
+  }
+
+  /// Whether the PC may work during this hour of the day. The hour that ends the range is outside.
+  public boolean allows(int hourOfDay) {
+    if (hours.isEmpty()) {
+      return true;
+    }
+    int from = hour(hours.get(), 0);
+    int to = hour(hours.get(), 1);
+    return from < to ? hourOfDay >= from && hourOfDay < to : hourOfDay >= from || hourOfDay < to;
+  }
+
+  /// A phrase for people.
+  public String describe() {
+    return BigDecimal.valueOf(cores).stripTrailingZeros().toPlainString()
+        + (cores == 1 ? " core, " : " cores, ")
+        + ByteUnits.format(memoryBytes)
+        + hours.map(range -> ", hours " + range).orElse("")
+        + (onlyWhenIdle ? ", only when idle" : "");
+  }
+}

@@ -1,0 +1,34 @@
+package dev.millrace.model;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The part of a job's answer that comes from volunteers.
+///
+/// @param pieces whose results a volunteer computed
+/// @param unchecked of `pieces`, those that were computed only once
+public record VolunteerWork(int pieces, int unchecked) {
+  public static final VolunteerWork NONE = new VolunteerWork(0, 0);
+
+  public static VolunteerWork of(Stream<TaskResult> results) {
+    List<Evidence> all =
+        results
+            .flatMap(result -> result.evidence().stream())
+            .filter(evidence -> evidence.volunteer().isPresent())
+            .toList();
+    return new VolunteerWork(all.size(), (int) all.stream().filter(Evidence::unchecked).count());
+  }
+
+  public VolunteerWork plus(VolunteerWork other) {
+    return new VolunteerWork(pieces + other.pieces, unchecked + other.unchecked);
+  }
+
+  /// A phrase for people.
+  public String describe() {
+    return pieces
+        + (pieces == 1 ? " piece" : " pieces")
+        + " from volunteers, "
+        + unchecked
+        + " not checked";
+  }
+}

@@ -1,0 +1,34 @@
+package dev.millrace.net;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.VolunteerId;
+import dev.millrace.model.task.Reputation;
+import dev.millrace.model.task.Verdict;
+import java.util.List;
+import java.util.Map;
+
+/// What a balancer needs to know about volunteers, and what it finds out. Thread-safe; calls block.
+public interface VolunteerLedger {
+  /// For a balancer that no volunteer can reach.
+  VolunteerLedger NONE =
+      new VolunteerLedger() {
+        @Override
+        public void requireAllowed(BucketName bucket) {
+          throw new MillraceException(
+              ErrorCode.UNSUPPORTED, "--volunteers: this node has none: leave the option out");
+        }
+
+        @Override
+        public Map<VolunteerId, Reputation> record(List<Verdict> verdicts) {
+          return Map.of();
+        }
+      };
+
+  /// Fails with ACCESS_DENIED unless volunteers may see the files of a bucket.
+  void requireAllowed(BucketName bucket);
+
+  /// Stores verdicts, and returns the reputations of all volunteers whose tokens are valid.
+  Map<VolunteerId, Reputation> record(List<Verdict> verdicts);
+}

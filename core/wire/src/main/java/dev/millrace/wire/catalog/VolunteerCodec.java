@@ -1,0 +1,46 @@
+package dev.millrace.wire.catalog;
+
+import dev.millrace.model.Evidence;
+import dev.millrace.model.VolunteerId;
+import dev.millrace.model.VolunteerWork;
+import dev.millrace.wire.proto.EvidenceRow;
+import dev.millrace.wire.proto.VolunteerWorkRow;
+import java.util.Optional;
+
+/// Converts what a job records about volunteers to messages, and back.
+final class VolunteerCodec {
+  private VolunteerCodec() {}
+
+  /// Absent without volunteers, so that the rows of other jobs keep the bytes of older formats.
+  static Optional<VolunteerWorkRow> write(VolunteerWork work) {
+    return work.equals(VolunteerWork.NONE)
+        ? Optional.empty()
+        : Optional.of(
+            VolunteerWorkRow.newBuilder()
+                .setPieces(work.pieces())
+                .setUnchecked(work.unchecked())
+                .build());
+  }
+
+  static VolunteerWork read(VolunteerWorkRow row) {
+    return new VolunteerWork(row.getPieces(), row.getUnchecked());
+  }
+
+  static EvidenceRow write(Evidence evidence) {
+    EvidenceRow.Builder row =
+        EvidenceRow.newBuilder()
+            .setDigest(NounCodec.write(evidence.digest().value()))
+            .setUnchecked(evidence.unchecked());
+    evidence.volunteer().ifPresent(id -> row.setVolunteer(NounCodec.write(id.value())));
+    return row.build();
+  }
+
+  static Evidence read(EvidenceRow row) {
+    return new Evidence(
+        ProvenanceCodec.digest(row.getDigest()),
+        row.hasVolunteer()
+            ? Optional.of(new VolunteerId(NounCodec.read(row.getVolunteer())))
+            : Optional.empty(),
+        row.getUnchecked());
+  }
+}

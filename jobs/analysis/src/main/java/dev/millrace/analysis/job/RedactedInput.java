@@ -1,0 +1,53 @@
+package dev.millrace.analysis.job;
+
+import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.io.Source;
+import dev.millrace.analysis.signal.SignalRedaction;
+import dev.millrace.analysis.signal.Signals;
+import dev.millrace.analysis.table.TableRedaction;
+import dev.millrace.analysis.template.OpenDoubts;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.program.PieceInput;
+import dev.millrace.program.Segment;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/// A recording as a volunteer may see it.
+///
+/// @param files one for each segment
+record RedactedInput(List<Segment> segments, List<Source> files) implements PieceInput {
+  /// Absent when the recording must stay in the cluster, also when it can't be read.
+  static Optional<PieceInput> of(
+      List<Segment> segments, List<Source> files, Template template, Runnable check)
+      throws IOException {
+    if (!template.person().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      if (Signals.isMain(files.getFirst().name())) {
+        return SignalRedaction.of(files).map(shown -> new RedactedInput(segments, shown));
+      }
+      return files.size() == 1 && TableRedaction.isAnonymous(files.getFirst(), template, check)
+          ? Optional.of(new RedactedInput(segments, files))
+          : Optional.empty();
+    } catch (BadRecording | OpenDoubts _) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public long sizeBytes() {
+    return segments.stream().mapToLong(Segment::lengthBytes).sum();
+  }
+
+  @Override
+  public int read(Segment segment, long position, byte[] target, int offset, int length) {
+    return files.get(segments.indexOf(segment)).read(position, target, offset, length);
+  }
+
+  @Override
+  public int readInput(Segment segment, long position, byte[] target, int offset, int length) {
+    return read(segment, position, target, offset, length);
+  }
+}

@@ -1,0 +1,134 @@
+package dev.millrace.analysis.signal;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.io.Recording;
+import dev.millrace.analysis.io.Source;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Blanks the parts of WFDB records and EDF files that describe the patient. The analysis does not
+/// read them, and no file changes its size.
+public final class SignalRedaction {
+  /// The fields `patient` and `recording` of EDF.
+  private static final int IDENTITY_FROM = 8;
+
+  private static final int RECORDING_FROM = 88;
+  private static final int IDENTITY_TO = 168;
+  private static final int ONSET_BYTES = 64;
+  private static final Pattern START_DATE = Pattern.compile("Startdate (?:X|\\d\\d-\\w{3}-\\d{4})");
+  private static final Pattern ONSET = Pattern.compile("[-+]\\d+(?:\\.\\d*)?[\\x14\\x15]");
+  private static final Pattern COMMENT =
+      Pattern.compile("(?<![^\\r\\n])[^!-~\\r\\n]*+#[^\\r\\n]*+");
+
+  private SignalRedaction() {}
+
+  /// The files of a recording without the fields and annotations of EDF, or the comments of WFDB.
+  /// Absent when a file is no part of the recording.
+  ///
+  /// @param files the main one first
+  /// @throws BadRecording if a header can't be read
+  public static Optional<List<Source>> of(List<Source> files) {
+    Source main = files.getFirst();
+    List<String> parts = Signals.parts(Recording.of(files));
+    if (!files.stream().skip(1).map(Source::name).allMatch(parts::contains)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Signals.isWfdb(main.name())
+            ? files.stream()
+                .map(file -> Signals.isWfdb(file.name()) ? withoutComments(file) : file)
+                .toList()
+            : List.of(new BlankedEdf(main, EdfHeader.read(main))));
+  }
+
+  private static Source withoutComments(Source file) {
+    WfdbHeader header = WfdbHeader.read(file);
+    String text = new String(file.bytes(0, (int) file.sizeBytes()), ISO_8859_1);
+    Source blanked =
+        Source.of(
+            file.name(),
+            COMMENT
+                .matcher(text)
+                .replaceAll(it -> " ".repeat(it.group().length()))
+                .getBytes(ISO_8859_1));
+    if (!WfdbHeader.read(blanked).equals(header)) {
+      throw new BadRecording(
+          file.name(), "its comments are not clear", "analyse it in the cluster");
+    }
+    return blanked;
+  }
+
+  private record BlankedEdf(Source file, EdfHeader header) implements Source {
+    @Override
+    public String name() {
+      return file.name();
+    }
+
+    @Override
+    public long sizeBytes() {
+      return file.sizeBytes();
+    }
+
+    @Override
+    public int read(long position, byte[] target, int offset, int length) {
+      int count = file.read(position, target, offset, length);
+      var read = new Span(position, ByteBuffer.wrap(target, offset, count).slice());
+      read.blank(IDENTITY_FROM, RECORDING_FROM, ' ');
+      if (position < IDENTITY_TO) {
+        read.blank(
+            RECORDING_FROM + kept(START_DATE, read, RECORDING_FROM, IDENTITY_TO), IDENTITY_TO, ' ');
+      }
+      long step = header.recordBytes();
+      if (step > 0) {
+        long first = header.bytes() + Math.max(0, position - header.bytes()) / step * step;
+        for (long record = first; record < read.end(); record += step) {
+          blankAnnotations(read, record);
+        }
+      }
+      return count;
+    }
+
+    /// Each keeps its onset, which is the time of the data record.
+    private void blankAnnotations(Span read, long record) {
+      long from = record;
+      for (EdfHeader.Signal signal : header.signals()) {
+        long to = from + 2L * signal.samples();
+        if (signal.isAnnotations() && from < read.end() && to > read.position) {
+          read.blank(from + kept(ONSET, read, from, Math.min(to, from + ONSET_BYTES)), to, 0);
+        }
+        from = to;
+      }
+    }
+
+    /// The length of the match at the beginning of a range.
+    private int kept(Pattern pattern, Span read, long from, long to) {
+      byte[] bytes;
+      if (from >= read.position && to <= read.end()) {
+        bytes = new byte[(int) (to - from)];
+        read.bytes.get((int) (from - read.position), bytes);
+      } else {
+        bytes = file.bytes(from, (int) (to - from));
+      }
+      Matcher match = pattern.matcher(new String(bytes, ISO_8859_1));
+      return match.lookingAt() ? match.end() : 0;
+    }
+  }
+
+  /// Bytes that were read from a position of a file.
+  private record Span(long position, ByteBuffer bytes) {
+    long end() {
+      return position + bytes.limit();
+    }
+
+    void blank(long from, long to, int filler) {
+      for (long at = Math.max(from, position); at < Math.min(to, end()); at++) {
+        bytes.put((int) (at - position), (byte) filler);
+      }
+    }
+  }
+}
