@@ -1,5 +1,6 @@
 package dev.millrace.node;
 
+import dev.millrace.node.monitor.Detached;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -44,7 +45,7 @@ final class ClusterService {
     LogSetup.toFile(home.folder());
     Enlisting enlisting = new Enlisting(home, request, clock);
     enlisting.run(line -> UpService.say(terminal, line));
-    LogSetup.toStandardError();
+    LogSetup.toTerminal(terminal.surroundings());
     LogSetup.silenceJdkLogging();
     try (var _ = terminal.interrupts().on(this::stop);
         ClusterNode node = ClusterNode.open(enlisting.basis(), enlisting.settings(), this::refuse);
@@ -70,13 +71,14 @@ final class ClusterService {
         UpService.sayRunning(terminal, home, node.api());
         node.describeHttps().ifPresent(line -> UpService.say(terminal, line));
         node.welcome().ifPresent(line -> UpService.say(terminal, line));
+        UpService.sayLast(terminal, home);
         return;
       }
       if (!told && clock.nanoTime() - startNanos > TOLD_AFTER.toNanos()) {
         told = true;
         UpService.say(
             terminal,
-            "waiting for a majority of the masters at "
+            Detached.WAITING_LINE
                 + node.membership().map().with(Role.MASTER).stream()
                     .map(master -> master.addresses().control().toString())
                     .collect(Collectors.joining(", ")));

@@ -1,5 +1,6 @@
 package dev.millrace.node;
 
+import dev.millrace.node.monitor.Detached;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.cli.Terminal;
@@ -23,7 +24,7 @@ final class UpService {
   private UpService() {}
 
   static void run(EmbeddedNode node, Terminal terminal) {
-    LogSetup.toStandardError();
+    LogSetup.toTerminal(terminal.surroundings());
     NodeConfig config = node.config();
     BearerToken token = BearerToken.readOrCreate(RunningNode.tokenFile(node.home().folder()));
     var place =
@@ -44,6 +45,7 @@ final class UpService {
       sayRunning(terminal, node.home(), Optional.of(api.address()));
       say(terminal, api.describeHttps());
       api.welcome().ifPresent(line -> say(terminal, line));
+      sayLast(terminal, node.home());
       asked.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -56,6 +58,13 @@ final class UpService {
         "Millrace runs on "
             + home.folder()
             + api.map(address -> " and listens on " + address).orElse(""));
+  }
+
+  /// `up --detach` waits for this line.
+  static void sayLast(Terminal terminal, Home home) {
+    say(
+        terminal,
+        Detached.LAST_LINE + LogSetup.file(home.folder()) + ". 'millrace status' shows the node, and 'millrace down' stops it");
   }
 
   static void say(Terminal terminal, String line) {

@@ -46,7 +46,10 @@ final class Commands {
           new Summary("cancel", "ID…", "Cancel jobs"),
           new Summary("login", "URL", "Send all commands to a server, as one of its users"),
           new Summary("logout", "", "End that login"),
-          new Summary("up", "", "Run the node until stopped"),
+          new Summary("setup", "[--cluster|--join]", "Run the node as a service that starts with the PC"),
+          new Summary("up", "[--detach]", "Run the node until stopped"),
+          new Summary("down", "", "Stop the node"),
+          new Summary("status", "", "Show whether the node runs"),
           new Summary("users", "[add|grant|token …]", "List or change accounts, rights and tokens"),
           new Summary("groups", "[add|join|grant …]", "List or change groups of accounts"),
           new Summary("audit", "", "Show who signed in, changed or downloaded what"),
@@ -120,7 +123,10 @@ final class Commands {
       case "cancel" -> new CancelCommand();
       case "login" -> new LoginCommand();
       case "logout" -> new LogoutCommand();
+      case "setup" -> new SetupCommand();
       case "up" -> new UpCommand();
+      case "down" -> new DownCommand();
+      case "status" -> new StatusCommand();
       case "users" -> new UsersCommand();
       case "groups" -> new GroupsCommand();
       case "audit" -> new AuditCommand();

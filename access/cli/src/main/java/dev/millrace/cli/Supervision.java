@@ -1,5 +1,7 @@
 package dev.millrace.cli;
 
+import dev.millrace.cli.local.Stop;
+import java.util.Optional;
 import dev.millrace.model.cluster.Member;
 import java.net.URI;
 import java.nio.file.Path;
@@ -22,6 +24,25 @@ public interface Supervision {
       Terminal terminal,
       Consumer<String> told,
       Consumer<List<LocalNode>> ready);
+
+  /// Starts `millrace up` in a session of its own, and passes on what it prints while it starts.
+  ///
+  /// @param options of `up`
+  /// @return 0 when the node runs or waits for its cluster, and else its exit status
+  int detach(Path home, List<String> options, Terminal terminal, Stop stop);
+
+  /// The processes that run on a home. One that starts others comes before them. Changes nothing.
+  List<HomeProcess> processes(Path home);
+
+  /// Asks these processes to stop, in this order, and waits for each. TIMEOUT when one goes on.
+  void stop(List<HomeProcess> processes);
+
+  /// A process that runs on a home until it is stopped.
+  ///
+  /// @param command `up`, `monitor` or `local`
+  /// @param api absent while it starts, and when it is no gateway
+  /// @param unit Millrace's own unit of systemd, if that has started it
+  record HomeProcess(String command, long pid, Optional<URI> api, Optional<String> unit, Path log) {}
 
   /// How to run a monitor.
   ///

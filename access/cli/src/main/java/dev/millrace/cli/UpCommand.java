@@ -1,5 +1,7 @@
 package dev.millrace.cli;
 
+import java.util.ArrayList;
+import java.util.List;
 import dev.millrace.base.Text;
 import dev.millrace.model.cluster.Role;
 import java.util.LinkedHashMap;
@@ -12,11 +14,12 @@ final class UpCommand implements Command {
   private static final int LAST_PORT = 65_535;
 
   /// Labels are parts of failure domains, and stand in tables and in the commands of monitors.
-  private static final String LABEL_WORD = "[\\p{L}\\p{N}][\\p{L}\\p{N}._-]{0,62}";
+  static final String LABEL_WORD = "[\\p{L}\\p{N}][\\p{L}\\p{N}._-]{0,62}";
 
   @Override
   public void define(Syntax syntax) {
     syntax
+        .flag("Leave the node running in the background; 'millrace down' stops it", "--detach")
         .value("PORT", "Port of the HTTP API; 0 for any free port", "--port")
         .values("KEY=VALUE", "Override a setting of millrace.toml", "--set")
         .flag("Make this home the first node of a cluster, with its files", "--cluster")
@@ -27,7 +30,7 @@ final class UpCommand implements Command {
             "KEY=VALUE",
             "Label of the node; zone, rack and machine say what fails together",
             "--label")
-        .example("millrace up --port 9001")
+        .example("millrace up --detach")
         .example("millrace up --cluster --listen 10.0.0.1 --label machine=alpha");
   }
 
@@ -39,10 +42,28 @@ final class UpCommand implements Command {
         .ifPresent(text -> settings.put("api.port", Integer.toString(port(text))));
     arguments.value("--listen").ifPresent(address -> settings.put("cluster.listen", address));
     var request = new NodeAccess.UpRequest(session.home(), settings, enlistment(arguments));
-    session.status(session.access().up(request, session.waiting(), session.terminal()));
+    if (arguments.flag("--detach")) {
+      List<String> options = typed(arguments, "--port", "--set", "--join", "--listen", "--roles", "--label", "--wait");
+      if (request.enlistment().found()) {
+        options.add("--cluster");
+      }
+      session.status(
+          session.access().supervision().detach(session.home(), options, session.terminal(), session.stop()));
+    } else {
+      session.status(session.access().up(request, session.waiting(), session.terminal()));
+    }
   }
 
-  private static NodeAccess.Enlistment enlistment(Arguments arguments) {
+  /// These options with their values, for another process.
+  static List<String> typed(Arguments arguments, String... options) {
+    List<String> words = new ArrayList<>();
+    for (String option : options) {
+      arguments.values(option).forEach(value -> words.addAll(List.of(option, value)));
+    }
+    return words;
+  }
+
+  static NodeAccess.Enlistment enlistment(Arguments arguments) {
     boolean found = arguments.flag("--cluster");
     Optional<String> token = arguments.value("--join");
     if (found && token.isPresent()) {

@@ -1,6 +1,8 @@
 package dev.millrace.node.log;
 
+import dev.millrace.cli.Terminal;
 import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.filter.ThresholdFilter;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
@@ -21,11 +23,14 @@ import org.slf4j.LoggerFactory;
 
 /// Configures Logback in code, so that no XML is parsed at the start. Nothing is written until a
 /// home is open. Then lines go to its `logs/millrace.log`, and four older files are kept. `up` also
-/// shows the lines on standard error.
+/// shows errors on standard error.
 ///
 /// Ratis logs hundreds of lines about every start and election, so only its errors are kept. HTTP
 /// requests are logged only when the variable `MILLRACE_ACCESS_LOG` is set.
 public final class LogSetup extends ContextAwareBase implements Configurator {
+  /// The variable with which a node writes its log to standard error, too.
+  public static final String TO_STANDARD_ERROR = "MILLRACE_LOG_STDERR";
+
   private static final String PATTERN =
       "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %msg%n%ex";
   private static final long FILE_BYTES = 8 * ByteUnits.MIB;
@@ -47,7 +52,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
   public static void toFile(Path home) {
     LoggerContext context = context();
     RollingFileAppender<ILoggingEvent> file = new RollingFileAppender<>();
-    Path log = home.resolve("logs").resolve("millrace.log");
+    Path log = file(home);
     file.setFile(log.toString());
     FixedWindowRollingPolicy rolling = new FixedWindowRollingPolicy();
     rolling.setContext(context);
@@ -65,16 +70,34 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     attach(context, "file", file);
   }
 
+  /// The log file of a home.
+  public static Path file(Path home) {
+    return home.resolve("logs").resolve("millrace.log");
+  }
+
   /// Silences `java.util.logging`, by which gRPC writes to standard error. Ratis reports its
   /// failures.
   public static void silenceJdkLogging() {
     LogManager.getLogManager().reset();
   }
 
+  /// Shows errors on standard error, or all lines when the variable [#TO_STANDARD_ERROR] is set.
+  public static void toTerminal(Terminal.Surroundings surroundings) {
+    toStandardError(surroundings.variable(TO_STANDARD_ERROR).isPresent() ? Level.TRACE : Level.ERROR);
+  }
+
   /// Also writes lines to standard error.
   public static void toStandardError() {
+    toStandardError(Level.TRACE);
+  }
+
+  private static void toStandardError(Level least) {
+    ThresholdFilter filter = new ThresholdFilter();
+    filter.setLevel(least.toString());
+    filter.start();
     ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
     console.setTarget("System.err");
+    console.addFilter(filter);
     attach(context(), "console", console);
   }
 

@@ -1,5 +1,6 @@
 package dev.millrace.node.monitor;
 
+import dev.millrace.node.log.LogSetup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ByteUnits;
@@ -39,6 +40,7 @@ record Output(Path folder) {
             .redirectInput(Path.of("/dev/null").toFile())
             .redirectOutput(ProcessBuilder.Redirect.appendTo(file().toFile()))
             .redirectErrorStream(true);
+    builder.environment().put(LogSetup.TO_STANDARD_ERROR, "1");
     builder.environment().putAll(variables);
     try {
       return builder.start();

@@ -1,5 +1,11 @@
 package dev.millrace.node.monitor;
 
+import java.time.Duration;
+import java.util.stream.Stream;
+import dev.millrace.node.home.RunningNode;
+import dev.millrace.cli.local.Stop;
+import dev.millrace.node.log.LogSetup;
+import java.util.Optional;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -16,8 +22,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Runs `millrace monitor` and `millrace local`.
+/// Runs `millrace monitor` and `millrace local`, and starts and stops the processes of a home.
 public final class ProcessSupervision implements Supervision {
+  private static final Duration STOP_WAIT = Duration.ofSeconds(30);
+
   private final Clock clock;
 
   public ProcessSupervision(Clock clock) {
@@ -46,6 +54,47 @@ public final class ProcessSupervision implements Supervision {
             new LocalCluster(request, processes, ending, told).run(ready);
           }
         });
+  }
+
+  @Override
+  public int detach(Path home, List<String> options, Terminal terminal, Stop stop) {
+    Login.requireNone(home);
+    return new Detached(home, terminal).start(options, stop);
+  }
+
+  @Override
+  public List<HomeProcess> processes(Path home) {
+    return Stream.of(
+            process(home.resolve(LocalProcesses.NAME), LocalProcesses.NAME),
+            process(home.resolve(Monitor.NAME), Monitor.NAME),
+            process(home, "up"))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Optional<HomeProcess> process(Path folder, String command) {
+    return Processes.holding(folder, command)
+        .map(found ->
+            new HomeProcess(
+                command,
+                found.pid(),
+                RunningNode.find(folder).filter(node -> node.pid() == found.pid()).map(RunningNode::address),
+                Processes.unit(found),
+                LogSetup.file(command.equals(LocalProcesses.NAME) ? folder.resolve("1") : folder)));
+  }
+
+  @Override
+  public void stop(List<HomeProcess> processes) {
+    for (HomeProcess process : processes) {
+      List<ProcessHandle> one = ProcessHandle.of(process.pid()).stream().toList();
+      Processes.stop(one, STOP_WAIT);
+      if (one.stream().anyMatch(Processes::runs)) {
+        throw new MillraceException(
+            ErrorCode.TIMEOUT,
+            "process " + process.pid() + ": it has not ended after " + STOP_WAIT.toSeconds()
+                + " s: see " + process.log() + ", or end it with 'kill -9', which loses no stored file");
+      }
+    }
   }
 
   /// Runs a command with the lock of its folder in the home.

@@ -1,5 +1,6 @@
 package dev.millrace.node.monitor;
 
+import java.util.regex.Pattern;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Waits;
 import dev.millrace.node.home.Home;
@@ -15,6 +16,8 @@ import java.util.stream.Stream;
 /// Finds and ends processes, also those that another process started.
 final class Processes {
   private static final Duration POLL = Duration.ofMillis(20);
+
+  private static final Pattern UNIT = Pattern.compile("/(millrace-(?:node|monitor))\\.service\\b");
 
   private Processes() {}
 
@@ -37,6 +40,18 @@ final class Processes {
         .filter(
             process -> process.info().arguments().map(List::of).orElse(List.of()).contains(command))
         .findFirst();
+  }
+
+  /// Millrace's own unit of systemd that has started a process.
+  static Optional<String> unit(ProcessHandle process) {
+    try {
+      return UNIT.matcher(Files.readString(about(process.pid()).resolve("cgroup")))
+          .results()
+          .map(found -> found.group(1))
+          .findFirst();
+    } catch (IOException _) {
+      return Optional.empty();
+    }
   }
 
   /// Holders are found by the number of the file, which a home on another disk may have, too.

@@ -40,6 +40,7 @@ public final class Server implements AutoCloseable {
     localHomes = cli.home().resolve("local");
     logOffset = Files.exists(log) ? Math.toIntExact(Files.size(log)) : 0;
     ProcessBuilder builder = cli.builder(cli.words(words.toArray(String[]::new)));
+    builder.environment().put("MILLRACE_LOG_STDERR", "1");
     builder.environment().putIfAbsent("MILLRACE_JAVA_OPTS", "-Xmx192m");
     process =
         builder

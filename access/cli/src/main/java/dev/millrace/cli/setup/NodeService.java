@@ -1,0 +1,204 @@
+package dev.millrace.cli.setup;
+
+import dev.millrace.base.MillraceException;
+import java.util.ArrayList;
+import dev.millrace.base.Text;
+import java.nio.file.Path;
+import java.io.IOException;
+import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.base.ErrorCode;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.net.URI;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.nio.file.Files;
+import java.util.Optional;
+
+/// The node of this machine as a service of systemd: the unit `millrace-node`, and a drop-in that
+/// says whose it is, where its home is, and which program runs.
+public final class NodeService {
+  public static final String UNIT = "millrace-node";
+  private static final String UNIT_FILE = UNIT + ".service";
+  private static final String OWN_USER = "millrace";
+  private static final Pattern HOME_LINE = Pattern.compile("(?m)^Environment=\"MILLRACE_HOME=(.*)\"$");
+
+  /// A unit gives other characters a meaning.
+  private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}/._+@~,=() -]+");
+
+  private final Path root;
+  private final SystemTools tools;
+  private final Path launcher;
+  private final Path home;
+  private final String user;
+  private boolean wasActive;
+
+  /// Changes nothing.
+  ///
+  /// @param root of the machine's files
+  /// @param named the home that was named; absent for that of the last setup, or the usual one
+  public NodeService(Path root, SystemTools tools, Path launcher, Optional<Path> named) {
+    this.root = root;
+    this.tools = tools;
+    this.launcher = requirePlain(launcher);
+    this.home = requirePlain(named.or(this::homeOfLastSetup).orElse(root.resolve("var/lib/millrace")));
+    // A checkout builds itself, which only its owner can do.
+    boolean checkout = Files.exists(launcher.resolveSibling("pom.xml"));
+    this.user = hasData() ? owner(home) : checkout ? owner(launcher) : OWN_USER;
+  }
+
+  public Path home() {
+    return home;
+  }
+
+  public String user() {
+    return user;
+  }
+
+  private boolean hasData() {
+    return Files.exists(home.resolve("home"));
+  }
+
+  private Optional<Path> homeOfLastSetup() {
+    try {
+      return HOME_LINE.matcher(Files.readString(dropIn())).results().map(line -> Path.of(line.group(1))).findFirst();
+    } catch (IOException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static Path requirePlain(Path path) {
+    if (!PLAIN.matcher(path.toString()).matches()) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          Text.printable(path.toString()) + ": a unit of systemd can't name this path: choose one with letters, digits and . _ -");
+    }
+    return path;
+  }
+
+  private static String owner(Path path) {
+    try {
+      return Files.getOwner(path).getName();
+    } catch (IOException e) {
+      throw LocalErrors.reading(path, e);
+    }
+  }
+
+  private Path units() {
+    return root.resolve("etc/systemd/system");
+  }
+
+  private Path dropIn() {
+    return units().resolve(UNIT_FILE + ".d/setup.conf");
+  }
+
+  private Path caches() {
+    return root.resolve("var/cache");
+  }
+
+  /// Creates the account and the folders that are missing. A home that exists stays as it is.
+  public void prepare() {
+    String[] names = home.toFile().list();
+    if (!hasData() && names != null && !Set.of("millrace.toml", "plugins", "logs", "lost+found").containsAll(List.of(names))) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "folder " + home + ": it has files, and is no home of a node: name an empty or a new folder");
+    }
+    if (tools.run(List.of("getent", "passwd", user)).status() != 0) {
+      tools.require("useradd", "--system", "--user-group", "--no-create-home", "--home-dir", home.toString(), "--shell", "/usr/sbin/nologin", user);
+    }
+    if (tools.run(List.of("runuser", "-u", user, "--", "test", "-x", launcher.toString())).status() != 0) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          launcher + ": the user '" + user + "' can't run it: move its folder to /opt/millrace, or install the .deb");
+    }
+    if (!hasData()) {
+      tools.require("install", "-d", "-m", "700", "-o", user, home.toString());
+    }
+    tools.require("install", "-d", "-o", user, caches().resolve("millrace").toString());
+  }
+
+  /// Runs a command of Millrace on the home, as the service would.
+  public SystemTools.Result millrace(List<String> words) {
+    List<String> command = new ArrayList<>(List.of("runuser", "-u", user, "--", "env"));
+    command.addAll(List.of("MILLRACE_HOME=" + home, "XDG_CACHE_HOME=" + caches(), launcher.toString()));
+    command.addAll(words);
+    return tools.run(command);
+  }
+
+  /// Stops the service, if it runs.
+  public void stop() {
+    if (isActive("millrace-monitor")) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "setup: the service millrace-monitor runs the nodes of this machine: first run 'systemctl disable --now millrace-monitor'");
+    }
+    wasActive = isActive(UNIT);
+    if (wasActive) {
+      tools.require("systemctl", "stop", UNIT);
+    }
+  }
+
+  /// Starts the service as it was, if [#stop] has stopped it.
+  public void resume() {
+    if (wasActive) {
+      tools.require("systemctl", "start", UNIT);
+    }
+  }
+
+  private boolean isActive(String unit) {
+    return tools.run(List.of("systemctl", "--quiet", "is-active", unit)).status() == 0;
+  }
+
+  /// Installs the unit, and starts it now and at every boot.
+  public void start() {
+    // systemd gives a state folder to the user of the unit, with all that is in it.
+    String text =
+        """
+        # Written by 'millrace setup'. Put your own changes into another file of this folder.
+        [Unit]
+        RequiresMountsFor="%2$s"
+
+        [Service]
+        User=%1$s
+        StateDirectory=
+        Environment="MILLRACE_HOME=%2$s"
+        ExecStart=
+        ExecStart="%3$s" up
+        """
+            .formatted(user, home, launcher);
+    try {
+      Files.createDirectories(units().resolve(UNIT_FILE + ".d"));
+      Files.writeString(dropIn(), text);
+      if (!Files.exists(root.resolve("lib/systemd/system").resolve(UNIT_FILE))) { // the .deb has it
+        Files.copy(launcher.resolveSibling("deploy").resolve(UNIT_FILE), units().resolve(UNIT_FILE), StandardCopyOption.REPLACE_EXISTING);
+      }
+    } catch (IOException e) {
+      throw LocalErrors.writing(dropIn(), e);
+    }
+    tools.require("systemctl", "daemon-reload");
+    tools.require("systemctl", "enable", "--quiet", "--now", UNIT);
+  }
+
+  /// Lets the commands of a person go to this node, unless the person has a home of their own.
+  ///
+  /// @return whether they do
+  public boolean admit(String person, URI api) {
+    String[] account = tools.run(List.of("getent", "passwd", person)).output().split(":", -1);
+    if (account.length < 6) {
+      return false;
+    }
+    Path own = root.resolve("./" + account[5]).resolve(".millrace").normalize();
+    if (own.equals(home)) {
+      return true;
+    }
+    // The person writes the files, so that no link in their folder can mislead root.
+    String script =
+        """
+        umask 077 && mkdir -p "$1" && cd "$1" && [ ! -e home ] && [ ! -e login ] && [ ! -e local ] &&
+          { [ ! -e gateways ] || [ -e from-setup ]; } && : > from-setup && cat > token && echo "$2" > gateways
+        """;
+    String gateway = "http://" + api.getRawAuthority();
+    return tools.run(List.of("runuser", "-u", person, "--", "sh", "-c", script, "sh", own.toString(), gateway), home.resolve("token")).status() == 0;
+  }
+}

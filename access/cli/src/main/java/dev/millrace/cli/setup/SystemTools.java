@@ -1,0 +1,89 @@
+package dev.millrace.cli.setup;
+
+import java.io.InputStream;
+import java.util.stream.Stream;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.ByteUnits;
+import java.util.ArrayList;
+import java.nio.file.Path;
+import java.io.IOException;
+import dev.millrace.base.Waits;
+import dev.millrace.base.ErrorCode;
+import java.util.List;
+import java.nio.file.Files;
+import dev.millrace.cli.Terminal;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.io.File;
+/// Runs the programs of this machine that `setup` needs. Their messages go to the terminal.
+public final class SystemTools {
+  private static final String USUAL_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
+
+  private final Terminal terminal;
+
+  public SystemTools(Terminal terminal) {
+    this.terminal = terminal;
+  }
+
+  /// How a program ended.
+  ///
+  /// @param output without the white space at its ends
+  public record Result(int status, String output) {}
+
+  /// Runs a program, and returns what it printed. IO_ERROR when it fails.
+  public String require(String... command) {
+    Result result = run(List.of(command));
+    if (result.status() != 0) {
+      throw failed(command[0], "it ended with status " + result.status());
+    }
+    return result.output();
+  }
+
+  /// Runs a program to its end. IO_ERROR when it can't be started.
+  public Result run(List<String> command) {
+    return run(command, Path.of("/dev/null"));
+  }
+
+  /// The same with a file as its standard input.
+  public Result run(List<String> command, Path input) {
+    List<String> words = new ArrayList<>(command);
+    words.set(0, find(command.getFirst()));
+    ProcessBuilder builder =
+        new ProcessBuilder(words).directory(new File("/")).redirectInput(input.toFile());
+    try {
+      Process process = builder.start();
+      Thread messages = Thread.ofVirtual().start(() -> show(process.getErrorStream()));
+      String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+      Waits.uninterrupted(messages::join);
+      Waits.uninterrupted(process::waitFor);
+      return new Result(process.exitValue(), output.strip());
+    } catch (IOException e) {
+      throw failed(command.getFirst(), String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void show(InputStream messages) {
+    try {
+      byte[] buffer = new byte[(int) ByteUnits.KIB];
+      for (int count = messages.read(buffer); count >= 0; count = messages.read(buffer)) {
+        terminal.err().write(buffer, 0, count);
+        terminal.err().flush();
+      }
+    } catch (IOException _) {
+      // No one can read them. The exit status still reports a failure.
+    }
+  }
+
+  private String find(String name) {
+    String path = terminal.surroundings().variable("PATH").orElse("") + ":" + USUAL_PATH;
+    return Stream.of(path.split(":", -1))
+        .map(folder -> Path.of(folder, name))
+        .filter(file -> file.isAbsolute() && Files.isExecutable(file))
+        .map(Path::toString)
+        .findFirst()
+        .orElseThrow(() -> failed(name, "it is not installed"));
+  }
+
+  private static MillraceException failed(String tool, String why) {
+    return new MillraceException(ErrorCode.IO_ERROR, tool + ": " + why + ": mend that, and run 'millrace setup' again");
+  }
+}
