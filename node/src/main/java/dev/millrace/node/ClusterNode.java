@@ -246,15 +246,7 @@ final class ClusterNode implements AutoCloseable {
 
   /// Commands on this home use the other gateways when its own does not answer.
   private void listGateways() {
-    Path folder = basis.home().folder();
-    List<URI> gateways =
-        membership().map().with(Role.GATEWAY).stream()
-            .map(Member::addresses)
-            .filter(addresses -> addresses.apiPort() > 0)
-            .map(addresses -> URI.create("http://" + addresses.api()))
-            .sorted()
-            .toList();
-    GatewayList.update(folder, gateways);
+    GatewayList.follow(basis.home().folder(), membership().map().members());
   }
 
   private KeyRotation rotateKey() {

@@ -1,5 +1,6 @@
 package dev.millrace.node;
 
+import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
@@ -91,6 +92,13 @@ final class HomeAccess implements NodeAccess {
   @Override
   public void prepareLogin(Path home, Waiting waiting) {
     LoginHome.prepare(home, waiting, clock);
+  }
+
+  @Override
+  public void refresh(Path home, Millrace open) {
+    if (Files.exists(home.resolve(GatewayList.NAME)) && !Files.exists(home.resolve("home")) && !isLoggedIn(home)) {
+      GatewayList.refresh(home, clock, () -> open.admin().cluster().status().map(ClusterStatus::members));
+    }
   }
 
   @Override

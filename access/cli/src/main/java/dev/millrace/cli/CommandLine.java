@@ -95,8 +95,19 @@ public final class CommandLine {
     }
     Arguments arguments = syntax.parse(words);
     try (Session session = new Session(terminal, access, out, arguments)) {
-      command.run(arguments, session);
+      run(command, arguments, session);
+      session.refreshHome();
       return session.status();
+    }
+  }
+
+  private static void run(Command command, Arguments arguments, Session session) {
+    try {
+      command.run(arguments, session);
+    } catch (MillraceException e) {
+      String message = String.valueOf(e.getMessage());
+      String named = session.named(message);
+      throw named.equals(message) ? e : new MillraceException(e.code(), named, e);
     }
   }
 

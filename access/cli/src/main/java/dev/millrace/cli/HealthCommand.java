@@ -1,5 +1,6 @@
 package dev.millrace.cli;
 
+import dev.millrace.model.cluster.MachineNames;
 import dev.millrace.base.Limits;
 import dev.millrace.cli.show.ClusterShapes;
 import dev.millrace.cli.show.ClusterText;
@@ -59,8 +60,9 @@ final class HealthCommand implements Command {
             out.line(
                 "counted: " + Printable.time(millis, session.terminal().surroundings().zone())));
     cluster.ifPresent(status -> policies(session, (int) status.domains()));
+    MachineNames names = MachineNames.of(cluster.map(ClusterStatus::members).orElse(List.of()));
     for (Problem problem : problems) {
-      out.line((problem.reminder() ? "reminder: " : "problem: ") + Printable.of(problem.what()));
+      out.line((problem.reminder() ? "reminder: " : "problem: ") + Printable.of(names.addTo(problem.what())));
       out.line("  " + Printable.of(problem.remedy()));
     }
     out.line(healthy ? "healthy" : "not healthy");

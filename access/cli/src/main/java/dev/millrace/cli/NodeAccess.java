@@ -37,6 +37,11 @@ public interface NodeAccess {
   /// hide data or a node.
   default void prepareLogin(Path home, Waiting waiting) {}
 
+  /// Renews from time to time what a home without a node knows of its cluster. Never fails.
+  ///
+  /// @param open the node of this home, which has just answered
+  default void refresh(Path home, Millrace open) {}
+
   /// Runs nodes as processes of their own.
   Supervision supervision();
 

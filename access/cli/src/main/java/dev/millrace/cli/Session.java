@@ -1,5 +1,7 @@
 package dev.millrace.cli;
 
+import dev.millrace.model.cluster.MachineNames;
+import java.nio.file.Files;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ErrorCode;
@@ -188,7 +190,7 @@ final class Session implements AutoCloseable {
     if (json()) {
       JsonOut.object(out, json);
     } else {
-      out.line(text);
+      out.line(named(text));
     }
   }
 
@@ -196,7 +198,26 @@ final class Session implements AutoCloseable {
   /// status is 1.
   void report(MillraceException error) {
     status = CommandLine.FAILED;
-    complain(terminal, String.valueOf(error.getMessage()));
+    complain(terminal, named(String.valueOf(error.getMessage())));
+  }
+
+  /// The text with the machine of each node that it names, as far as the home knows them.
+  String named(String text) {
+    if (!text.contains("node ") && !text.contains("master ") && !text.contains("worker ")) {
+      return text;
+    }
+    try {
+      return MachineNames.parse(Files.readString(home().resolve(MachineNames.FILE))).addTo(text);
+    } catch (IOException | UsageException | MillraceException _) {
+      return text;
+    }
+  }
+
+  /// Lets the home learn of changes in its cluster, if this command has used it.
+  void refreshHome() {
+    if (millrace != null) {
+      access.refresh(home(), millrace);
+    }
   }
 
   /// Runs `action` for each of several things. A failure that affects only one of them is reported,
@@ -231,7 +252,7 @@ final class Session implements AutoCloseable {
 
   /// Prints a message that is not a failure on standard error.
   void remark(String text) {
-    complain(terminal, text);
+    complain(terminal, named(text));
   }
 
   /// The same on a new line, while a progress bar is shown.

@@ -1,9 +1,19 @@
 package dev.millrace.node.home;
 
+import java.util.function.Supplier;
+import dev.millrace.base.Clock;
+import java.util.Collections;
+import dev.millrace.model.cluster.MachineNames;
+import java.util.Optional;
+import java.time.Duration;
+import java.nio.file.attribute.FileTime;
+import java.util.Collection;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.Endpoint;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.Member;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -21,7 +31,49 @@ public final class GatewayList {
   /// reaches a gateway by HTTPS writes it.
   public static final String AUTHORITY = "authority.pem";
 
+  private static final Duration REFRESH = Duration.ofMinutes(10);
+
   private GatewayList() {}
+
+  /// Makes this file, and the file with the names of machines, agree with the members of a cluster.
+  public static void follow(Path folder, Collection<Member> members) {
+    update(folder, addresses(members));
+    Path file = folder.resolve(MachineNames.FILE);
+    String names = MachineNames.of(members).text();
+    try {
+      if (!Files.exists(file) || !Files.readString(file).equals(names)) {
+        HomeFiles.writeAtomically(file, names);
+      }
+    } catch (IOException | MillraceException _) {
+      // Messages then have only ids.
+    }
+  }
+
+  private static List<URI> addresses(Collection<Member> members) {
+    return members.stream()
+        .filter(member -> member.has(Role.GATEWAY) && member.addresses().apiPort() > 0)
+        .map(member -> URI.create("http://" + member.addresses().api()))
+        .sorted()
+        .toList();
+  }
+
+  /// Follows the cluster when the file has not been checked for ten minutes. A list without any
+  /// gateway's own address stays, because it leads through a proxy or a tunnel. Never fails.
+  public static void refresh(Path folder, Clock clock, Supplier<Optional<List<Member>>> cluster) {
+    Path file = folder.resolve(NAME);
+    try {
+      long nowMillis = clock.currentMillis();
+      if (Math.abs(nowMillis - Files.getLastModifiedTime(file).toMillis()) >= REFRESH.toMillis()) {
+        Files.setLastModifiedTime(file, FileTime.fromMillis(nowMillis));
+        cluster
+            .get()
+            .filter(members -> !Collections.disjoint(addresses(members), read(folder)))
+            .ifPresent(members -> follow(folder, members));
+      }
+    } catch (IOException | MillraceException _) {
+      // The list stays, and has just worked.
+    }
+  }
 
   /// Writes the file unless it has these addresses. A file that can't be read is replaced.
   public static void update(Path folder, List<URI> addresses) {

@@ -26,6 +26,7 @@ import java.util.function.BooleanSupplier;
 /// keys/master     master keys, mode 0600
 /// cluster/        in a cluster: this node's identity, addresses and last map
 /// gateways        in a cluster: the addresses of the API, one in each line
+/// machines        in a cluster: the name of each node's machine, for messages
 /// authority.pem   in a cluster: what commands verify other gateways against
 /// tls/            the self-signed certificate for HTTPS, and its key
 /// login           after `millrace login`: the server and the session's token, mode 0600

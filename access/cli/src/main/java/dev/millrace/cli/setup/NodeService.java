@@ -196,7 +196,8 @@ public final class NodeService {
     String script =
         """
         umask 077 && mkdir -p "$1" && cd "$1" && [ ! -e home ] && [ ! -e login ] && [ ! -e local ] &&
-          { [ ! -e gateways ] || [ -e from-setup ]; } && : > from-setup && cat > token && echo "$2" > gateways
+          { [ ! -e gateways ] || [ -e from-setup ]; } && : > from-setup && cat > token && echo "$2" > gateways &&
+          touch -d yesterday gateways # so that the first command fetches the whole list
         """;
     String gateway = "http://" + api.getRawAuthority();
     return tools.run(List.of("runuser", "-u", person, "--", "sh", "-c", script, "sh", own.toString(), gateway), home.resolve("token")).status() == 0;

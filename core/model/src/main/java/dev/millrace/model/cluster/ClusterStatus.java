@@ -1,5 +1,6 @@
 package dev.millrace.model.cluster;
 
+import java.util.stream.Collectors;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -46,10 +47,21 @@ public record ClusterStatus(
         .count();
   }
 
-  /// The member that a person means by its id, its brief id, or a unique beginning of either.
+  /// The member that a person means by the name of its machine, by its id, its brief id, or a
+  /// unique beginning of either. The name of a machine comes first.
   ///
   /// @throws MillraceException INVALID_ARGUMENT when no member or several have such a name
   public Member named(String name) {
+    List<Member> onMachine = members().stream().filter(member -> member.machine().equals(name)).toList();
+    if (onMachine.size() > 1) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "machine '" + Text.printable(name) + "': it has several nodes: name one of "
+              + onMachine.stream().map(member -> member.id().brief()).collect(Collectors.joining(", ")));
+    }
+    if (onMachine.size() == 1) {
+      return onMachine.getFirst();
+    }
     List<Member> found =
         members().stream()
             .filter(member ->

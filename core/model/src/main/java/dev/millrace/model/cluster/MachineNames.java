@@ -1,0 +1,60 @@
+package dev.millrace.model.cluster;
+
+import dev.millrace.base.Text;
+import java.util.regex.Pattern;
+import java.util.Collections;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.Collection;
+
+/// The names of the machines of a cluster's nodes, for messages. Most parts of Millrace know a node
+/// only by its id, so the name is added where a message is shown. Immutable.
+///
+/// @param byBrief the name for each brief id of a node
+public record MachineNames(Map<String, String> byBrief) {
+  /// The file of a home that has them, as [#text] writes them.
+  public static final String FILE = "machines";
+
+  private static final Pattern NODE = Pattern.compile("\\b(?:node|master|worker) ([0-9a-f]{8})\\b");
+
+  /// The default of the label `machine` tells a person no more than an id.
+  private static final Pattern MACHINE_ID = Pattern.compile("[0-9a-f]{12,}");
+
+  public MachineNames {
+    byBrief = Collections.unmodifiableMap(new TreeMap<>(byBrief));
+  }
+
+  public static MachineNames of(Collection<Member> members) {
+    return new MachineNames(
+        members.stream()
+            .filter(member -> !MACHINE_ID.matcher(member.machine()).matches())
+            .collect(Collectors.toMap(member -> member.id().brief(), Member::machine, (one, _) -> one)));
+  }
+
+  /// Reads [#text]. Other lines are left out.
+  public static MachineNames parse(String text) {
+    return new MachineNames(
+        text.lines()
+            .map(line -> line.split(" ", -1))
+            .filter(words -> words.length == 2)
+            .collect(Collectors.toMap(words -> words[0], words -> words[1], (one, _) -> one)));
+  }
+
+  /// One line for each node: its brief id and its machine.
+  public String text() {
+    return byBrief.entrySet().stream()
+        .map(node -> node.getKey() + " " + node.getValue() + "\n")
+        .collect(Collectors.joining());
+  }
+
+  /// The message with `beta's node 8c11ab22` in the place of `node 8c11ab22`.
+  public String addTo(String message) {
+    return NODE.matcher(message)
+        .replaceAll(found -> {
+          String name = byBrief.get(found.group(1));
+          return Matcher.quoteReplacement(name == null ? found.group() : Text.printable(name) + "'s " + found.group());
+        });
+  }
+}
