@@ -1,6 +1,5 @@
 package dev.millrace.node;
 
-import dev.millrace.node.monitor.Detached;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -9,6 +8,7 @@ import dev.millrace.cli.Terminal;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.node.home.Home;
 import dev.millrace.node.log.LogSetup;
+import dev.millrace.node.monitor.Detached;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;

@@ -18,10 +18,14 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.cluster.OpenVolumes;
+import dev.millrace.cluster.alert.AlertDuty;
+import dev.millrace.cluster.alert.AlertRules;
 import dev.millrace.content.LocalFiles;
 import dev.millrace.content.SealedContentStore;
 import dev.millrace.foreign.volunteer.VolunteerDesk;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.Registration;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.node.config.ConfigReader;
@@ -61,6 +65,7 @@ public final class EmbeddedNode implements Millrace {
   private final Files files;
   private final Jobs jobs;
   private final NodeAdmin admin;
+  private final Catalog records;
   private final Supplier<Service> newService;
   private final Supplier<VolunteerDesk> newDesk;
   private volatile Optional<String> publicUrl = Optional.empty();
@@ -136,6 +141,7 @@ public final class EmbeddedNode implements Millrace {
     var requests = new Requests(catalog, clock, config.keepResults());
     this.files = new LocalFiles(catalog, content, leases, ids, requests::count);
     this.jobs = balancer;
+    this.records = catalog;
     this.admin =
         new NodeAdmin(
             home.node(),
@@ -262,5 +268,11 @@ public final class EmbeddedNode implements Millrace {
   @Override
   public void close() {
     closing.close();
+  }
+
+  /// Sends the alerts that the settings ask for, until the result is closed.
+  Registration startAlerts() {
+    return AlertDuty.start(
+        records, config.alerts(), told -> AlertRules.ofMachine(admin.nodes(), told));
   }
 }

@@ -1,6 +1,5 @@
 package dev.millrace.node;
 
-import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
@@ -17,6 +16,7 @@ import dev.millrace.client.login.Login;
 import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.foreign.pc.Volunteer;
 import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.net.member.Enrollment;
 import dev.millrace.node.EmbeddedNode.Resume;
 import dev.millrace.node.HomeEntry.Found;
@@ -96,8 +96,11 @@ final class HomeAccess implements NodeAccess {
 
   @Override
   public void refresh(Path home, Millrace open) {
-    if (Files.exists(home.resolve(GatewayList.NAME)) && !Files.exists(home.resolve("home")) && !isLoggedIn(home)) {
-      GatewayList.refresh(home, clock, () -> open.admin().cluster().status().map(ClusterStatus::members));
+    if (Files.exists(home.resolve(GatewayList.NAME))
+        && !Files.exists(home.resolve("home"))
+        && !isLoggedIn(home)) {
+      GatewayList.refresh(
+          home, clock, () -> open.admin().cluster().status().map(ClusterStatus::members));
     }
   }
 

@@ -5,6 +5,8 @@ import dev.millrace.base.Clock;
 import dev.millrace.catalog.raft.ReplicatedCatalog;
 import dev.millrace.catalog.raft.Replication;
 import dev.millrace.client.Admin.KeyRotation;
+import dev.millrace.cluster.alert.AlertDuty;
+import dev.millrace.cluster.alert.AlertRules;
 import dev.millrace.cluster.lease.BalancerDesk;
 import dev.millrace.cluster.lease.MonitorDesk;
 import dev.millrace.cluster.member.NodeKeeper;
@@ -118,6 +120,11 @@ final class MasterRole implements AutoCloseable {
       LeaderAdmin admin = keepCluster(term, duties);
       keepCatalog(term, duties);
 
+      duties.add(
+          AlertDuty.start(
+              begun.catalog(),
+              basis.config().alerts(),
+              told -> AlertRules.ofCluster(admin.status().orElseThrow(), told)));
       api.lead(admin);
       duties.add(api::follow);
       return duties::close;

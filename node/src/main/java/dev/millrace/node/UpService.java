@@ -1,6 +1,5 @@
 package dev.millrace.node;
 
-import dev.millrace.node.monitor.Detached;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.cli.Terminal;
@@ -10,6 +9,7 @@ import dev.millrace.node.config.NodeConfig;
 import dev.millrace.node.home.Home;
 import dev.millrace.node.home.RunningNode;
 import dev.millrace.node.log.LogSetup;
+import dev.millrace.node.monitor.Detached;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
@@ -38,6 +38,7 @@ final class UpService {
     CountDownLatch asked = new CountDownLatch(1);
     try (var _ = terminal.interrupts().on(asked::countDown);
         VolunteerDesk volunteers = node.openVolunteerDesk();
+        var _ = node.startAlerts();
         ApiListener api =
             new ApiListener(
                 node.home(), place, () -> token, node.service(), volunteers, Optional::empty)) {
@@ -64,7 +65,9 @@ final class UpService {
   static void sayLast(Terminal terminal, Home home) {
     say(
         terminal,
-        Detached.LAST_LINE + LogSetup.file(home.folder()) + ". 'millrace status' shows the node, and 'millrace down' stops it");
+        Detached.LAST_LINE
+            + LogSetup.file(home.folder())
+            + ". 'millrace status' shows the node, and 'millrace down' stops it");
   }
 
   static void say(Terminal terminal, String line) {

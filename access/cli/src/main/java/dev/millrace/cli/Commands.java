@@ -46,7 +46,8 @@ final class Commands {
           new Summary("cancel", "ID…", "Cancel jobs"),
           new Summary("login", "URL", "Send all commands to a server, as one of its users"),
           new Summary("logout", "", "End that login"),
-          new Summary("setup", "[--cluster|--join]", "Run the node as a service that starts with the PC"),
+          new Summary(
+              "setup", "[--cluster|--join]", "Run the node as a service that starts with the PC"),
           new Summary("up", "[--detach]", "Run the node until stopped"),
           new Summary("down", "", "Stop the node"),
           new Summary("status", "", "Show whether the node runs"),

@@ -1,11 +1,11 @@
 package dev.millrace.cli;
 
-import dev.millrace.base.MillraceException;
 import dev.millrace.base.ErrorCode;
-import dev.millrace.cli.show.Printable;
-import java.util.Map;
-import java.util.List;
+import dev.millrace.base.MillraceException;
 import dev.millrace.cli.Supervision.HomeProcess;
+import dev.millrace.cli.show.Printable;
+import java.util.List;
+import java.util.Map;
 
 /// Stops what runs on a home: its node, its monitor, or `millrace local`.
 final class DownCommand implements Command {
@@ -22,11 +22,17 @@ final class DownCommand implements Command {
         .ifPresent(unit -> {
           throw new MillraceException(
               ErrorCode.PRECONDITION_FAILED,
-              "home " + session.home() + ": systemd would start its node again: run 'sudo systemctl stop " + unit + "'");
+              "home "
+                  + session.home()
+                  + ": systemd would start its node again: run 'sudo systemctl stop "
+                  + unit
+                  + "'");
         });
     supervision.stop(processes);
     session.answer(
         Map.of("stopped", processes.stream().map(HomeProcess::pid).toList()),
-        processes.isEmpty() ? StatusCommand.nothingRuns(session) : "stopped Millrace on " + Printable.of(session.home().toString()));
+        processes.isEmpty()
+            ? StatusCommand.nothingRuns(session)
+            : "stopped Millrace on " + Printable.of(session.home().toString()));
   }
 }

@@ -13,7 +13,11 @@ final class DrainCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .flag("Return at once; 'millrace nodes' shows when it is drained", "--detach")
-        .words("NODE", 1, 1, "Its machine's name, or its id from 'millrace nodes', or the beginning of that")
+        .words(
+            "NODE",
+            1,
+            1,
+            "Its machine's name, or its id from 'millrace nodes', or the beginning of that")
         .example("millrace drain 8c11");
   }
 

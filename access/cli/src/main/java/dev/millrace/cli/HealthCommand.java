@@ -1,6 +1,5 @@
 package dev.millrace.cli;
 
-import dev.millrace.model.cluster.MachineNames;
 import dev.millrace.base.Limits;
 import dev.millrace.cli.show.ClusterShapes;
 import dev.millrace.cli.show.ClusterText;
@@ -15,6 +14,7 @@ import dev.millrace.model.NodeInfo;
 import dev.millrace.model.PolicyAdvice;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.MachineNames;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Redundancy;
 import java.time.Duration;
@@ -62,7 +62,9 @@ final class HealthCommand implements Command {
     cluster.ifPresent(status -> policies(session, (int) status.domains()));
     MachineNames names = MachineNames.of(cluster.map(ClusterStatus::members).orElse(List.of()));
     for (Problem problem : problems) {
-      out.line((problem.reminder() ? "reminder: " : "problem: ") + Printable.of(names.addTo(problem.what())));
+      out.line(
+          (problem.reminder() ? "reminder: " : "problem: ")
+              + Printable.of(names.addTo(problem.what())));
       out.line("  " + Printable.of(problem.remedy()));
     }
     out.line(healthy ? "healthy" : "not healthy");

@@ -15,7 +15,11 @@ final class RemoveNodeCommand implements Command {
     syntax
         .flag("It will not come back: make its copies again from the others", "--lost")
         .flag("Even if it runs or has the only copy of a file, as after a theft", "--force")
-        .words("NODE", 1, 1, "Its machine's name, or its id from 'millrace nodes', or the beginning of that")
+        .words(
+            "NODE",
+            1,
+            1,
+            "Its machine's name, or its id from 'millrace nodes', or the beginning of that")
         .example("millrace remove 8c11 --lost");
   }
 

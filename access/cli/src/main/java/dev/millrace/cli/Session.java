@@ -1,7 +1,5 @@
 package dev.millrace.cli;
 
-import dev.millrace.model.cluster.MachineNames;
-import java.nio.file.Files;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ErrorCode;
@@ -21,8 +19,10 @@ import dev.millrace.client.NoCluster;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.MachineNames;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -1,22 +1,22 @@
 package dev.millrace.cli;
 
-import java.time.Duration;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import org.jspecify.annotations.Nullable;
+import dev.millrace.cli.Supervision.HomeProcess;
+import dev.millrace.cli.setup.NodeService;
+import dev.millrace.cli.setup.SystemTools;
+import dev.millrace.cli.setup.ThisMachine;
+import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import java.util.List;
-import java.net.URI;
-import dev.millrace.cli.setup.SystemTools;
-import dev.millrace.base.ErrorCode;
-import java.util.Map;
-import dev.millrace.cli.setup.NodeService;
-import java.util.ArrayList;
-import dev.millrace.cli.setup.ThisMachine;
-import java.util.LinkedHashMap;
-import java.nio.file.Files;
-import dev.millrace.cli.Supervision.HomeProcess;
+import org.jspecify.annotations.Nullable;
 
 /// Makes the node of this machine a service. It first starts the node once by itself, so that a
 /// person sees why founding or joining fails. Every step can be repeated.
@@ -33,7 +33,10 @@ final class SetupCommand implements Command {
     syntax
         .flag("Found a cluster, and print the line with which two more PCs join it", "--cluster")
         .value("TOKEN", "Join a cluster", "--join")
-        .value("ADDRESS", "Address of this machine at which other nodes reach it (default: found by itself)", "--listen")
+        .value(
+            "ADDRESS",
+            "Address of this machine at which other nodes reach it (default: found by itself)",
+            "--listen")
         .value("ROLES", "Take only these of the token's roles, separated by commas", "--roles")
         .values("KEY=VALUE", "Label of the node (default: machine=HOSTNAME)", "--label")
         .example("sudo millrace setup --cluster")
@@ -57,7 +60,11 @@ final class SetupCommand implements Command {
       require(service.millrace(up), "start");
       api = node(service, session).flatMap(HomeProcess::api);
       if (asked.found() && !member) {
-        token = Optional.of(require(service.millrace(List.of("token", "--roles", ALL_ROLES, "--uses", "2")), "make a token"));
+        token =
+            Optional.of(
+                require(
+                    service.millrace(List.of("token", "--roles", ALL_ROLES, "--uses", "2")),
+                    "make a token"));
       }
     } catch (MillraceException e) {
       supervision.stop(supervision.processes(service.home()));
@@ -74,18 +81,28 @@ final class SetupCommand implements Command {
     Terminal.Surroundings around = session.terminal().surroundings();
     Path root = Path.of(around.variable(ROOT).orElse("/"));
     if (!Files.isDirectory(root.resolve("run/systemd/system"))) {
-      throw refused("this machine does not run systemd", "use 'millrace up --detach' with the same options");
+      throw refused(
+          "this machine does not run systemd", "use 'millrace up --detach' with the same options");
     }
     if (!Files.isWritable(root.resolve("etc"))) {
       throw refused("it installs a service", "run it with sudo");
     }
     Path launcher =
-        Path.of(around.variable("MILLRACE_LAUNCHER").orElseThrow(() -> refused("MILLRACE_LAUNCHER is not set", "run it with the script 'millrace'")));
-    return new NodeService(root, new SystemTools(session.terminal()), launcher, arguments.value("--home").map(_ -> session.home()));
+        Path.of(
+            around
+                .variable("MILLRACE_LAUNCHER")
+                .orElseThrow(() ->
+                    refused("MILLRACE_LAUNCHER is not set", "run it with the script 'millrace'")));
+    return new NodeService(
+        root,
+        new SystemTools(session.terminal()),
+        launcher,
+        arguments.value("--home").map(_ -> session.home()));
   }
 
   /// A member keeps its address and its name, which is its failure domain.
-  private static List<String> firstStart(Arguments arguments, NodeAccess.Enlistment asked, boolean member) {
+  private static List<String> firstStart(
+      Arguments arguments, NodeAccess.Enlistment asked, boolean member) {
     List<String> words = new ArrayList<>(List.of("up", "--detach"));
     words.addAll(UpCommand.typed(arguments, "--join", "--listen", "--roles", "--label"));
     if (asked.found()) {
@@ -95,17 +112,25 @@ final class SetupCommand implements Command {
       return words;
     }
     if (asked.found() && arguments.value("--listen").isEmpty()) {
-      words.add("--listen=" + ThisMachine.address().orElseThrow(() -> refused("this machine has no clear address", "name it with --listen ('ip address' lists them)")));
+      words.add(
+          "--listen="
+              + ThisMachine.address()
+                  .orElseThrow(() ->
+                      refused(
+                          "this machine has no clear address",
+                          "name it with --listen ('ip address' lists them)")));
     }
     ThisMachine.name()
-        .filter(name -> name.matches(UpCommand.LABEL_WORD) && !asked.labels().containsKey("machine"))
+        .filter(
+            name -> name.matches(UpCommand.LABEL_WORD) && !asked.labels().containsKey("machine"))
         .ifPresent(name -> words.add("--label=machine=" + name));
     return words;
   }
 
   private static String require(SystemTools.Result result, String action) {
     if (result.status() != 0) {
-      throw refused("the node could not " + action, "mend what it says above, and run the command again");
+      throw refused(
+          "the node could not " + action, "mend what it says above, and run the command again");
     }
     return result.output();
   }
@@ -117,7 +142,8 @@ final class SetupCommand implements Command {
   /// Waits until the service runs, and returns the address of its API.
   private static Optional<URI> await(NodeService service, boolean gateway, Session session) {
     for (int i = 0; i < MOST_PAUSES; i++) {
-      Optional<HomeProcess> node = node(service, session).filter(one -> !gateway || one.api().isPresent());
+      Optional<HomeProcess> node =
+          node(service, session).filter(one -> !gateway || one.api().isPresent());
       if (node.isPresent()) {
         return node.get().api();
       }
@@ -126,19 +152,35 @@ final class SetupCommand implements Command {
     throw refused("the service does not start", "see 'journalctl -u " + NodeService.UNIT + "'");
   }
 
-  private static void report(NodeService service, Optional<URI> api, Optional<String> token, Session session) {
+  private static void report(
+      NodeService service, Optional<URI> api, Optional<String> token, Session session) {
     List<String> lines = new ArrayList<>();
-    lines.add("The service " + NodeService.UNIT + " runs as the user '" + service.user() + "' on " + service.home() + ", and starts with this PC.");
+    lines.add(
+        "The service "
+            + NodeService.UNIT
+            + " runs as the user '"
+            + service.user()
+            + "' on "
+            + service.home()
+            + ", and starts with this PC.");
     if (api.isPresent()) {
-      Stream.concat(Stream.of("root"), session.terminal().surroundings().variable("SUDO_USER").stream())
+      Stream.concat(
+              Stream.of("root"), session.terminal().surroundings().variable("SUDO_USER").stream())
           .distinct()
           .forEach(person ->
               lines.add(
                   service.admit(person, api.get())
-                      ? "The commands of the user '" + person + "' go to it, with the rights of an administrator."
-                      : "The user '" + person + "' has another home, which stays as it is: 'millrace login' leads to this node."));
+                      ? "The commands of the user '"
+                          + person
+                          + "' go to it, with the rights of an administrator."
+                      : "The user '"
+                          + person
+                          + "' has another home, which stays as it is: 'millrace login' leads to this node."));
     }
-    token.ifPresent(text -> lines.add("Within an hour, run this on two more PCs. Keep it secret:\n\n  sudo millrace setup --join " + text));
+    token.ifPresent(text ->
+        lines.add(
+            "Within an hour, run this on two more PCs. Keep it secret:\n\n  sudo millrace setup --join "
+                + text));
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("unit", NodeService.UNIT);
     fields.put("user", service.user());

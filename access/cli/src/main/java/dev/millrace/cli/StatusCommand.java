@@ -1,19 +1,19 @@
 package dev.millrace.cli;
 
 import dev.millrace.base.MillraceException;
-import org.jspecify.annotations.Nullable;
-import java.util.ArrayList;
-import java.nio.file.Path;
+import dev.millrace.cli.Supervision.HomeProcess;
 import dev.millrace.cli.show.Printable;
-import dev.millrace.model.cluster.Liveness;
 import dev.millrace.client.login.Login;
 import dev.millrace.model.cluster.ClusterStatus;
-import java.util.Map;
-import java.util.LinkedHashMap;
-import java.util.List;
+import dev.millrace.model.cluster.Liveness;
 import java.net.URI;
 import java.nio.file.Files;
-import dev.millrace.cli.Supervision.HomeProcess;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Shows what runs on a home, and the state of its cluster. It fails when no node answers, and
 /// never opens the home itself.
@@ -29,9 +29,16 @@ final class StatusCommand implements Command {
     processes.forEach(process -> lines.addAll(describe(process)));
     boolean client = isClient(home);
     boolean runs = !processes.isEmpty();
-    if (client || processes.stream().anyMatch(one -> one.api().isPresent() || one.command().equals("local"))) {
+    if (client
+        || processes.stream()
+            .anyMatch(one -> one.api().isPresent() || one.command().equals("local"))) {
       try {
-        lines.add(session.cluster().status().map(StatusCommand::describe).orElse("it answers, and is not a part of a cluster"));
+        lines.add(
+            session
+                .cluster()
+                .status()
+                .map(StatusCommand::describe)
+                .orElse("it answers, and is not a part of a cluster"));
         runs = true;
       } catch (MillraceException e) {
         session.report(e);
@@ -43,11 +50,19 @@ final class StatusCommand implements Command {
     if (processes.isEmpty()) {
       lines.addFirst(
           client
-              ? "the commands of " + Printable.of(home.toString()) + " go to the node of another home"
+              ? "the commands of "
+                  + Printable.of(home.toString())
+                  + " go to the node of another home"
               : nothingRuns(session) + ": 'millrace up --detach' starts a node");
     }
     session.answer(
-        Map.of("home", home.toString(), "running", runs, "processes", processes.stream().map(StatusCommand::shape).toList()),
+        Map.of(
+            "home",
+            home.toString(),
+            "running",
+            runs,
+            "processes",
+            processes.stream().map(StatusCommand::shape).toList()),
         String.join("\n", lines));
   }
 
@@ -72,7 +87,8 @@ final class StatusCommand implements Command {
   }
 
   private static String describe(ClusterStatus status) {
-    long open = status.members().stream().filter(member -> member.liveness() == Liveness.OPEN).count();
+    long open =
+        status.members().stream().filter(member -> member.liveness() == Liveness.OPEN).count();
     return "its cluster is "
         + (status.healthy() ? "healthy" : "not healthy (see 'millrace health')")
         + ", with "

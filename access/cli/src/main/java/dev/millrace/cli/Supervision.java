@@ -1,12 +1,12 @@
 package dev.millrace.cli;
 
 import dev.millrace.cli.local.Stop;
-import java.util.Optional;
 import dev.millrace.model.cluster.Member;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Starts nodes as processes, and keeps them running. All failures are `MillraceException`.
@@ -42,7 +42,8 @@ public interface Supervision {
   /// @param command `up`, `monitor` or `local`
   /// @param api absent while it starts, and when it is no gateway
   /// @param unit Millrace's own unit of systemd, if that has started it
-  record HomeProcess(String command, long pid, Optional<URI> api, Optional<String> unit, Path log) {}
+  record HomeProcess(
+      String command, long pid, Optional<URI> api, Optional<String> unit, Path log) {}
 
   /// How to run a monitor.
   ///

@@ -1,10 +1,10 @@
 package dev.millrace.cli;
 
-import java.util.ArrayList;
-import java.util.List;
 import dev.millrace.base.Text;
 import dev.millrace.model.cluster.Role;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -43,12 +43,16 @@ final class UpCommand implements Command {
     arguments.value("--listen").ifPresent(address -> settings.put("cluster.listen", address));
     var request = new NodeAccess.UpRequest(session.home(), settings, enlistment(arguments));
     if (arguments.flag("--detach")) {
-      List<String> options = typed(arguments, "--port", "--set", "--join", "--listen", "--roles", "--label", "--wait");
+      List<String> options =
+          typed(arguments, "--port", "--set", "--join", "--listen", "--roles", "--label", "--wait");
       if (request.enlistment().found()) {
         options.add("--cluster");
       }
       session.status(
-          session.access().supervision().detach(session.home(), options, session.terminal(), session.stop()));
+          session
+              .access()
+              .supervision()
+              .detach(session.home(), options, session.terminal(), session.stop()));
     } else {
       session.status(session.access().up(request, session.waiting(), session.terminal()));
     }

@@ -1,6 +1,7 @@
 package dev.millrace.gateway;
 
 import dev.millrace.client.Admin;
+import dev.millrace.client.Millrace;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeInfo;
 import io.micrometer.core.instrument.MultiGauge;
@@ -28,14 +29,16 @@ final class ApiMetrics implements AutoCloseable {
   private record DiskFigure(MultiGauge gauge, ToDoubleFunction<DiskInfo> value) {}
 
   private final Admin admin;
+  private final ClusterMetrics cluster;
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final JvmGcMetrics gc = new JvmGcMetrics();
   private final List<NodeFigure> nodeFigures;
   private final List<DiskFigure> diskFigures;
 
-  ApiMetrics(Admin admin) {
-    this.admin = admin;
+  ApiMetrics(Millrace millrace) {
+    this.admin = millrace.admin();
+    this.cluster = new ClusterMetrics(millrace, registry);
     new JvmMemoryMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
@@ -75,6 +78,7 @@ final class ApiMetrics implements AutoCloseable {
   /// Everything, in Prometheus' text format.
   synchronized String scrape() {
     List<NodeInfo> nodes = admin.nodes();
+    cluster.update();
     for (NodeFigure figure : nodeFigures) {
       List<MultiGauge.Row<?>> rows = new ArrayList<>();
       for (NodeInfo node : nodes) {

@@ -43,7 +43,7 @@ public final class ApiServer implements AutoCloseable {
   /// @param pages further routes. Those that are open must find their callers themselves
   public static ApiServer start(
       ApiConfig config, Access access, List<Route> pages, Supplier<Optional<String>> notReady) {
-    ApiMetrics metrics = new ApiMetrics(access.as(Caller.HOME).admin());
+    ApiMetrics metrics = new ApiMetrics(access.as(Caller.HOME));
     var callers = new Callers(config.token(), access);
     var table = new RouteTable(callers, access);
     var large = new LargeRequests();

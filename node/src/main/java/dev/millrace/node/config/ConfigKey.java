@@ -205,6 +205,20 @@ enum ConfigKey {
       0,
       0,
       "The fewest and the most gateways of a machine, such as `1..3`. Its monitor adds gateways on demand."),
+  ALERTS_WEBHOOK(
+      "alerts.webhook",
+      Unit.TEXT,
+      "none",
+      0,
+      0,
+      "The URL to which [alerts](alerts.md) are posted. The leading master's value counts."),
+  ALERTS_EMAIL(
+      "alerts.email",
+      Unit.TEXT,
+      "none",
+      0,
+      0,
+      "The address to which alerts are mailed by `sendmail`. The leading master's value counts."),
   REPAIR_RATE(
       "repair.rate",
       Unit.BYTES,

@@ -11,6 +11,9 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.cluster.alert.AlertChannel;
+import dev.millrace.cluster.alert.Mail;
+import dev.millrace.cluster.alert.Webhook;
 import dev.millrace.gateway.Site;
 import dev.millrace.http.Proxies;
 import dev.millrace.http.tls.KeyFiles;
@@ -149,7 +152,38 @@ public final class ConfigReader {
         Duration.ofDays(number(ConfigKey.KEEP_RESULTS)),
         Duration.ofSeconds(number(ConfigKey.BACKUP_EVERY)),
         cluster(),
-        site());
+        site(),
+        alerts());
+  }
+
+  private List<AlertChannel> alerts() {
+    List<AlertChannel> channels = new ArrayList<>();
+    String url = text(ConfigKey.ALERTS_WEBHOOK);
+    if (!url.equals("none")) {
+      channels.add(new Webhook(webhook(url)));
+    }
+    String address = text(ConfigKey.ALERTS_EMAIL);
+    if (!address.equals("none")) {
+      if (!address.matches("\\w[\\w.+-]*(@[\\w.-]+)?")) {
+        throw wrong("alerts.email is not one address", "write one such as \"admin@example.org\"");
+      }
+      channels.add(new Mail(address, Mail.SENDMAIL));
+    }
+    return channels;
+  }
+
+  private URI webhook(String text) {
+    try {
+      URI url = URI.create(text);
+      if (text.matches("https?://.+") && url.getHost() != null && url.getUserInfo() == null) {
+        return url;
+      }
+    } catch (IllegalArgumentException _) {
+      // refused below
+    }
+    throw wrong(
+        "alerts.webhook is not a URL without a user",
+        "write one such as \"https://example.org/hook\"");
   }
 
   private SiteConfig site() {

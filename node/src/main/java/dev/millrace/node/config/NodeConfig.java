@@ -1,5 +1,6 @@
 package dev.millrace.node.config;
 
+import dev.millrace.cluster.alert.AlertChannel;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,9 +33,11 @@ public record NodeConfig(
     Duration keepResults,
     Duration backupEvery,
     ClusterConfig cluster,
-    SiteConfig web) {
+    SiteConfig web,
+    List<AlertChannel> alerts) {
   public NodeConfig {
     disks = List.copyOf(disks);
+    alerts = List.copyOf(alerts);
     sandboxFolders = List.copyOf(sandboxFolders);
   }
 

@@ -1,25 +1,25 @@
 package dev.millrace.node.home;
 
-import java.util.function.Supplier;
 import dev.millrace.base.Clock;
-import java.util.Collections;
-import dev.millrace.model.cluster.MachineNames;
-import java.util.Optional;
-import java.time.Duration;
-import java.nio.file.attribute.FileTime;
-import java.util.Collection;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.Endpoint;
-import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.MachineNames;
 import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// The file `gateways` of a home: the addresses of a cluster's API, one in each line.

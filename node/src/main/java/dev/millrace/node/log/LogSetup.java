@@ -1,11 +1,10 @@
 package dev.millrace.node.log;
 
-import dev.millrace.cli.Terminal;
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.filter.ThresholdFilter;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.filter.ThresholdFilter;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
@@ -17,6 +16,7 @@ import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.util.FileSize;
 import dev.millrace.base.ByteUnits;
+import dev.millrace.cli.Terminal;
 import java.nio.file.Path;
 import java.util.logging.LogManager;
 import org.slf4j.LoggerFactory;
@@ -83,7 +83,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
   /// Shows errors on standard error, or all lines when the variable [#TO_STANDARD_ERROR] is set.
   public static void toTerminal(Terminal.Surroundings surroundings) {
-    toStandardError(surroundings.variable(TO_STANDARD_ERROR).isPresent() ? Level.TRACE : Level.ERROR);
+    toStandardError(
+        surroundings.variable(TO_STANDARD_ERROR).isPresent() ? Level.TRACE : Level.ERROR);
   }
 
   /// Also writes lines to standard error.

@@ -1,20 +1,21 @@
 package dev.millrace.node.monitor;
 
-import java.time.Duration;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.base.MillraceException;
-import java.io.InputStream;
-import java.util.stream.Stream;
-import java.util.ArrayList;
-import java.nio.file.Path;
 import dev.millrace.cli.Terminal;
-import java.io.IOException;
 import dev.millrace.cli.local.Stop;
-import java.util.Map;
-import java.util.List;
-import java.nio.file.Files;
 import dev.millrace.node.home.HomeFiles;
 import dev.millrace.node.log.LogSetup;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /// Starts the node of a home so that it outlives the terminal. It writes to `logs/output.log`, and
 /// what it writes there during its start is shown.
@@ -38,7 +39,7 @@ public final class Detached {
     this.output = new Output(home);
   }
 
-  /// @return 0 when the node runs or waits for its cluster, and else its exit status
+  /// Returns 0 when the node runs or waits for its cluster, and else its exit status
   int start(List<String> options, Stop stop) {
     List<String> command = new ArrayList<>(List.of("setsid"));
     command.addAll(Launcher.of(terminal.surroundings(), Map.of()).command("up", home, options));
@@ -48,7 +49,9 @@ public final class Detached {
     try {
       while (true) {
         boolean alive = node.isAlive();
-        if (showNewLines().anyMatch(line -> line.startsWith(LAST_LINE) || line.startsWith(WAITING_LINE)) && alive) {
+        if (showNewLines()
+                .anyMatch(line -> line.startsWith(LAST_LINE) || line.startsWith(WAITING_LINE))
+            && alive) {
           return 0;
         }
         if (!alive) {

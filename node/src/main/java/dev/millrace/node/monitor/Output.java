@@ -1,11 +1,11 @@
 package dev.millrace.node.monitor;
 
-import dev.millrace.node.log.LogSetup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Text;
 import dev.millrace.node.home.HomeFiles;
+import dev.millrace.node.log.LogSetup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,11 +1,5 @@
 package dev.millrace.node.monitor;
 
-import java.time.Duration;
-import java.util.stream.Stream;
-import dev.millrace.node.home.RunningNode;
-import dev.millrace.cli.local.Stop;
-import dev.millrace.node.log.LogSetup;
-import java.util.Optional;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -15,12 +9,18 @@ import dev.millrace.cli.Supervision.LocalNode;
 import dev.millrace.cli.Supervision.LocalRequest;
 import dev.millrace.cli.Supervision.MonitorRequest;
 import dev.millrace.cli.Terminal;
+import dev.millrace.cli.local.Stop;
 import dev.millrace.client.login.Login;
 import dev.millrace.node.home.HomeFiles;
+import dev.millrace.node.home.RunningNode;
+import dev.millrace.node.log.LogSetup;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// Runs `millrace monitor` and `millrace local`, and starts and stops the processes of a home.
 public final class ProcessSupervision implements Supervision {
@@ -78,7 +78,9 @@ public final class ProcessSupervision implements Supervision {
             new HomeProcess(
                 command,
                 found.pid(),
-                RunningNode.find(folder).filter(node -> node.pid() == found.pid()).map(RunningNode::address),
+                RunningNode.find(folder)
+                    .filter(node -> node.pid() == found.pid())
+                    .map(RunningNode::address),
                 Processes.unit(found),
                 LogSetup.file(command.equals(LocalProcesses.NAME) ? folder.resolve("1") : folder)));
   }
@@ -91,8 +93,13 @@ public final class ProcessSupervision implements Supervision {
       if (one.stream().anyMatch(Processes::runs)) {
         throw new MillraceException(
             ErrorCode.TIMEOUT,
-            "process " + process.pid() + ": it has not ended after " + STOP_WAIT.toSeconds()
-                + " s: see " + process.log() + ", or end it with 'kill -9', which loses no stored file");
+            "process "
+                + process.pid()
+                + ": it has not ended after "
+                + STOP_WAIT.toSeconds()
+                + " s: see "
+                + process.log()
+                + ", or end it with 'kill -9', which loses no stored file");
       }
     }
   }

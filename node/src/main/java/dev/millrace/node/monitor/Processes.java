@@ -1,6 +1,5 @@
 package dev.millrace.node.monitor;
 
-import java.util.regex.Pattern;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Waits;
 import dev.millrace.node.home.Home;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Finds and ends processes, also those that another process started.

@@ -69,7 +69,8 @@ final class ConfigReaderTest {
                 Duration.ofDays(30),
                 Duration.ofSeconds(60),
                 ConfigReader.read(file).cluster(),
-                ConfigReader.read(file).web()));
+                ConfigReader.read(file).web(),
+                List.of()));
   }
 
   @ParameterizedTest

@@ -1,19 +1,19 @@
 package dev.millrace.cli.setup;
 
-import dev.millrace.base.MillraceException;
-import java.util.ArrayList;
-import dev.millrace.base.Text;
-import java.nio.file.Path;
-import java.io.IOException;
-import dev.millrace.cli.local.LocalErrors;
 import dev.millrace.base.ErrorCode;
-import java.nio.file.StandardCopyOption;
-import java.util.List;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.local.LocalErrors;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.nio.file.Files;
-import java.util.Optional;
 
 /// The node of this machine as a service of systemd: the unit `millrace-node`, and a drop-in that
 /// says whose it is, where its home is, and which program runs.
@@ -21,7 +21,8 @@ public final class NodeService {
   public static final String UNIT = "millrace-node";
   private static final String UNIT_FILE = UNIT + ".service";
   private static final String OWN_USER = "millrace";
-  private static final Pattern HOME_LINE = Pattern.compile("(?m)^Environment=\"MILLRACE_HOME=(.*)\"$");
+  private static final Pattern HOME_LINE =
+      Pattern.compile("(?m)^Environment=\"MILLRACE_HOME=(.*)\"$");
 
   /// A unit gives other characters a meaning.
   private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}/._+@~,=() -]+");
@@ -41,7 +42,8 @@ public final class NodeService {
     this.root = root;
     this.tools = tools;
     this.launcher = requirePlain(launcher);
-    this.home = requirePlain(named.or(this::homeOfLastSetup).orElse(root.resolve("var/lib/millrace")));
+    this.home =
+        requirePlain(named.or(this::homeOfLastSetup).orElse(root.resolve("var/lib/millrace")));
     // A checkout builds itself, which only its owner can do.
     boolean checkout = Files.exists(launcher.resolveSibling("pom.xml"));
     this.user = hasData() ? owner(home) : checkout ? owner(launcher) : OWN_USER;
@@ -61,7 +63,11 @@ public final class NodeService {
 
   private Optional<Path> homeOfLastSetup() {
     try {
-      return HOME_LINE.matcher(Files.readString(dropIn())).results().map(line -> Path.of(line.group(1))).findFirst();
+      return HOME_LINE
+          .matcher(Files.readString(dropIn()))
+          .results()
+          .map(line -> Path.of(line.group(1)))
+          .findFirst();
     } catch (IOException _) {
       return Optional.empty();
     }
@@ -71,7 +77,8 @@ public final class NodeService {
     if (!PLAIN.matcher(path.toString()).matches()) {
       throw new MillraceException(
           ErrorCode.INVALID_ARGUMENT,
-          Text.printable(path.toString()) + ": a unit of systemd can't name this path: choose one with letters, digits and . _ -");
+          Text.printable(path.toString())
+              + ": a unit of systemd can't name this path: choose one with letters, digits and . _ -");
     }
     return path;
   }
@@ -99,18 +106,35 @@ public final class NodeService {
   /// Creates the account and the folders that are missing. A home that exists stays as it is.
   public void prepare() {
     String[] names = home.toFile().list();
-    if (!hasData() && names != null && !Set.of("millrace.toml", "plugins", "logs", "lost+found").containsAll(List.of(names))) {
+    if (!hasData()
+        && names != null
+        && !Set.of("millrace.toml", "plugins", "logs", "lost+found").containsAll(List.of(names))) {
       throw new MillraceException(
           ErrorCode.INVALID_ARGUMENT,
-          "folder " + home + ": it has files, and is no home of a node: name an empty or a new folder");
+          "folder "
+              + home
+              + ": it has files, and is no home of a node: name an empty or a new folder");
     }
     if (tools.run(List.of("getent", "passwd", user)).status() != 0) {
-      tools.require("useradd", "--system", "--user-group", "--no-create-home", "--home-dir", home.toString(), "--shell", "/usr/sbin/nologin", user);
+      tools.require(
+          "useradd",
+          "--system",
+          "--user-group",
+          "--no-create-home",
+          "--home-dir",
+          home.toString(),
+          "--shell",
+          "/usr/sbin/nologin",
+          user);
     }
-    if (tools.run(List.of("runuser", "-u", user, "--", "test", "-x", launcher.toString())).status() != 0) {
+    if (tools.run(List.of("runuser", "-u", user, "--", "test", "-x", launcher.toString())).status()
+        != 0) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
-          launcher + ": the user '" + user + "' can't run it: move its folder to /opt/millrace, or install the .deb");
+          launcher
+              + ": the user '"
+              + user
+              + "' can't run it: move its folder to /opt/millrace, or install the .deb");
     }
     if (!hasData()) {
       tools.require("install", "-d", "-m", "700", "-o", user, home.toString());
@@ -121,7 +145,8 @@ public final class NodeService {
   /// Runs a command of Millrace on the home, as the service would.
   public SystemTools.Result millrace(List<String> words) {
     List<String> command = new ArrayList<>(List.of("runuser", "-u", user, "--", "env"));
-    command.addAll(List.of("MILLRACE_HOME=" + home, "XDG_CACHE_HOME=" + caches(), launcher.toString()));
+    command.addAll(
+        List.of("MILLRACE_HOME=" + home, "XDG_CACHE_HOME=" + caches(), launcher.toString()));
     command.addAll(words);
     return tools.run(command);
   }
@@ -171,7 +196,10 @@ public final class NodeService {
       Files.createDirectories(units().resolve(UNIT_FILE + ".d"));
       Files.writeString(dropIn(), text);
       if (!Files.exists(root.resolve("lib/systemd/system").resolve(UNIT_FILE))) { // the .deb has it
-        Files.copy(launcher.resolveSibling("deploy").resolve(UNIT_FILE), units().resolve(UNIT_FILE), StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(
+            launcher.resolveSibling("deploy").resolve(UNIT_FILE),
+            units().resolve(UNIT_FILE),
+            StandardCopyOption.REPLACE_EXISTING);
       }
     } catch (IOException e) {
       throw LocalErrors.writing(dropIn(), e);
@@ -200,6 +228,21 @@ public final class NodeService {
           touch -d yesterday gateways # so that the first command fetches the whole list
         """;
     String gateway = "http://" + api.getRawAuthority();
-    return tools.run(List.of("runuser", "-u", person, "--", "sh", "-c", script, "sh", own.toString(), gateway), home.resolve("token")).status() == 0;
+    return tools
+            .run(
+                List.of(
+                    "runuser",
+                    "-u",
+                    person,
+                    "--",
+                    "sh",
+                    "-c",
+                    script,
+                    "sh",
+                    own.toString(),
+                    gateway),
+                home.resolve("token"))
+            .status()
+        == 0;
   }
 }

@@ -1,19 +1,21 @@
 package dev.millrace.cli.setup;
 
-import java.io.InputStream;
-import java.util.stream.Stream;
-import dev.millrace.base.MillraceException;
-import dev.millrace.base.ByteUnits;
-import java.util.ArrayList;
-import java.nio.file.Path;
-import java.io.IOException;
-import dev.millrace.base.Waits;
-import dev.millrace.base.ErrorCode;
-import java.util.List;
-import java.nio.file.Files;
-import dev.millrace.cli.Terminal;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.cli.Terminal;
 import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
 /// Runs the programs of this machine that `setup` needs. Their messages go to the terminal.
 public final class SystemTools {
   private static final String USUAL_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
@@ -84,6 +86,7 @@ public final class SystemTools {
   }
 
   private static MillraceException failed(String tool, String why) {
-    return new MillraceException(ErrorCode.IO_ERROR, tool + ": " + why + ": mend that, and run 'millrace setup' again");
+    return new MillraceException(
+        ErrorCode.IO_ERROR, tool + ": " + why + ": mend that, and run 'millrace setup' again");
   }
 }

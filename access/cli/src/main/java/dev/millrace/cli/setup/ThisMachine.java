@@ -1,14 +1,13 @@
 package dev.millrace.cli.setup;
 
-import java.util.stream.Stream;
-import java.net.InetAddress;
-import java.nio.file.Path;
 import java.io.IOException;
-import java.util.List;
-import java.nio.file.Files;
-import java.util.Optional;
 import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 
 /// The name and the address by which other machines know this one. Finding them sends nothing.
 public final class ThisMachine {
@@ -17,7 +16,8 @@ public final class ThisMachine {
   /// The host name without its domain; absent when the machine has none.
   public static Optional<String> name() {
     try {
-      String name = Files.readString(Path.of("/proc/sys/kernel/hostname")).strip().split("\\.", 2)[0];
+      String name =
+          Files.readString(Path.of("/proc/sys/kernel/hostname")).strip().split("\\.", 2)[0];
       return Optional.of(name).filter(_ -> !name.equals("localhost"));
     } catch (IOException _) {
       return Optional.empty();
@@ -28,7 +28,8 @@ public final class ThisMachine {
   public static Optional<String> address() {
     try {
       Optional<String> device = device(Files.readAllLines(Path.of("/proc/net/route")));
-      return Stream.ofNullable(device.isEmpty() ? null : NetworkInterface.getByName(device.get()))
+      return NetworkInterface.networkInterfaces()
+          .filter(one -> device.equals(Optional.of(one.getName())))
           .flatMap(NetworkInterface::inetAddresses)
           .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
           .map(InetAddress::getHostAddress)
@@ -40,7 +41,12 @@ public final class ThisMachine {
 
   /// @param routes a heading, and lines of device, destination and more, the preferred ones first
   static Optional<String> device(List<String> routes) {
-    List<String[]> rows = routes.stream().skip(1).map(line -> line.split("\\s+", 3)).filter(row -> row.length == 3).toList();
+    List<String[]> rows =
+        routes.stream()
+            .skip(1)
+            .map(line -> line.split("\\s+", 3))
+            .filter(row -> row.length == 3)
+            .toList();
     List<String> devices = rows.stream().map(row -> row[0]).distinct().toList();
     return rows.stream()
         .filter(row -> row[1].equals("00000000") || devices.size() == 1)

@@ -1,12 +1,12 @@
 package dev.millrace.model.cluster;
 
-import java.util.stream.Collectors;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// A cluster at one moment, as its leading master sees it.
 public record ClusterStatus(
@@ -52,12 +52,17 @@ public record ClusterStatus(
   ///
   /// @throws MillraceException INVALID_ARGUMENT when no member or several have such a name
   public Member named(String name) {
-    List<Member> onMachine = members().stream().filter(member -> member.machine().equals(name)).toList();
+    List<Member> onMachine =
+        members().stream().filter(member -> member.machine().equals(name)).toList();
     if (onMachine.size() > 1) {
       throw new MillraceException(
           ErrorCode.INVALID_ARGUMENT,
-          "machine '" + Text.printable(name) + "': it has several nodes: name one of "
-              + onMachine.stream().map(member -> member.id().brief()).collect(Collectors.joining(", ")));
+          "machine '"
+              + Text.printable(name)
+              + "': it has several nodes: name one of "
+              + onMachine.stream()
+                  .map(member -> member.id().brief())
+                  .collect(Collectors.joining(", ")));
     }
     if (onMachine.size() == 1) {
       return onMachine.getFirst();

@@ -1,13 +1,13 @@
 package dev.millrace.model.cluster;
 
 import dev.millrace.base.Text;
-import java.util.regex.Pattern;
-import java.util.Collections;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// The names of the machines of a cluster's nodes, for messages. Most parts of Millrace know a node
 /// only by its id, so the name is added where a message is shown. Immutable.
@@ -30,7 +30,8 @@ public record MachineNames(Map<String, String> byBrief) {
     return new MachineNames(
         members.stream()
             .filter(member -> !MACHINE_ID.matcher(member.machine()).matches())
-            .collect(Collectors.toMap(member -> member.id().brief(), Member::machine, (one, _) -> one)));
+            .collect(
+                Collectors.toMap(member -> member.id().brief(), Member::machine, (one, _) -> one)));
   }
 
   /// Reads [#text]. Other lines are left out.
@@ -54,7 +55,8 @@ public record MachineNames(Map<String, String> byBrief) {
     return NODE.matcher(message)
         .replaceAll(found -> {
           String name = byBrief.get(found.group(1));
-          return Matcher.quoteReplacement(name == null ? found.group() : Text.printable(name) + "'s " + found.group());
+          return Matcher.quoteReplacement(
+              name == null ? found.group() : Text.printable(name) + "'s " + found.group());
         });
   }
 }

@@ -39,6 +39,23 @@ final class PackageTest {
       chmod +x user
       """;
 
+  /// Installs, upgrades and purges the Debian package in a folder that has a home.
+  private static final String INSTALL =
+      """
+      set -e
+      mkdir -p root/var/lib/dpkg root/var/lib/millrace
+      echo data > root/var/lib/millrace/home
+      dpkg="dpkg --root=$PWD/root --log=/dev/null --force-depends,script-chrootless,not-root,bad-path"
+      $dpkg -i archive/*.deb >&2
+      $dpkg -i archive/*.deb >&2
+      XDG_CACHE_HOME=/dev/null/none root/usr/bin/millrace version
+      zgrep -q setup root/usr/share/man/man1/millrace.1.gz
+      bash -n root/usr/share/bash-completion/completions/millrace
+      $dpkg --purge millrace >&2
+      [ ! -e root/opt/millrace ]
+      grep -q data root/var/lib/millrace/home
+      """;
+
   @TempDir Path temp;
 
   @Test
@@ -46,6 +63,7 @@ final class PackageTest {
     Cli cli = Cli.of(temp.resolve("unused"), temp);
     String commit = cli.shell("git -C \"${MILLRACE%/*}\" rev-parse --short=8 HEAD").out().strip();
     succeed(cli, UNPACK);
+    assertThat(succeed(cli, INSTALL).out()).startsWith("millrace ");
     assertThat(succeed(cli, "./user run compress in -o own/out").err()).contains("Preparing");
     succeed(cli, "zstd -dc own/out | cmp - in");
 

@@ -1,0 +1,34 @@
+# Example rules for Prometheus, over /metrics of a gateway in the job "millrace". See docs/alerts.md.
+groups:
+  - name: millrace
+    rules:
+      - alert: MillraceDoesNotAnswer
+        expr: max(up{job="millrace"}) == 0
+        for: 2m
+        annotations:
+          summary: "No gateway answers, or no master leads"
+      - alert: MillraceFilesLost
+        expr: max(millrace_ledger_lost) > 0
+        for: 1m
+        annotations:
+          summary: "{{ $value }} versions have no complete copy"
+      - alert: MillraceFilesAtRisk
+        expr: max(millrace_ledger_at_risk) > 0
+        for: 5m
+        annotations:
+          summary: "One more failure would lose {{ $value }} versions"
+      - alert: MillraceMachineLost
+        expr: max by (machine) (millrace_node_lost) == 1
+        for: 2m
+        annotations:
+          summary: "Machine {{ $labels.machine }} is lost"
+      - alert: MillraceDiskNearlyFull
+        expr: min by (node, disk) (millrace_disk_free_bytes / millrace_disk_capacity_bytes) < 0.1
+        for: 10m
+        annotations:
+          summary: "A disk of node {{ $labels.node }} is nearly full"
+      - alert: MillraceRepairDoesNotEnd
+        expr: max(millrace_repair_volumes) > 0
+        for: 12h
+        annotations:
+          summary: "Repairs have not ended for 12 hours"

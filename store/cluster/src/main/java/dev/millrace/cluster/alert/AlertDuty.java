@@ -1,0 +1,114 @@
+package dev.millrace.cluster.alert;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.Periodic;
+import dev.millrace.net.Registration;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Tells a channel once when an alert begins, and once when it ends. The catalog remembers what was
+/// sent, so a restart or a new leader repeats nothing. A notice that fails is sent again at the
+/// next step. Not thread-safe.
+public final class AlertDuty {
+  private static final Logger LOG = LoggerFactory.getLogger(AlertDuty.class);
+  private static final String KIND = "alerts";
+  private static final Duration PAUSE = Duration.ofSeconds(10);
+
+  /// A change counts when so many steps in a row have seen it. So a restart is not reported.
+  static final int STEPS = 4;
+
+  private final Catalog catalog;
+  private final AlertChannel channel;
+  private final UnaryOperator<Map<String, String>> rules;
+  private final Map<String, Integer> changing = new HashMap<>();
+  private @Nullable Map<String, String> told;
+  private boolean failing;
+
+  /// @param rules gives the alerts that hold now, from those that were told
+  AlertDuty(Catalog catalog, AlertChannel channel, UnaryOperator<Map<String, String>> rules) {
+    this.catalog = catalog;
+    this.channel = channel;
+    this.rules = rules;
+  }
+
+  /// Starts a thread for each channel.
+  public static Registration start(
+      Catalog catalog, List<AlertChannel> channels, UnaryOperator<Map<String, String>> rules) {
+    return Registration.of(
+        channels.stream()
+            .map(channel ->
+                new Periodic("alerts", PAUSE, new AlertDuty(catalog, channel, rules)::step))
+            .toArray(Registration[]::new));
+  }
+
+  void step() {
+    Map<String, String> known = told == null ? load() : told;
+    told = known;
+    Map<String, String> now = rules.apply(Map.copyOf(known));
+    Set<String> changed = new TreeSet<>(now.keySet());
+    changed.addAll(known.keySet());
+    changed.removeIf(key -> now.containsKey(key) == known.containsKey(key));
+    changing.keySet().retainAll(changed);
+    for (String key : changed) {
+      String text = now.getOrDefault(key, known.getOrDefault(key, ""));
+      if (changing.merge(key, 1, Integer::sum) >= STEPS
+          && send(new AlertChannel.Notice(key, text, now.containsKey(key)))) {
+        changing.remove(key);
+        known.compute(key, (_, _) -> now.get(key));
+        save(known);
+      }
+    }
+  }
+
+  private boolean send(AlertChannel.Notice notice) {
+    try {
+      channel.send(notice);
+      LOG.info(
+          "event=alert-sent channel={} alert={} begun={}",
+          channel.name(),
+          notice.key(),
+          notice.begun());
+      failing = false;
+    } catch (IOException e) {
+      if (!failing) {
+        LOG.error("event=alert-not-sent channel={} reason=\"{}\"", channel.name(), e.getMessage());
+      }
+      failing = true;
+    }
+    return !failing;
+  }
+
+  private Map<String, String> load() {
+    Map<String, String> alerts = new TreeMap<>();
+    catalog.query(new CatalogQuery.GetRecord(KIND, channel.name())).stream()
+        .flatMap(record -> new String(record.value().toArray(), UTF_8).lines())
+        .map(line -> line.split(" ", 2))
+        .forEach(words -> alerts.put(words[0], words[1]));
+    return alerts;
+  }
+
+  /// Before an upgrade is finished this fails, and only this process remembers.
+  private void save(Map<String, String> alerts) {
+    StringBuilder text = new StringBuilder();
+    alerts.forEach((key, sentence) -> text.append(key).append(' ').append(sentence).append('\n'));
+    Bytes value = Bytes.copyOf(text.toString().getBytes(UTF_8));
+    catalog.execute(
+        new CatalogCommand.ChangeRecords(List.of(RecordChange.put(KIND, channel.name(), value))));
+  }
+}

@@ -1,0 +1,188 @@
+package dev.millrace.cluster.alert;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
+import dev.millrace.base.Id128;
+import dev.millrace.model.DiskId;
+import dev.millrace.model.DiskInfo;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Addresses;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Equipment;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.model.cluster.NodeUsage;
+import dev.millrace.model.cluster.Redundancy;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.Standing;
+import dev.millrace.testkit.MemoryCatalog;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class AlertsTest {
+  private final MemoryCatalog catalog = new MemoryCatalog(Clock.system());
+  private final List<String> sent = new CopyOnWriteArrayList<>();
+  private Liveness liveness = Liveness.OPEN;
+  private long freeBytes = 50;
+  private long atRisk;
+  private boolean counting;
+  private boolean broken;
+
+  private final AlertChannel channel =
+      new AlertChannel() {
+        @Override
+        public String name() {
+          return "test";
+        }
+
+        @Override
+        public void send(Notice notice) throws IOException {
+          if (broken) {
+            throw new IOException("broken");
+          }
+          sent.add(notice.line());
+        }
+      };
+
+  private ClusterStatus status() {
+    var member =
+        new Member(
+            new NodeId(new Id128(0, 1)),
+            Bytes.EMPTY,
+            Set.of(Role.STORAGE),
+            Map.of("machine", "beta"),
+            new Addresses("127.0.0.1", 1, 2, 3, 4),
+            1,
+            Standing.SERVING,
+            liveness);
+    var disk = new DiskInfo(new DiskId(new Id128(0, 2)), "/srv", 100, freeBytes, 0, true);
+    var contact = new NodeStatus.Contact(Duration.ZERO, true, Duration.ZERO, 0);
+    var usage = new NodeUsage(List.of(disk), 1, 0, 0, 0, 0);
+    return new ClusterStatus(
+        List.of(new NodeStatus(member, 0, "", 0, contact, usage, Equipment.UNKNOWN)),
+        List.of(),
+        new Redundancy(
+            9, 0, atRisk, 0, counting, 0, new Redundancy.Repairing(0, 0, 0, Duration.ZERO)),
+        List.of());
+  }
+
+  private AlertDuty newLeader() {
+    return new AlertDuty(catalog, channel, before -> AlertRules.ofCluster(status(), before));
+  }
+
+  /// What is sent while the present state lasts.
+  private List<String> told(AlertDuty duty) {
+    sent.clear();
+    for (int i = 0; i < 3 * AlertDuty.STEPS; i++) {
+      duty.step();
+    }
+    return sent;
+  }
+
+  @Test
+  void theBeginningAndTheEndAreToldOnceAlsoAcrossLeaders() {
+    liveness = Liveness.LOST;
+    atRisk = 3;
+    assertThat(told(newLeader()))
+        .containsExactly(
+            "Millrace: files are endangered: 0 lost, 3 at risk: see 'millrace health'",
+            "Millrace: machine beta (node 00000001) is lost: see 'millrace health'");
+
+    liveness = Liveness.SUSPECT;
+    counting = true;
+    atRisk = 0;
+    assertThat(told(newLeader())).isEmpty();
+
+    liveness = Liveness.OPEN;
+    counting = false;
+    assertThat(told(newLeader())).hasSize(2).allMatch(line -> line.contains("resolved"));
+    assertThat(told(newLeader())).isEmpty();
+  }
+
+  @Test
+  void aShortAbsenceIsNotToldAndADiskAtItsThresholdOnlyOnce() {
+    AlertDuty duty = newLeader();
+    liveness = Liveness.LOST;
+    duty.step();
+    liveness = Liveness.OPEN;
+    assertThat(sent).isEmpty();
+    assertThat(told(duty)).isEmpty();
+
+    freeBytes = 9;
+    assertThat(told(duty)).singleElement().asString().contains("disk /srv of machine beta");
+    freeBytes = 12;
+    assertThat(told(duty)).isEmpty();
+    freeBytes = 20;
+    assertThat(told(duty)).singleElement().asString().contains("resolved");
+  }
+
+  @Test
+  void aNoticeThatFailsIsSentLater() {
+    AlertDuty duty = newLeader();
+    freeBytes = 0;
+    broken = true;
+    assertThat(told(duty)).isEmpty();
+
+    broken = false;
+    assertThat(told(duty)).hasSize(1);
+  }
+
+  @Test
+  void aWebhookGetsJsonAndMustAcceptIt() throws IOException {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/hook",
+        exchange -> {
+          sent.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+          exchange.sendResponseHeaders(204, -1);
+          exchange.close();
+        });
+    server.start();
+    try {
+      URI base = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+      var notice = new AlertChannel.Notice("key", "a \"b\" \\", false);
+      new Webhook(base.resolve("/hook")).send(notice);
+
+      assertThat(sent)
+          .containsExactly(
+              "{\"alert\":\"key\",\"state\":\"resolved\",\"text\":\"Millrace: resolved: a \\\"b\\\" \\\\\"}");
+      assertThatThrownBy(() -> new Webhook(base.resolve("/other")).send(notice))
+          .isInstanceOf(IOException.class);
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
+  void aMailGoesToTheMailProgram(@TempDir Path folder) throws IOException {
+    Path sendmail = Files.writeString(folder.resolve("sendmail"), "#!/bin/sh\ncat > \"$0.out\"\n");
+    assertThat(sendmail.toFile().setExecutable(true)).isTrue();
+    var notice = new AlertChannel.Notice("key", "Bär is lost", false);
+
+    new Mail("root@localhost", sendmail).send(notice);
+
+    assertThat(Files.readString(folder.resolve("sendmail.out")))
+        .startsWith("To: root@localhost\nSubject: Millrace: resolved: B?r is lost\n")
+        .endsWith("\n\nMillrace: resolved: Bär is lost\n");
+    assertThatThrownBy(() -> new Mail("root", Path.of("/bin/false")).send(notice))
+        .isInstanceOf(IOException.class);
+  }
+}
