@@ -2,7 +2,7 @@ package dev.millrace.mount;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.reflect.Method;
+import java.lang.reflect.Method; // house: jFUSE has no other way to this field
 import org.cryptomator.jfuse.api.Stat;
 
 /// Sets `st_blocks`, for which jFUSE has no method. With 0 there, `du` shows nothing, and `tar
