@@ -18,6 +18,7 @@ class ReedSolomonTest {
 
   /// As `Seeds` of `testkit`, which is built after this module.
   private static long seed() {
+    // house: this draws the seed that is printed
     long seed = Long.getLong("millrace.seed", new SplittableRandom().nextLong());
     System.out.println("ReedSolomonTest: replay with -Dmillrace.seed=" + seed);
     return seed;

@@ -41,7 +41,7 @@ final class ArchitectureTest {
   @Test
   void theTableAllowsNothingThatIsNotUsed() {
     assertThat(RULES.unusedArrows(classes))
-        .allMatch(arrow -> arrow.matches("bench →  .*|node → instructions"));
+        .allMatch(arrow -> arrow.matches("bench → .*|node → instructions"));
   }
 
   @Test
