@@ -130,7 +130,7 @@ final class SetupCommand implements Command {
   private static String require(SystemTools.Result result, String action) {
     if (result.status() != 0) {
       throw refused(
-          "the node could not " + action, "mend what it says above, and run the command again");
+          "the node could not " + action, "correct what it says above, and run the command again");
     }
     return result.output();
   }

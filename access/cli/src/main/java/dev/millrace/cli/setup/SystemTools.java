@@ -7,7 +7,6 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.cli.Terminal;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -50,7 +49,7 @@ public final class SystemTools {
     List<String> words = new ArrayList<>(command);
     words.set(0, find(command.getFirst()));
     ProcessBuilder builder =
-        new ProcessBuilder(words).directory(new File("/")).redirectInput(input.toFile());
+        new ProcessBuilder(words).directory(Path.of("/").toFile()).redirectInput(input.toFile());
     try {
       Process process = builder.start();
       Thread messages = Thread.ofVirtual().start(() -> show(process.getErrorStream()));
@@ -87,6 +86,6 @@ public final class SystemTools {
 
   private static MillraceException failed(String tool, String why) {
     return new MillraceException(
-        ErrorCode.IO_ERROR, tool + ": " + why + ": mend that, and run 'millrace setup' again");
+        ErrorCode.IO_ERROR, tool + ": " + why + ": correct that, and run 'millrace setup' again");
   }
 }

@@ -28,7 +28,7 @@ final class SetupTest {
       mkdir tools
       cd tools
       printf '#!/bin/sh\\nshift 3; exec "$@"\\n' > runuser
-      printf '#!/bin/sh\\necho "$2:x:0:0::/home/$2:/bin/sh"\\n' > getent
+      printf '#!/bin/sh\\necho "$2:x:0:0::/people/$2:/bin/sh"\\n' > getent
       cat > systemctl << 'END'
       #!/bin/sh
       unit=$MILLRACE_SETUP_ROOT/etc/systemd/system/millrace-node.service
@@ -44,7 +44,7 @@ final class SetupTest {
       cat > pc << 'END'
       #!/bin/sh
       export MILLRACE_SETUP_ROOT="$PWD/$1" PATH="$PWD/tools:$PATH" SUDO_USER=anna
-      export MILLRACE_HOME="$PWD/$1/home/anna/.millrace" MILLRACE_JAVA_OPTS='-Xmx192m -XX:TieredStopAtLevel=1'
+      export MILLRACE_HOME="$PWD/$1/people/anna/.millrace" MILLRACE_JAVA_OPTS='-Xmx192m -XX:TieredStopAtLevel=1'
       shift
       exec "$MILLRACE" "$@"
       END
@@ -108,14 +108,14 @@ final class SetupTest {
       succeed("./pc gamma masters add beta gamma");
       assertThat(succeed("./pc gamma nodes"))
           .contains(succeed("uname -n | cut -d . -f 1").strip(), "beta");
-      assertThat(temp.resolve("gamma/home/anna/.millrace/gateways")).content().hasLineCount(3);
+      assertThat(temp.resolve("gamma/people/anna/.millrace/gateways")).content().hasLineCount(3);
 
       succeed("$MILLRACE down --home beta/var/lib/millrace");
       assertThat(alerts.poll(5, TimeUnit.MINUTES)).contains("machine beta", "is lost", "firing");
       assertThat(succeed("! ./pc gamma health")).contains("beta's node");
       assertThat(
               succeed(
-                  "cd gamma/home/anna/.millrace; curl -sf -H \"Authorization: Bearer $(cat token)\" $(cut -d ' ' -f 2 ../../../var/lib/millrace/node)/metrics"))
+                  "cd gamma/people/anna/.millrace; curl -sf -H \"Authorization: Bearer $(cat token)\" $(cut -d ' ' -f 2 ../../../var/lib/millrace/node)/metrics"))
           .containsPattern("millrace_node_lost\\{machine=\"beta\".* 1")
           .contains(
               "millrace_ledger_at_risk ",
