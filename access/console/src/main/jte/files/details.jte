@@ -47,6 +47,18 @@
     </section>
     @if(current.copies().isPresent())
       @template.files.copies(current.copies().get())
+      @if(current.copies().get().popularity().isPresent())
+        !{var popularity = current.copies().get().popularity().get();}
+        <section aria-labelledby="popular">
+          <h3 id="popular">Downloads by links</h3>
+          <p class="muted">It has had ${formats.count(popularity.requests(), "request")} lately.${popularity.caches().isEmpty() ? "" : " These machines help to send it:"}</p>
+          <ul class="copies">
+            @for(var cache : popularity.caches())
+              <li>${cache.machine()} <span class="muted">${formats.size(cache.bytes())}</span></li>
+            @endfor
+          </ul>
+        </section>
+      @endif
     @endif
   @endif
   <section aria-labelledby="versions">

@@ -8,6 +8,7 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.Plans;
 import dev.millrace.content.GatewayPlans;
 import dev.millrace.content.LocalFiles;
+import dev.millrace.content.PopularReads;
 import dev.millrace.foreign.ClientDesk;
 import dev.millrace.foreign.KnownClients;
 import dev.millrace.foreign.volunteer.VolunteerDesk;
@@ -185,7 +186,8 @@ final class ClusterNode implements AutoCloseable {
                     basis.ids(),
                     basis.clock(),
                     () -> Optional.ofNullable(api).map(it -> it.publicUrl().toString()),
-                    requests)));
+                    requests),
+                new PopularReads(files, keys.content(), storage.nodes(), network.peers())));
     var volunteers =
         gateway.add(
             new VolunteerDesk(

@@ -10,10 +10,12 @@ import dev.millrace.cli.NodeAccess;
 import dev.millrace.cli.Supervision;
 import dev.millrace.cli.Terminal;
 import dev.millrace.client.Admin;
+import dev.millrace.client.LinkPlan;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.NoCluster;
 import dev.millrace.client.login.Login;
 import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.content.LinkNodes;
 import dev.millrace.foreign.pc.Volunteer;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.cluster.ClusterStatus;
@@ -102,6 +104,11 @@ final class HomeAccess implements NodeAccess {
       GatewayList.refresh(
           home, clock, () -> open.admin().cluster().status().map(ClusterStatus::members));
     }
+  }
+
+  @Override
+  public LinkPlan.Reader linkReader() {
+    return LinkNodes::read;
   }
 
   @Override

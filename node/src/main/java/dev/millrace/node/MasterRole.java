@@ -10,6 +10,7 @@ import dev.millrace.cluster.alert.AlertRules;
 import dev.millrace.cluster.lease.BalancerDesk;
 import dev.millrace.cluster.lease.MonitorDesk;
 import dev.millrace.cluster.member.NodeKeeper;
+import dev.millrace.cluster.popular.PopularFiles;
 import dev.millrace.cluster.volume.RepairSettings;
 import dev.millrace.cluster.volume.VolumeKeeper;
 import dev.millrace.gateway.PeerApi;
@@ -160,6 +161,8 @@ final class MasterRole implements AutoCloseable {
             () -> holder.tokenSecret(secret, nodes.keyInUse().number()),
             procedures,
             clock));
+    duties.add(
+        new PopularFiles(term.catalog(), membership, network.peers(), clock).start(procedures));
     MonitorDesk monitors = duties.add(new MonitorDesk(term, membership, procedures, clock));
     BalancerDesk balancers =
         duties.add(

@@ -12,6 +12,7 @@ import dev.millrace.node.home.Home;
 import dev.millrace.node.recovery.RestoreSource;
 import dev.millrace.storage.StorageDuty;
 import dev.millrace.storage.StorageNode;
+import dev.millrace.storage.cache.CacheDuty;
 import dev.millrace.storage.upkeep.Scrubber;
 import dev.millrace.volumes.Disks;
 import dev.millrace.volumes.StoreUsage;
@@ -38,7 +39,13 @@ record StorageRole(
     ClusterView view = network.membership();
     DiskSet diskSet = new DiskSet(home, basis.config(), basis.ids(), basis.clock());
     Disks disks = closing.add(diskSet.open(network.membership().isFirstStart()));
-    ChunkService own = StorageNode.inCluster(home.node(), disks);
+    var cache =
+        new CacheDuty(
+            home.folder().resolve("cache"),
+            basis.config().cluster().cachePercent(),
+            disks,
+            basis.clock());
+    ChunkService own = cache.with(StorageNode.inCluster(home.node(), disks));
     var pool = ChunkRoutes.defaultPool();
     ClusterStorageNodes nodes =
         closing.add(
@@ -51,6 +58,7 @@ record StorageRole(
     ChunkRoutes routes =
         closing.add(new ChunkRoutes(own, view, network.peers(), basis.dataTls(), pool));
     network.port().serveChunks(routes);
+    closing.add(cache.start(nodes, network.procedures()));
     closing.add(new RestoreSource(view, disks, home.catalog()).serve(network.procedures()));
     var settings =
         new StorageDuty.Settings(

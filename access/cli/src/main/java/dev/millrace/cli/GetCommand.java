@@ -36,6 +36,7 @@ final class GetCommand implements Command {
 
   @Override
   public void define(Syntax syntax) {
+    GetLink.define(syntax);
     SelectionOptions.define(syntax, "Include everything under KEY/, or a whole bucket")
         .value("FILE", "Write to this file or folder (default: standard output)", "-o", "--output")
         .value("RANGE", "Only these bytes: 0-99, 100- or -100 (the last 100)", "--range")
@@ -47,15 +48,21 @@ final class GetCommand implements Command {
             Syntax.ANY,
             "What to download. A name that ends with /, or a bucket, means everything under it;"
                 + " * and ? are wildcards (put the name in quotes). Several names go into the"
-                + " folder that -o names")
+                + " folder that -o names. The URL of a share link needs no account")
         .example("millrace get lab/nci -o nci")
         .example("millrace get lab/2026/ -o results")
         .example("millrace get 'lab/*.log' -o logs")
-        .example("millrace get lab/a lab/b -o both/");
+        .example("millrace get lab/a lab/b -o both/")
+        .example("millrace get https://files.example.org/s/TOKEN -o report.pdf");
   }
 
   @Override
   public void run(Arguments arguments, Session session) {
+    GetLink link = new GetLink(arguments, session);
+    if (link.given()) {
+      link.run();
+      return;
+    }
     if (arguments.words().size() > 1) {
       refuseStats(arguments);
       several(arguments, session);

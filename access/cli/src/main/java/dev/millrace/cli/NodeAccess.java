@@ -4,9 +4,11 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.local.Stop;
 import dev.millrace.client.Admin;
+import dev.millrace.client.LinkPlan;
 import dev.millrace.client.Millrace;
 import dev.millrace.http.client.ClientSocket;
 import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.ReadStats;
 import dev.millrace.model.VolunteerLimits;
 import dev.millrace.model.cluster.Role;
 import java.nio.file.Path;
@@ -41,6 +43,11 @@ public interface NodeAccess {
   ///
   /// @param open the node of this home, which has just answered
   default void refresh(Path home, Millrace open) {}
+
+  /// Reads shared files from storage nodes. The default leaves everything to the gateway.
+  default LinkPlan.Reader linkReader() {
+    return (_, _, _) -> ReadStats.NONE;
+  }
 
   /// Runs nodes as processes of their own.
   Supervision supervision();

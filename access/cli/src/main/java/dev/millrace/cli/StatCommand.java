@@ -9,11 +9,13 @@ import dev.millrace.cli.show.Origin;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Shapes;
 import dev.millrace.client.Explanation;
+import dev.millrace.client.operation.FileOperations;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectInfo;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Shows one object.
@@ -29,10 +31,21 @@ final class StatCommand implements Command {
   public void run(Arguments arguments, Session session) {
     ObjectName name = ObjectName.parse(arguments.word(0));
     ObjectInfo found = session.millrace().files().stat(name.ref(arguments.version()));
+    Optional<FileOperations.Popularity> popularity =
+        arguments.version().isPresent() ? Optional.empty() : popularity(found, session);
     if (session.json()) {
       Map<String, @Nullable Object> fields = Shapes.version(found);
       fields.put(
           "provenance", explain(found, session, Integer.MAX_VALUE).map(Origin::shape).orElse(null));
+      popularity.ifPresent(known -> {
+        fields.put("requests", known.requests());
+        fields.put(
+            "caches",
+            known.caches().stream()
+                .map(cache ->
+                    new TreeMap<>(Map.of("machine", cache.machine(), "bytes", cache.bytes())))
+                .toList());
+      });
       JsonOut.object(session.out(), fields);
       return;
     }
@@ -58,8 +71,30 @@ final class StatCommand implements Command {
     found
         .shortfall()
         .ifPresent(shortfall -> line(session, "stored", "with " + shortfall + " (at that time)"));
+    popularity.ifPresent(known -> {
+      line(session, "requests", known.requests() + " by links, lately");
+      known
+          .caches()
+          .forEach(cache ->
+              line(session, "parts", ByteUnits.format(cache.bytes()) + " on " + cache.machine()));
+    });
     origin(found, session);
     found.metadata().forEach((header, value) -> line(session, "metadata", header + "=" + value));
+  }
+
+  /// Only a cluster counts. The rest is worth showing also when it does not answer this.
+  private static Optional<FileOperations.Popularity> popularity(ObjectInfo found, Session session) {
+    if (!session.access().leadsToCluster(session.home())) {
+      return Optional.empty();
+    }
+    try {
+      return session
+          .millrace()
+          .call(FileOperations.COPIES, new FileOperations.OfFile(found.bucket(), found.key()))
+          .popularity();
+    } catch (MillraceException _) {
+      return Optional.empty();
+    }
   }
 
   private static void file(ObjectInfo found, Session session) {

@@ -65,6 +65,10 @@ public interface PublicLinks {
     /// with LINK_ENDED before the first byte.
     OpenObject open(String path, Function<ObjectInfo, ByteRange> choice);
 
+    /// Tells how to read a file from a position on. It counts no download. A link with a limit, or
+    /// with less time left than a plan lasts, gives no chunks.
+    LinkPlan plan(String path, String name, long from);
+
     /// Lists a folder, and gives `sender` a writer of its ZIP archive, which counts as one download
     /// when it is called.
     void zip(String path, Consumer<Consumer<OutputStream>> sender);

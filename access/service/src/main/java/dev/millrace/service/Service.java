@@ -13,6 +13,7 @@ import dev.millrace.client.Uploads;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.content.ContentStore;
+import dev.millrace.content.SharedReads;
 import dev.millrace.net.Catalog;
 import dev.millrace.service.accounts.Accounts;
 import dev.millrace.service.accounts.Passwords;
@@ -87,7 +88,13 @@ public final class Service implements Access, AutoCloseable {
   private final PublicLinks publicLinks;
   private final VolunteerAdmin volunteers;
 
+  /// For a machine without a cluster.
   public Service(Parts parts) {
+    this(parts, (ref, choice) -> parts.engine().files().openChosen(ref, choice));
+  }
+
+  /// @param shared reads the files of links
+  public Service(Parts parts, SharedReads shared) {
     Millrace engine = parts.engine();
     var random = new SecureRandom();
     var records = new Records(parts.catalog());
@@ -102,7 +109,7 @@ public final class Service implements Access, AutoCloseable {
         new ResumableUploads(
             parts.catalog(), parts.content(), parts.keys(), parts.ids(), parts.clock(), audit);
     uploads.addTo(handlers);
-    FileCopies.addTo(handlers, guard::files, parts.catalog(), engine::admin);
+    FileCopies.addTo(handlers, guard::files, parts.catalog(), engine::admin, shared);
     this.accounts =
         new Accounts(
             new Accounts.Parts(
@@ -133,7 +140,7 @@ public final class Service implements Access, AutoCloseable {
                 parts.clock()),
             random);
     links.addTo(handlers, exports);
-    this.publicLinks = new LinkVisits(links, throttle, parts.requests()::count);
+    this.publicLinks = new LinkVisits(links, throttle, parts.requests()::count, shared);
     new KeepRules(parts.catalog(), rights, audit, parts.requests(), parts.clock()).addTo(handlers);
     new AnalysisRecords(records, guard, engine).addTo(handlers);
     new TemplateRecords(records, audit).addTo(handlers);

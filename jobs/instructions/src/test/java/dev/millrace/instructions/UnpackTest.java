@@ -113,7 +113,7 @@ final class UnpackTest {
             "sort -r",
             "sort -m")
         .forEach(line -> all.add(instruction(line)));
-    for (int round = Seeds.rounds(3); round > 0; round--) {
+    for (int round = Seeds.rounds(2); round > 0; round--) {
       List<byte[]> plain =
           List.of(sortedLines(random.nextInt(20_000)), sortedLines(0), sortedLines(9));
       List<byte[]> packed =

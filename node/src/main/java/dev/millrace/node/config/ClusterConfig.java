@@ -11,6 +11,7 @@ import java.util.OptionalInt;
 /// @param lostAfter a node that is silent for this long is lost
 /// @param repairAfter the copies of a node that is lost for this long are made again elsewhere
 /// @param repairBytesPerSecond for each node; 0 for no limit
+/// @param cachePercent of the home's file system, for the parts of popular files
 /// @param dataTls whether chunks travel under TLS; absent to decide by the address
 public record ClusterConfig(
     Listen listen,
@@ -18,6 +19,7 @@ public record ClusterConfig(
     Duration lostAfter,
     Duration repairAfter,
     long repairBytesPerSecond,
+    int cachePercent,
     Optional<Boolean> dataTls) {
   /// Where the node listens. What is absent was not set, and stays as it was at the last start. A
   /// port of 0 is any free one.

@@ -219,6 +219,13 @@ enum ConfigKey {
       0,
       0,
       "The address to which alerts are mailed by `sendmail`. The leading master's value counts."),
+  CACHE_PERCENT(
+      "popular.cache-percent",
+      Unit.COUNT,
+      "5",
+      0,
+      50,
+      "How much of the home's file system the parts of [popular files](sharing.md#popular-files) may take; 0 for none."),
   REPAIR_RATE(
       "repair.rate",
       Unit.BYTES,

@@ -247,6 +247,7 @@ public final class ConfigReader {
         Duration.ofSeconds(number(ConfigKey.LOST_AFTER)),
         Duration.ofSeconds(number(ConfigKey.REPAIR_AFTER)),
         number(ConfigKey.REPAIR_RATE),
+        (int) number(ConfigKey.CACHE_PERCENT),
         switch (text(ConfigKey.DATA_TLS)) {
           case "on" -> Optional.of(true);
           case "off" -> Optional.of(false);

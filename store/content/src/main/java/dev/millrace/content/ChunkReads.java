@@ -75,6 +75,7 @@ final class ChunkReads {
     Retries retries = new Retries(wanted.run().frameCount() * Limits.FRAME_BYTES);
     for (boolean first = true; ; first = false) {
       HedgedRead read = new HedgedRead(nodes, order, pool, wanted, retries.patienceNanos());
+      rows.cached(wanted.run()).filter(_ -> !isHere(wanted.run().chunk())).ifPresent(read::prefer);
       StripeRead stripe = new StripeRead(nodes, order, wanted, retries.patienceNanos());
       Volume row = rows.volume(volume);
       if (row.striped() ? stripe.from(row) : read.from(row)) {

@@ -58,6 +58,13 @@ final class HedgedRead {
     return failures;
   }
 
+  /// Has a node that is no member asked before the members, unless it has just failed.
+  void prefer(NodeId cache) {
+    if (!order.isDoubtful(cache, clock.nanoTime())) {
+      waiting.addFirst(cache);
+    }
+  }
+
   /// Asks the members that have not failed yet. False when none of them has a good copy.
   boolean from(Volume volume) {
     waiting.addAll(order.order(volume.members(), clock.nanoTime()));

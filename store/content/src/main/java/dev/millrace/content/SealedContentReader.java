@@ -4,6 +4,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
+import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
 import dev.millrace.model.Extent;
 import dev.millrace.model.ReadStats;
@@ -20,6 +21,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Reads content frame by frame. A run of up to eight frames is fetched at once. Once fetching is
@@ -39,7 +41,7 @@ final class SealedContentReader implements ContentReader {
   private final ChunkReads reads;
   private final BufferPool pool;
   private final Clock clock;
-  private final DataKey dataKey;
+  private final BiFunction<ChunkId, Integer, ChunkCipher> ciphers;
   private final Content content;
   private final List<Extent> extents;
 
@@ -59,10 +61,27 @@ final class SealedContentReader implements ContentReader {
       DataKey dataKey,
       Content content,
       long sizeBytes) {
+    this(
+        reads,
+        pool,
+        clock,
+        (chunk, plainBytes) -> new ChunkCipher(dataKey, chunk, plainBytes),
+        content,
+        sizeBytes);
+  }
+
+  /// @param ciphers makes the cipher of a chunk of this size
+  SealedContentReader(
+      ChunkReads reads,
+      BufferPool pool,
+      Clock clock,
+      BiFunction<ChunkId, Integer, ChunkCipher> ciphers,
+      Content content,
+      long sizeBytes) {
     this.reads = reads;
     this.pool = pool;
     this.clock = clock;
-    this.dataKey = dataKey;
+    this.ciphers = ciphers;
     this.content = content;
     this.sizeBytes = sizeBytes;
     this.extents =
@@ -324,7 +343,7 @@ final class SealedContentReader implements ContentReader {
   private ChunkCipher cipher(Extent extent) {
     ChunkCipher last = cipher;
     if (last == null || !last.chunk().equals(extent.chunk())) {
-      last = new ChunkCipher(dataKey, extent.chunk(), extent.lengthBytes());
+      last = ciphers.apply(extent.chunk(), extent.lengthBytes());
       cipher = last;
     }
     return last;
@@ -390,7 +409,7 @@ final class SealedContentReader implements ContentReader {
 
   private byte[] open(Content.Inline inline) {
     byte[] plain = new byte[(int) sizeBytes];
-    ChunkCipher opener = new ChunkCipher(dataKey, inline.sealedAs(), plain.length);
+    ChunkCipher opener = ciphers.apply(inline.sealedAs(), plain.length);
     byte[] sealed = inline.sealed().toArray();
     if (sealed.length != SealedChunk.sealedLength(plain.length)) {
       throw new MillraceException(

@@ -157,7 +157,11 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
 
   @Override
   public ContentReader open(Stored stored, List<Volume> volumes) {
-    return transfers.open(stored, custody, new LocatedRows(volumes, rows()));
+    return open(stored, new LocatedRows(volumes, rows()));
+  }
+
+  ContentReader open(Stored stored, VolumeRows rows) {
+    return transfers.open(stored, custody, rows);
   }
 
   @Override

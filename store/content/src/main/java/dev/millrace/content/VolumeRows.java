@@ -1,7 +1,9 @@
 package dev.millrace.content;
 
+import dev.millrace.model.NodeId;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
+import java.util.Optional;
 
 /// Which nodes hold a volume. Thread-safe.
 interface VolumeRows {
@@ -10,4 +12,9 @@ interface VolumeRows {
 
   /// The row as it is now.
   Volume refresh(VolumeId id);
+
+  /// A node that is no member, and has these frames in its cache of popular files.
+  default Optional<NodeId> cached(ChunkReads.Run run) {
+    return Optional.empty();
+  }
 }

@@ -3,6 +3,7 @@ package dev.millrace.client.api;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
+import dev.millrace.client.LinkPlan;
 import dev.millrace.client.Plans;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.ChunkPosition;
@@ -126,6 +127,58 @@ public final class PlanJson {
           member.parsed("node", PlanJson::node), ErrorCode.ofNumber(member.integer("code")));
     }
     return reasons;
+  }
+
+  public static JsonObject of(LinkPlan plan) {
+    return new JsonObject()
+        .with("name", plan.name())
+        .with("sizeBytes", plan.sizeBytes())
+        .with("etag", plan.etag())
+        .with("requests", plan.requests())
+        .withObjects(
+            "cached",
+            List.copyOf(plan.cachedBytes().entrySet()),
+            node ->
+                new JsonObject()
+                    .with("node", node.getKey().toString())
+                    .with("bytes", node.getValue().longValue()))
+        .with("offset", plan.offset())
+        .withObjects("chunks", plan.chunks(), PlanJson::of);
+  }
+
+  private static JsonObject of(LinkPlan.Chunk chunk) {
+    return new JsonObject()
+        .with("chunk", chunk.extent().chunk().toString())
+        .with("bytes", chunk.extent().lengthBytes())
+        .with("key", text(chunk.key()))
+        .withObjects("members", chunk.members(), PlanJson::of)
+        .withObjects(
+            "caches",
+            chunk.caches(),
+            cache -> of(cache.pass()).withIntegers("firstFrames", cache.firstFrames()));
+  }
+
+  public static LinkPlan linkPlan(JsonObject json) {
+    Map<NodeId, Long> cached = new HashMap<>();
+    json.objects("cached", Function.identity())
+        .forEach(node -> cached.put(node.parsed("node", PlanJson::node), node.number("bytes")));
+    return new LinkPlan(
+        json.text("name"),
+        json.number("sizeBytes"),
+        json.text("etag"),
+        json.number("requests"),
+        cached,
+        json.number("offset"),
+        json.objects("chunks", PlanJson::linkChunk));
+  }
+
+  private static LinkPlan.Chunk linkChunk(JsonObject json) {
+    return new LinkPlan.Chunk(
+        new Extent(chunk(json), json.integer("bytes")),
+        json.parsed("key", PlanJson::bytes),
+        json.objects("members", PlanJson::pass),
+        json.objects(
+            "caches", cache -> new LinkPlan.Cache(pass(cache), cache.integers("firstFrames"))));
   }
 
   private static Plans.Holders holders(JsonObject json) {

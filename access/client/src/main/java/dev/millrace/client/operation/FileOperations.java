@@ -5,6 +5,7 @@ import static dev.millrace.client.access.Permission.SIGNED_IN;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import java.util.List;
+import java.util.Optional;
 
 /// Questions about a stored file that need the cluster's view.
 public final class FileOperations {
@@ -21,12 +22,31 @@ public final class FileOperations {
   /// @param wanted by the bucket's policy. A file of up to 4 KiB has a copy on each master instead
   /// @param holders empty outside of a cluster
   /// @param needed for a read: 1, or more when `copies` and `wanted` count the shards of stripes
-  public record Copies(int copies, int wanted, List<Holder> holders, int needed) {
+  /// @param popularity absent unless it was downloaded by a link lately
+  public record Copies(
+      int copies, int wanted, List<Holder> holders, int needed, Optional<Popularity> popularity) {
+    /// Without popularity.
+    public Copies(int copies, int wanted, List<Holder> holders, int needed) {
+      this(copies, wanted, holders, needed, Optional.empty());
+    }
+
     /// Whole copies.
     public Copies(int copies, int wanted, List<Holder> holders) {
       this(copies, wanted, holders, 1);
     }
+
+    public Copies with(Optional<Popularity> other) {
+      return new Copies(copies, wanted, holders, needed, other);
+    }
   }
+
+  /// A machine with parts of a popular file in its cache.
+  public record Cache(String machine, long bytes) {}
+
+  /// How popular a file's current version is. Outside of a cluster nothing is counted.
+  ///
+  /// @param requests its downloads by share links, since the last hour without any
+  public record Popularity(long requests, List<Cache> caches) {}
 
   public static final Operation<OfFile, Copies> COPIES =
       Operation.of(

@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Access;
+import dev.millrace.client.LinkPlan;
 import dev.millrace.client.PublicLinks;
 import dev.millrace.client.PublicLinks.OpenLink;
 import dev.millrace.client.api.AdminJson;
 import dev.millrace.client.api.ApiNames;
+import dev.millrace.client.api.PlanJson;
 import dev.millrace.client.serve.ContentDisposition;
 import dev.millrace.client.serve.VersionResponse;
 import dev.millrace.console.frame.Form;
@@ -76,7 +78,13 @@ public final class SharePages {
     OpenLink link = open(basicPassword());
     String path = visit.query().text("path");
     boolean folder = link.about().folder() && (path.isEmpty() || path.endsWith("/"));
-    if (acceptsHtml() && !visit.query().checked("download")) {
+    Optional<Long> planFrom = visit.query().number("plan");
+    if (planFrom.isPresent()) {
+      String name =
+          new Shared(url(), link.about(), path, Optional.empty(), Optional.empty()).name();
+      sendPlan(
+          folder ? LinkPlan.relayed(name + ".zip", 0, "") : link.plan(path, name, planFrom.get()));
+    } else if (acceptsHtml() && !visit.query().checked("download")) {
       link.requireDownloadsLeft();
       visit.page(
           "share/link",
@@ -97,6 +105,12 @@ public final class SharePages {
           .withHeaders(_ -> BYTES_HEADERS)
           .send(choice -> link.open(path, choice));
     }
+  }
+
+  private void sendPlan(LinkPlan plan) {
+    Map<String, String> headers = new HashMap<>(BYTES_HEADERS);
+    headers.put("Content-Type", ApiNames.JSON);
+    exchange.respond(new Response(200, headers, PlanJson.of(plan).bytes()));
   }
 
   private void sendZip(OpenLink link, String path) {

@@ -4,8 +4,11 @@ import dev.millrace.client.Admin;
 import dev.millrace.client.Files;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.FileOperations;
+import dev.millrace.client.operation.FileOperations.Cache;
 import dev.millrace.client.operation.FileOperations.Copies;
 import dev.millrace.client.operation.FileOperations.Holder;
+import dev.millrace.client.operation.FileOperations.Popularity;
+import dev.millrace.content.SharedReads;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
@@ -16,8 +19,10 @@ import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.net.Catalog;
 import dev.millrace.service.records.Handlers;
+import dev.millrace.wire.access.PartCalls;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -31,7 +36,11 @@ public final class FileCopies {
   /// @param files with the rights of a caller
   /// @param admin without a check of rights
   public static void addTo(
-      Handlers handlers, Function<Caller, Files> files, Catalog catalog, Supplier<Admin> admin) {
+      Handlers handlers,
+      Function<Caller, Files> files,
+      Catalog catalog,
+      Supplier<Admin> admin,
+      SharedReads shared) {
     handlers.add(
         FileOperations.COPIES,
         (caller, request) -> {
@@ -42,9 +51,10 @@ public final class FileCopies {
             return new Copies(1, 1, List.of());
           }
           return count(
-              catalog.query(new CatalogQuery.LocateVersion(version)).volumes(),
-              catalog.query(new CatalogQuery.GetBucket(request.bucket())).policy(),
-              status.get());
+                  catalog.query(new CatalogQuery.LocateVersion(version)).volumes(),
+                  catalog.query(new CatalogQuery.GetBucket(request.bucket())).policy(),
+                  status.get())
+              .with(popularity(shared.spread(version), status.get()));
         });
   }
 
@@ -94,6 +104,21 @@ public final class FileCopies {
             ? masters.size()
             : policy.target((int) status.domains()) - policy.needed() + 1;
     return new Copies((int) copies, wanted, holders);
+  }
+
+  private static Optional<Popularity> popularity(PartCalls.Spread spread, ClusterStatus status) {
+    Map<NodeId, Long> bytes = SharedReads.cachedBytes(spread);
+    List<Cache> caches =
+        status.members().stream()
+            .filter(member -> bytes.containsKey(member.id()))
+            .map(member ->
+                new Cache(
+                    member.labels().getOrDefault("machine", member.id().brief()),
+                    bytes.getOrDefault(member.id(), 0L)))
+            .sorted(Comparator.comparing(Cache::machine))
+            .toList();
+    return Optional.of(new Popularity(spread.requests(), caches))
+        .filter(_ -> spread.requests() > 0);
   }
 
   private static boolean isOn(Member member) {

@@ -3,6 +3,7 @@ package dev.millrace.service.links;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
+import dev.millrace.client.LinkPlan;
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.PublicLinks;
 import dev.millrace.client.PublicLinks.About;
@@ -10,12 +11,14 @@ import dev.millrace.client.PublicLinks.Entry;
 import dev.millrace.client.PublicLinks.Listing;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.archive.FolderZip;
+import dev.millrace.content.SharedReads;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.net.storage.Grants;
 import dev.millrace.service.links.StoredLink.Target;
 import dev.millrace.service.links.Usage.Admission;
 import dev.millrace.service.records.Row;
@@ -35,6 +38,7 @@ final class LinkVisit implements PublicLinks.OpenLink {
 
   private final Links links;
   private final Files files;
+  private final SharedReads reads;
   private final String id;
   private final StoredLink link;
   private final Target target;
@@ -47,7 +51,9 @@ final class LinkVisit implements PublicLinks.OpenLink {
       Row<StoredLink> row,
       String address,
       String pass,
-      Consumer<ObjectInfo> requests) {
+      Consumer<ObjectInfo> requests,
+      SharedReads reads) {
+    this.reads = reads;
     this.links = links;
     this.files = links.parts().files();
     this.id = row.key();
@@ -131,7 +137,7 @@ final class LinkVisit implements PublicLinks.OpenLink {
     var whole = new AtomicBoolean();
     OpenObject object =
         Refusals.hidingNames(() ->
-            files.openChosen(
+            reads.open(
                 ref,
                 version -> {
                   ByteRange range = choice.apply(version);
@@ -143,6 +149,20 @@ final class LinkVisit implements PublicLinks.OpenLink {
       throw Refusals.usedUp();
     }
     return new Download(object, path, whole.get());
+  }
+
+  @Override
+  public LinkPlan plan(String path, String name, long from) {
+    ObjectRef ref = ref(path);
+    ObjectInfo info = Refusals.hidingNames(() -> files.stat(ref));
+    // Storage nodes count nothing, and believe a token until its end.
+    if (link.terms().limit().isPresent() || link.expired(now() + Grants.LIFE.toMillis())) {
+      audit("link-view", path);
+      return LinkPlan.relayed(name, info.sizeBytes(), info.etag());
+    }
+    LinkPlan plan = Refusals.hidingNames(() -> reads.plan(info, name, from));
+    audit(plan.chunks().isEmpty() ? "link-view" : "link-plan", path);
+    return plan;
   }
 
   private Usage.Request request(OpenObject object) {

@@ -4,6 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.PublicLinks;
 import dev.millrace.client.access.Caller;
+import dev.millrace.content.SharedReads;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.service.accounts.Throttle;
 import dev.millrace.service.records.Row;
@@ -14,11 +15,18 @@ import java.util.function.Consumer;
 public final class LinkVisits implements PublicLinks {
   private final Links links;
   private final Throttle throttle;
+  private final SharedReads reads;
   private final Consumer<ObjectInfo> requests;
 
   /// @param requests counts a download that does not ask for the whole version. The store counts
   ///   the others
   public LinkVisits(Links links, Throttle throttle, Consumer<ObjectInfo> requests) {
+    this(links, throttle, requests, links.parts().files()::openChosen);
+  }
+
+  public LinkVisits(
+      Links links, Throttle throttle, Consumer<ObjectInfo> requests, SharedReads reads) {
+    this.reads = reads;
     this.links = links;
     this.throttle = throttle;
     this.requests = requests;
@@ -48,7 +56,7 @@ public final class LinkVisits implements PublicLinks {
       checkPassword(row, visitor);
     }
     String pass = hash.map(it -> token.pass(it, now)).orElse("");
-    return new LinkVisit(links, row, visitor.address(), pass, requests);
+    return new LinkVisit(links, row, visitor.address(), pass, requests, reads);
   }
 
   private void checkPassword(Row<StoredLink> row, Visitor visitor) {
@@ -58,7 +66,7 @@ public final class LinkVisits implements PublicLinks {
             .orElseThrow(() ->
                 new MillraceException(
                     ErrorCode.UNAUTHENTICATED,
-                    "link: it has a password: send it, as in 'curl -u :PASSWORD URL'"));
+                    "link: it has a password: send it, as in 'curl -u :PASSWORD URL' or with --password-stdin"));
     Links.Parts parts = links.parts();
     Optional<String> hash = row.value().terms().passwordHash();
     if (!throttle.attempt(

@@ -118,6 +118,11 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
     return grants.fetch(nodes.stream().map(node -> new ChunkUse(node, access)).toList());
   }
 
+  /// New grants, in the order of their uses.
+  public List<Grant> grants(List<ChunkUse> uses) {
+    return grants.fetch(uses);
+  }
+
   private void closeEnded() {
     remote.forEach((start, chunks) -> {
       if (!start(start.node()).equals(Optional.of(start)) && remote.remove(start, chunks)) {

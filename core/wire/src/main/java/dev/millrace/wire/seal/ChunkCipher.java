@@ -1,5 +1,6 @@
 package dev.millrace.wire.seal;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
@@ -12,6 +13,7 @@ import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 
 /// Seals and opens the frames of one chunk. Any frame can be opened alone. Not thread-safe.
 /// Creating a cipher takes some microseconds, and a frame of 128 KiB takes about 16.
@@ -55,11 +57,29 @@ public final class ChunkCipher {
   ///
   /// @param plainBytes of the whole chunk, from its extent
   public ChunkCipher(DataKey dataKey, ChunkId chunk, int plainBytes) {
+    this(derive(dataKey, chunk), chunk, plainBytes);
+  }
+
+  /// The key of one chunk. It opens no other chunk of its data key.
+  public static Bytes keyOf(DataKey dataKey, ChunkId chunk) {
+    return Bytes.copyOf(derive(dataKey, chunk).getEncoded());
+  }
+
+  /// The cipher of a chunk, from what [#keyOf] returns.
+  public static ChunkCipher withKey(Bytes key, ChunkId chunk, int plainBytes) {
+    return new ChunkCipher(new SecretKeySpec(key.toArray(), "AES"), chunk, plainBytes);
+  }
+
+  private static SecretKey derive(DataKey dataKey, ChunkId chunk) {
+    return Primitives.derive(dataKey.raw(), PURPOSE, chunk.volumeNumber(), chunk.local());
+  }
+
+  private ChunkCipher(SecretKey key, ChunkId chunk, int plainBytes) {
     Check.that(plainBytes > 0 && plainBytes <= Limits.CHUNK_BYTES, "chunk of %d", plainBytes);
     this.chunk = chunk;
     this.plainBytes = plainBytes;
     this.frameCount = SealedChunk.frameCount(plainBytes);
-    this.key = Primitives.derive(dataKey.raw(), PURPOSE, chunk.volumeNumber(), chunk.local());
+    this.key = key;
     aad.putLong(chunk.volumeNumber()).putLong(chunk.local());
   }
 

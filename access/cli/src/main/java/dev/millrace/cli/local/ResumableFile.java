@@ -1,0 +1,139 @@
+package dev.millrace.cli.local;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.Sha256;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/// A download that appears under its name when it is complete. Until then its bytes lie in
+/// `TAG.part` beside it, where the next attempt finds them. The tag stands for the name and the
+/// content, so bytes of different versions are never joined. Not thread-safe.
+public final class ResumableFile implements AutoCloseable {
+  private static final int TAG_DIGITS = 16;
+
+  private final Path target;
+  private final Path part;
+  private final String etag;
+  private final FileChannel channel;
+  private final long keptBytes;
+
+  private ResumableFile(Path target, Path part, String etag, FileChannel channel, long keptBytes) {
+    this.target = target;
+    this.part = part;
+    this.etag = etag;
+    this.channel = channel;
+    this.keptBytes = keptBytes;
+  }
+
+  /// Fails as [AtomicFile#create], and with BUSY while another process writes the same download.
+  ///
+  /// @param target is missing, or is an ordinary file
+  public static ResumableFile open(Path target, String etag, long sizeBytes) {
+    AtomicFile.create(target).close(); // It has the rules for where files may be written.
+    String tag =
+        Sha256.of((target.getFileName() + "/" + etag + "/" + sizeBytes).getBytes(UTF_8)).toString();
+    Path part = target.resolveSibling("millrace-" + tag.substring(0, TAG_DIGITS) + ".part");
+    try {
+      FileChannel channel =
+          FileChannel.open(
+              part,
+              StandardOpenOption.CREATE,
+              StandardOpenOption.WRITE,
+              StandardOpenOption.READ,
+              LinkOption.NOFOLLOW_LINKS);
+      try {
+        if (channel.tryLock() == null) {
+          throw new OverlappingFileLockException();
+        }
+        if (Files.exists(target)) { // A private file stays private.
+          Files.setPosixFilePermissions(part, Files.getPosixFilePermissions(target));
+        }
+        // The last byte is fetched again, so that there is always something to ask for.
+        long kept = Math.min(channel.size(), Math.max(0, sizeBytes - 1));
+        channel.truncate(kept).position(kept);
+        return new ResumableFile(target, part, etag, channel, kept);
+      } catch (IOException | RuntimeException e) {
+        channel.close();
+        throw e;
+      }
+    } catch (OverlappingFileLockException _) {
+      throw new MillraceException(
+          ErrorCode.BUSY,
+          PathNames.shown(target) + ": another command downloads it: wait for that one");
+    } catch (IOException e) {
+      throw LocalErrors.writing(target, e);
+    }
+  }
+
+  /// What an earlier attempt has written.
+  public long keptBytes() {
+    return keptBytes;
+  }
+
+  /// Appends. It needs no closing.
+  public OutputStream stream() {
+    return Channels.newOutputStream(channel);
+  }
+
+  /// Makes the file durable under its name.
+  ///
+  /// @throws MillraceException CORRUPT_DATA when the kept bytes were changed, as far as the etag
+  ///   tells. They are deleted then
+  public void commit() {
+    try {
+      if (keptBytes > 0 && etag.matches("[0-9a-f]{32}") && !etag.equals(md5())) {
+        Files.delete(part);
+        throw new MillraceException(
+            ErrorCode.CORRUPT_DATA,
+            PathNames.shown(target)
+                + ": the bytes of the earlier attempt were damaged: get it again");
+      }
+      channel.force(true);
+      Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      try (FileChannel folder =
+          FileChannel.open(PartFiles.folder(target), StandardOpenOption.READ)) {
+        folder.force(true);
+      }
+    } catch (IOException e) {
+      throw LocalErrors.writing(target, e);
+    }
+  }
+
+  private String md5() throws IOException {
+    try {
+      MessageDigest md5 = MessageDigest.getInstance("MD5");
+      Channels.newInputStream(channel.position(0))
+          .transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), md5));
+      return HexFormat.of().formatHex(md5.digest());
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("bug: every JDK has MD5", e);
+    }
+  }
+
+  /// Keeps what has arrived, if anything has.
+  @Override
+  public void close() {
+    try (channel) {
+      if (channel.size() == 0) {
+        Files.deleteIfExists(part);
+      }
+    } catch (IOException _) {
+      // The failure of the download is the one to report.
+    }
+  }
+}

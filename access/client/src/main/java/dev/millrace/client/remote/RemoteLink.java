@@ -1,0 +1,166 @@
+package dev.millrace.client.remote;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.LinkPlan;
+import dev.millrace.client.api.PlanJson;
+import dev.millrace.http.client.Call;
+import dev.millrace.http.client.Target;
+import dev.millrace.http.client.TlsChoice;
+import dev.millrace.model.NodeId;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Downloads what a share link names, without an account. The bytes come from the storage nodes
+/// where a plan allows that, and the gateway supplies the rest. Not thread-safe.
+public final class RemoteLink implements AutoCloseable {
+  private static final int BLOCK_BYTES = (int) (256 * ByteUnits.KIB);
+
+  /// After so many plans in a row that gave nothing, the gateway sends all the rest.
+  private static final int VAIN_PLANS = 2;
+
+  /// Where the bytes of a download came from.
+  public record Sources(Map<NodeId, Long> bytesByNode, long gatewayBytes) {}
+
+  private final Api api;
+  private final String path;
+  private final Optional<String> file;
+  private final Optional<String> password;
+
+  /// @param server scheme, host and port
+  /// @param path of the link, as it is sent
+  /// @param file the path of a file or folder in a shared folder
+  public RemoteLink(
+      URI server, TlsChoice tls, String path, Optional<String> file, Optional<String> password) {
+    this.api = new Api(server, Optional.empty(), tls, Optional.empty());
+    this.path = path;
+    this.file = file;
+    this.password = password;
+  }
+
+  private Call call(Optional<Long> planFrom) {
+    Call call =
+        Call.of("GET", Target.of(path).withOptional("path", file).withOptional("plan", planFrom));
+    return password
+        .map(text ->
+            call.with(
+                "Authorization",
+                "Basic " + Base64.getEncoder().encodeToString((":" + text).getBytes(UTF_8))))
+        .orElse(call);
+  }
+
+  /// Asks what the link names, and how to read it from a position on. This is no download yet.
+  public LinkPlan plan(long from) {
+    return PlanJson.linkPlan(api.json(call(Optional.of(from))));
+  }
+
+  /// Writes the bytes from a position to the end.
+  ///
+  /// @param first its file must still be that of the link
+  /// @throws MillraceException PRECONDITION_FAILED when the file has changed
+  public Sources download(LinkPlan first, long from, LinkPlan.Reader reader, OutputStream sink) {
+    Counted out = new Counted(sink, from);
+    Map<NodeId, Long> byNode = new TreeMap<>();
+    if (first.folder()) {
+      return new Sources(byNode, archive(out));
+    }
+    if (from == 0 && !first.chunks().isEmpty()) {
+      relay(first, 1, out); // A link counts the requests for its first byte.
+    }
+    long direct = 0;
+    LinkPlan plan = first;
+    for (int vain = 0; !plan.chunks().isEmpty() && vain < VAIN_PLANS; ) {
+      long before = out.position;
+      if (before >= plan.offset() && before < plan.end()) {
+        reader
+            .read(plan, before, out)
+            .bytesByNode()
+            .forEach((node, bytes) -> byNode.merge(node, bytes, Long::sum));
+      }
+      direct += out.position - before;
+      vain = out.position == before ? vain + 1 : 0;
+      if (out.position < plan.end()) {
+        relay(first, Math.min(first.sizeBytes(), out.position + Limits.CHUNK_BYTES), out);
+      }
+      if (out.position == first.sizeBytes()) {
+        break;
+      }
+      plan = plan(first, out.position);
+    }
+    if (out.position < first.sizeBytes() || first.sizeBytes() == 0) {
+      relay(first, first.sizeBytes(), out);
+    }
+    return new Sources(byNode, out.position - from - direct);
+  }
+
+  /// The plan for a later position of the same file.
+  public LinkPlan plan(LinkPlan first, long from) {
+    LinkPlan plan = plan(from);
+    if (!plan.etag().equals(first.etag())) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          Text.printable(first.name()) + ": it has changed: get it again");
+    }
+    return plan;
+  }
+
+  /// Fetches up to a position through the gateway.
+  private void relay(LinkPlan plan, long to, Counted out) {
+    long from = out.position;
+    Call same = call(Optional.empty()).with("If-Match", '"' + plan.etag() + '"');
+    new Download(api, out, BLOCK_BYTES)
+        .run(got ->
+            from + got == 0 && to == plan.sizeBytes()
+                ? same
+                : same.with("Range", "bytes=" + (from + got) + "-" + (to - 1)));
+    if (out.position != to) {
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE,
+          Text.printable(plan.name())
+              + ": the server sent other bytes than those asked for: check the proxies on the way");
+    }
+  }
+
+  /// An archive can't be resumed.
+  private long archive(Counted out) {
+    new Download(api, out, BLOCK_BYTES)
+        .run(got -> {
+          if (got > 0) {
+            throw api.broken(new IOException("the archive is incomplete"));
+          }
+          return call(Optional.empty());
+        });
+    return out.position;
+  }
+
+  private static final class Counted extends FilterOutputStream {
+    private long position;
+
+    Counted(OutputStream sink, long position) {
+      super(sink);
+      this.position = position;
+    }
+
+    @Override
+    public void write(byte[] source, int offset, int length) throws IOException {
+      out.write(source, offset, length);
+      position += length;
+    }
+  }
+
+  @Override
+  public void close() {
+    api.close();
+  }
+}

@@ -1,0 +1,109 @@
+package dev.millrace.wire.access;
+
+import dev.millrace.base.Check;
+import dev.millrace.base.Id128;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.wire.catalog.NounCodec;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.peer.Service;
+import dev.millrace.wire.proto.PartMessages;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The calls by which popular files are spread over the caches of storage nodes.
+public final class PartCalls {
+  /// The frames of a part, which are what a reader asks for at once. The last part of a chunk may
+  /// have fewer.
+  public static final int FRAMES = 8;
+
+  /// Sealed frames of a chunk, from a multiple of [#FRAMES] on.
+  public record Part(ChunkId chunk, int firstFrame, int frames) {
+    public Part {
+      Check.that(
+          firstFrame >= 0 && firstFrame % FRAMES == 0 && frames > 0 && frames <= FRAMES,
+          "%d frames from %d",
+          frames,
+          firstFrame);
+    }
+  }
+
+  /// A part, and nodes that have it.
+  public record Located(Part part, List<NodeId> nodes) {}
+
+  /// Asks about a shared file.
+  ///
+  /// @param counts whether a download of it begins
+  public record Question(ObjectRef version, boolean counts) {}
+
+  /// What the leading master knows of a shared file.
+  ///
+  /// @param cached the parts that have arrived, each with its node
+  public record Spread(long requests, List<Located> cached) {
+    public static final Spread NONE = new Spread(0, List.of());
+  }
+
+  private static final Codec<Spread> SPREAD =
+      Codec.of(
+          PartMessages.Parts.parser(),
+          spread ->
+              PartMessages.Parts.newBuilder()
+                  .setRequests(spread.requests())
+                  .addAllParts(spread.cached().stream().map(PartCalls::write).toList())
+                  .build(),
+          message ->
+              new Spread(
+                  message.getRequests(),
+                  message.getPartsList().stream().map(PartCalls::read).toList()));
+
+  private static final Codec<List<Located>> PARTS =
+      new Codec<>(
+          parts -> SPREAD.write(new Spread(0, parts)), bytes -> SPREAD.read(bytes).cached());
+
+  /// From a gateway to the leading master. A repeated call counts twice, which does no harm.
+  public static final Procedure<Question, Spread> ASK =
+      new Procedure<>(
+          Service.LEASES,
+          "shared-file",
+          Codec.of(
+              PartMessages.Question.parser(),
+              question ->
+                  PartMessages.Question.newBuilder()
+                      .setVersion(NounCodec.write(question.version()))
+                      .setCounts(question.counts())
+                      .build(),
+              message -> new Question(NounCodec.read(message.getVersion()), message.getCounts())),
+          SPREAD);
+
+  /// Names all parts that a storage node is to cache, each with its sources. The answer has those
+  /// that it holds, without nodes.
+  public static final Procedure<List<Located>, List<Located>> CACHE =
+      new Procedure<>(Service.BULK_ORDERS, "cache-parts", PARTS, PARTS);
+
+  private PartCalls() {}
+
+  private static PartMessages.Part write(Located located) {
+    Part part = located.part();
+    PartMessages.Part.Builder message =
+        PartMessages.Part.newBuilder()
+            .setVolume(part.chunk().volumeNumber())
+            .setLocal(part.chunk().local())
+            .setFirstFrame(part.firstFrame())
+            .setFrames(part.frames());
+    located
+        .nodes()
+        .forEach(node -> message.addNodes(node.value().high()).addNodes(node.value().low()));
+    return message.build();
+  }
+
+  private static Located read(PartMessages.Part message) {
+    List<NodeId> nodes = new ArrayList<>();
+    for (int i = 0; i < message.getNodesCount(); i += 2) {
+      nodes.add(new NodeId(new Id128(message.getNodes(i), message.getNodes(i + 1))));
+    }
+    ChunkId chunk = new ChunkId(message.getVolume(), message.getLocal());
+    return new Located(new Part(chunk, message.getFirstFrame(), message.getFrames()), nodes);
+  }
+}

@@ -1,0 +1,253 @@
+package dev.millrace.cluster.popular;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.Content;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.LocatedVersion;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.Standing;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.Periodic;
+import dev.millrace.net.Registration;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.net.peer.Procedures;
+import dev.millrace.wire.access.PartCalls;
+import dev.millrace.wire.access.PartCalls.Located;
+import dev.millrace.wire.access.PartCalls.Part;
+import dev.millrace.wire.access.PartCalls.Question;
+import dev.millrace.wire.access.PartCalls.Spread;
+import dev.millrace.wire.peer.Service;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Counts the downloads of shared files, and tells the storage nodes which parts to cache. It keeps
+/// nothing that the next leader needs: that one counts from zero. Thread-safe; one thread calls
+/// [#step].
+public final class PopularFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(PopularFiles.class);
+
+  /// A file is forgotten when no download of it has begun for this long.
+  public static final Duration INTEREST = Duration.ofHours(1);
+
+  /// How often versions are looked up again, and orders are renewed.
+  public static final Duration RENEWAL = Duration.ofSeconds(5);
+
+  private static final Duration PAUSE = Duration.ofMillis(250);
+  private static final Duration ORDER_PATIENCE = Duration.ofSeconds(2);
+  private static final int POPULAR_REQUESTS = 2;
+  private static final int COUNTED_FILES = 10_000;
+  private static final int SPREAD_FILES = 64;
+
+  /// No further file is spread when there are so many parts.
+  private static final int ALL_PARTS = 16_384;
+
+  private static final int ORDERS_AT_A_TIME = 32;
+
+  private record Interest(long requests, long lastNanos) {}
+
+  private final Catalog catalog;
+  private final ClusterView view;
+  private final Peers peers;
+  private final Clock clock;
+
+  /// The one with the latest download is last.
+  @GuardedBy("this")
+  private final LinkedHashMap<ObjectRef, Interest> interests = new LinkedHashMap<>();
+
+  /// Whether a file has become popular since the last placement.
+  private final AtomicBoolean changed = new AtomicBoolean();
+
+  private volatile Map<ObjectRef, Map<NodeId, List<Located>>> placed = Map.of();
+
+  /// The last answer of each node that has, or may have, parts.
+  private final Map<NodeId, Set<Part>> held = new ConcurrentHashMap<>();
+
+  /// Nodes that have failed. They are not asked again before the next renewal.
+  private final Set<NodeId> resting = ConcurrentHashMap.newKeySet();
+
+  private long renewedNanos;
+
+  public PopularFiles(Catalog catalog, ClusterView view, Peers peers, Clock clock) {
+    this.catalog = catalog;
+    this.view = view;
+    this.peers = peers;
+    this.clock = clock;
+    this.renewedNanos = clock.nanoTime();
+  }
+
+  /// Answers gateways.
+  public Registration serve(Procedures procedures) {
+    return procedures.serve(
+        PartCalls.ASK,
+        (caller, question) -> {
+          procedures.admit(caller, Service.CATALOG);
+          return answer(question);
+        });
+  }
+
+  /// Serves, and takes its steps, until the term ends.
+  public Registration start(Procedures procedures) {
+    return Registration.of(serve(procedures), new Periodic("popular-files", PAUSE, this::step));
+  }
+
+  private Spread answer(Question question) {
+    long requests = count(question);
+    List<Located> cached = new ArrayList<>();
+    List<NodeId> open = openNodes();
+    placed
+        .getOrDefault(question.version(), Map.of())
+        .forEach((node, parts) -> {
+          Set<Part> there = open.contains(node) ? held.getOrDefault(node, Set.of()) : Set.of();
+          parts.stream()
+              .map(Located::part)
+              .filter(there::contains)
+              .forEach(part -> cached.add(new Located(part, List.of(node))));
+        });
+    return new Spread(requests, cached);
+  }
+
+  private synchronized long count(Question question) {
+    Interest before = interests.get(question.version());
+    long requests = before == null ? 0 : before.requests();
+    if (question.counts()) {
+      interests.putLast(question.version(), new Interest(++requests, clock.nanoTime()));
+      if (interests.size() > COUNTED_FILES) {
+        interests.pollFirstEntry();
+      }
+      if (requests == POPULAR_REQUESTS) {
+        changed.set(true);
+      }
+    }
+    return requests;
+  }
+
+  /// The latest first.
+  private synchronized List<ObjectRef> popular() {
+    interests.values().removeIf(one -> clock.nanoTime() - one.lastNanos() > INTEREST.toNanos());
+    return interests.reversed().entrySet().stream()
+        .filter(entry -> entry.getValue().requests() >= POPULAR_REQUESTS)
+        .limit(SPREAD_FILES)
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private synchronized void forget(ObjectRef version) {
+    interests.remove(version);
+  }
+
+  /// Places the popular files when it is due, and orders the nodes that lack a part.
+  public void step() {
+    boolean due = changed.getAndSet(false) || clock.nanoTime() - renewedNanos >= RENEWAL.toNanos();
+    if (due) {
+      renewedNanos = clock.nanoTime();
+      resting.clear();
+      place();
+    }
+    Map<NodeId, List<Located>> wanted = new HashMap<>();
+    held.keySet().forEach(node -> wanted.put(node, new ArrayList<>()));
+    placed
+        .values()
+        .forEach(file ->
+            file.forEach((node, parts) ->
+                wanted.computeIfAbsent(node, _ -> new ArrayList<>()).addAll(parts)));
+    wanted.entrySet().stream()
+        .filter(order ->
+            due
+                || (!resting.contains(order.getKey())
+                    && !isComplete(order.getKey(), order.getValue())))
+        .gather(
+            Gatherers.mapConcurrent(
+                ORDERS_AT_A_TIME, order -> order(order.getKey(), order.getValue())))
+        .forEach(failed -> failed.ifPresent(resting::add));
+  }
+
+  private boolean isComplete(NodeId node, List<Located> wanted) {
+    Set<Part> there = held.getOrDefault(node, Set.of());
+    return wanted.stream().map(Located::part).allMatch(there::contains);
+  }
+
+  private void place() {
+    Map<ObjectRef, Map<NodeId, List<Located>>> next = new LinkedHashMap<>();
+    List<NodeId> nodes = openNodes();
+    int parts = 0;
+    for (ObjectRef version : popular()) {
+      if (parts < ALL_PARTS) {
+        Map<NodeId, List<Located>> file = place(version, nodes);
+        next.put(version, file);
+        parts += file.values().stream().mapToInt(List::size).sum();
+      }
+    }
+    placed = next;
+  }
+
+  /// A deleted file is forgotten, even while its version is kept.
+  private Map<NodeId, List<Located>> place(ObjectRef version, List<NodeId> nodes) {
+    try {
+      LocatedVersion located = catalog.query(new CatalogQuery.LocateVersion(version));
+      ObjectRef current = ObjectRef.current(version.bucket(), version.key());
+      if (located.version() instanceof StoredVersion stored
+          && catalog.query(new CatalogQuery.GetVersion(current)) instanceof StoredVersion) {
+        return stored.stored().content() instanceof Content.Chunked(Manifest manifest)
+            ? PartPlacement.place(manifest.extents(), located.volumes(), nodes)
+            : Map.of();
+      }
+    } catch (MillraceException e) {
+      if (e.code().kind() != ErrorCode.Kind.USER) {
+        throw e;
+      }
+    }
+    forget(version);
+    return Map.of();
+  }
+
+  private List<NodeId> openNodes() {
+    return view.map().with(Role.STORAGE).stream()
+        .filter(
+            member -> member.liveness() == Liveness.OPEN && member.standing() == Standing.SERVING)
+        .map(Member::id)
+        .sorted()
+        .toList();
+  }
+
+  /// A node that does not hear its order drops its parts by itself.
+  ///
+  /// @return the node, if it has failed
+  private Optional<NodeId> order(NodeId node, List<Located> parts) {
+    try {
+      List<Located> there = peers.call(node, PartCalls.CACHE, parts, ORDER_PATIENCE);
+      held.compute(
+          node,
+          (_, _) ->
+              parts.isEmpty()
+                  ? null
+                  : there.stream().map(Located::part).collect(Collectors.toSet()));
+      return Optional.empty();
+    } catch (MillraceException e) {
+      LOG.info("event=parts-not-ordered node={} reason=\"{}\"", node, e.getMessage());
+      held.remove(node);
+      return Optional.of(node);
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package dev.millrace.content;
+
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.NodeId;
+import dev.millrace.wire.access.PartCalls;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Which node has cached which part of a file. Not thread-safe while it is filled.
+final class CachedParts {
+  private final Map<ChunkId, Map<Integer, NodeId>> nodes = new ConcurrentHashMap<>();
+
+  void add(ChunkId chunk, int firstFrame, NodeId node) {
+    nodes.computeIfAbsent(chunk, _ -> new TreeMap<>()).put(firstFrame, node);
+  }
+
+  void addAll(PartCalls.Spread spread) {
+    spread
+        .cached()
+        .forEach(one -> add(one.part().chunk(), one.part().firstFrame(), one.nodes().getFirst()));
+  }
+
+  /// The first frames of the parts of a chunk, by node.
+  Map<NodeId, List<Integer>> of(ChunkId chunk) {
+    Map<NodeId, List<Integer>> frames = new TreeMap<>();
+    nodes
+        .getOrDefault(chunk, Map.of())
+        .forEach((frame, node) -> frames.computeIfAbsent(node, _ -> new ArrayList<>()).add(frame));
+    return frames;
+  }
+
+  /// As [VolumeRows#cached].
+  Optional<NodeId> find(ChunkReads.Run run) {
+    int first = run.firstFrame() - run.firstFrame() % PartCalls.FRAMES;
+    return run.firstFrame() + run.frameCount() > first + PartCalls.FRAMES
+        ? Optional.empty()
+        : Optional.ofNullable(nodes.getOrDefault(run.chunk(), Map.of()).get(first));
+  }
+}

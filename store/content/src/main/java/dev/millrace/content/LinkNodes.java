@@ -1,0 +1,165 @@
+package dev.millrace.content;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.LinkPlan;
+import dev.millrace.client.Plans;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
+import dev.millrace.model.Endpoint;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ReadStats;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.net.BufferPool;
+import dev.millrace.net.ChunkService;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.net.storage.Grants;
+import dev.millrace.net.storage.RemoteChunks;
+import dev.millrace.wire.access.Access;
+import dev.millrace.wire.access.Grant;
+import dev.millrace.wire.seal.ChunkCipher;
+import java.io.OutputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// The storage nodes of a link's plan that accept a connection. Thread-safe.
+public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCloseable {
+  private static final int CONNECTS_AT_A_TIME = 64;
+
+  private record Scope(NodeId node, ChunkId chunk) {}
+
+  private final Map<NodeId, RemoteChunks> services = new HashMap<>();
+  private final Map<Scope, Grant> grants = new HashMap<>();
+  private final Map<VolumeId, Volume> rows = new HashMap<>();
+  private final Map<ChunkId, Bytes> keys = new HashMap<>();
+  private final CachedParts parts = new CachedParts();
+
+  private LinkNodes(LinkPlan plan) {
+    Map<NodeId, Endpoint> addresses = new HashMap<>();
+    for (LinkPlan.Chunk chunk : plan.chunks()) {
+      Stream.concat(chunk.members().stream(), chunk.caches().stream().map(LinkPlan.Cache::pass))
+          .filter(pass -> !pass.silent())
+          .forEach(pass -> {
+            addresses.put(pass.node(), pass.address());
+            grants.put(
+                new Scope(pass.node(), chunk.extent().chunk()),
+                new Grant(pass.token(), pass.proof()));
+          });
+    }
+    addresses.entrySet().stream()
+        .gather(
+            Gatherers.mapConcurrent(
+                CONNECTS_AT_A_TIME,
+                node ->
+                    Optional.of(node)
+                        .filter(_ -> PlannedNodes.allListen(List.of(node.getValue())))))
+        .flatMap(Optional::stream)
+        .forEach(node ->
+            services.put(
+                node.getKey(),
+                new RemoteChunks(node.getKey(), node.getValue(), this, Optional.empty(), false)));
+    plan.chunks().forEach(this::learn);
+  }
+
+  private void learn(LinkPlan.Chunk chunk) {
+    ChunkId id = chunk.extent().chunk();
+    keys.put(id, chunk.key());
+    List<NodeId> members =
+        chunk.members().stream().map(Plans.Pass::node).filter(services::containsKey).toList();
+    // A row has at least one member. A request to an unreached one fails at once.
+    List<NodeId> named = members.isEmpty() ? List.of(new NodeId(new Id128(0, 0))) : members;
+    rows.put(id.volume(), new Volume(id.volume(), StoragePolicy.AUTO, named, Volume.State.OPEN, 0));
+    for (LinkPlan.Cache cache : chunk.caches()) {
+      if (services.containsKey(cache.pass().node())) {
+        cache.firstFrames().forEach(frame -> parts.add(id, frame, cache.pass().node()));
+      }
+    }
+  }
+
+  /// As [LinkPlan.Reader#read].
+  public static ReadStats read(LinkPlan plan, long from, OutputStream sink) {
+    try (LinkNodes nodes = new LinkNodes(plan)) {
+      return nodes.services.isEmpty() ? ReadStats.NONE : nodes.transfer(plan, from, sink);
+    }
+  }
+
+  private ReadStats transfer(LinkPlan plan, long from, OutputStream sink) {
+    BufferPool pool = new BufferPool(SealedContentStore.defaultBudgetBytes());
+    ContentReader reader =
+        new SealedContentReader(
+            new ChunkReads(this, this, pool),
+            pool,
+            Clock.system(),
+            (chunk, plainBytes) ->
+                ChunkCipher.withKey(Objects.requireNonNull(keys.get(chunk)), chunk, plainBytes),
+            new Content.Chunked(
+                new Manifest(plan.chunks().stream().map(LinkPlan.Chunk::extent).toList())),
+            plan.end() - plan.offset());
+    try {
+      reader.transferTo(from - plan.offset(), plan.end() - from, sink);
+    } catch (MillraceException e) {
+      // The gateway may reach a good copy that this machine does not.
+      if (!DirectFiles.gatewayMayHelp(e) && e.code() != ErrorCode.CORRUPT_DATA) {
+        throw e;
+      }
+    }
+    return reader.stats();
+  }
+
+  @Override
+  public ChunkService chunks(NodeId node) {
+    return Optional.ofNullable(services.get(node)).orElseThrow(() -> unreached(node));
+  }
+
+  @Override
+  public StorageNodes.Reach reach(NodeId node) {
+    return StorageNodes.Reach.NETWORK;
+  }
+
+  @Override
+  public Grant grant(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
+    return Optional.ofNullable(grants.get(new Scope(node, chunk)))
+        .orElseThrow(() -> unreached(node));
+  }
+
+  @Override
+  public void refused(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
+    // The download goes on with the next plan.
+  }
+
+  private static MillraceException unreached(NodeId node) {
+    return new MillraceException(
+        ErrorCode.UNAVAILABLE, "node " + node.brief() + ": not reached: ask the gateway");
+  }
+
+  @Override
+  public Volume volume(VolumeId id) {
+    return Objects.requireNonNull(rows.get(id));
+  }
+
+  @Override
+  public Volume refresh(VolumeId id) {
+    return volume(id);
+  }
+
+  @Override
+  public Optional<NodeId> cached(ChunkReads.Run run) {
+    return parts.find(run);
+  }
+
+  @Override
+  public void close() {
+    services.values().forEach(RemoteChunks::close);
+  }
+}

@@ -1,0 +1,204 @@
+package dev.millrace.content;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.LinkPlan;
+import dev.millrace.client.OpenObject;
+import dev.millrace.client.Plans;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
+import dev.millrace.model.Endpoint;
+import dev.millrace.model.Extent;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.catalog.LocatedVersion;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.net.storage.ClusterStorageNodes;
+import dev.millrace.wire.access.Access;
+import dev.millrace.wire.access.ChunkUse;
+import dev.millrace.wire.access.Grant;
+import dev.millrace.wire.access.PartCalls;
+import dev.millrace.wire.seal.ChunkCipher;
+import dev.millrace.wire.seal.DataKey;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// Shared files at a gateway of a cluster. The leading master hears of each download, and says
+/// where parts are cached. A download never fails for lack of that answer. Thread-safe.
+public final class PopularReads implements SharedReads {
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+  /// The chunks of one plan, which are up to 256 MiB.
+  private static final int PLAN_CHUNKS = 32;
+
+  private final LocalFiles files;
+  private final SealedContentStore store;
+  private final ClusterStorageNodes nodes;
+  private final Peers peers;
+
+  /// @param store that of `files`
+  public PopularReads(
+      LocalFiles files, SealedContentStore store, ClusterStorageNodes nodes, Peers peers) {
+    this.files = files;
+    this.store = store;
+    this.nodes = nodes;
+    this.peers = peers;
+  }
+
+  private record CachedRows(VolumeRows rows, CachedParts parts) implements VolumeRows {
+    @Override
+    public Volume volume(VolumeId id) {
+      return rows.volume(id);
+    }
+
+    @Override
+    public Volume refresh(VolumeId id) {
+      return rows.refresh(id);
+    }
+
+    @Override
+    public Optional<NodeId> cached(ChunkReads.Run run) {
+      return parts.find(run);
+    }
+  }
+
+  @Override
+  public OpenObject open(ObjectRef ref, Function<ObjectInfo, ByteRange> choice) {
+    LocatedVersion located = files.locate(ref);
+    StoredVersion version = LocalFiles.requireStored(ref, located.version());
+    ObjectInfo info = ObjectInfo.of(version);
+    ByteRange range = choice.apply(info);
+    ByteRange.Resolved part = range.resolve(version.sizeBytes());
+    CachedParts parts = new CachedParts();
+    VolumeRows rows = new CachedRows(new LocatedRows(located.volumes(), store.rows()), parts);
+    return new StoredObject(
+        info,
+        part,
+        store.open(version.stored(), rows),
+        () -> {
+          files.noteRead(version, range);
+          parts.addAll(ask(info.ref(), part.offset() == 0));
+        });
+  }
+
+  @Override
+  public PartCalls.Spread spread(ObjectRef version) {
+    return ask(version, false);
+  }
+
+  private PartCalls.Spread ask(ObjectRef version, boolean counts) {
+    try {
+      return peers.callLeader(PartCalls.ASK, new PartCalls.Question(version, counts), PATIENCE);
+    } catch (MillraceException _) {
+      return PartCalls.Spread.NONE;
+    }
+  }
+
+  @Override
+  public LinkPlan plan(ObjectInfo info, String name, long from) {
+    PartCalls.Spread spread = spread(info.ref());
+    LocatedVersion located = files.locate(info.ref());
+    Stored stored = LocalFiles.requireStored(info.ref(), located.version()).stored();
+    boolean direct = !nodes.alwaysTls() && located.volumes().stream().noneMatch(Volume::striped);
+    List<Extent> all =
+        direct && stored.content() instanceof Content.Chunked(Manifest manifest)
+            ? manifest.extents()
+            : List.of();
+    int first = 0;
+    long offset = 0;
+    while (first < all.size() && offset + all.get(first).lengthBytes() <= from) {
+      offset += all.get(first++).lengthBytes();
+    }
+    CachedParts parts = new CachedParts();
+    parts.addAll(spread);
+    List<LinkPlan.Chunk> chunks;
+    try {
+      VolumeRows rows = new CachedRows(new LocatedRows(located.volumes(), store.rows()), parts);
+      chunks =
+          chunks(
+              stored, all.subList(first, Math.min(all.size(), first + PLAN_CHUNKS)), rows, parts);
+    } catch (MillraceException e) {
+      if (!DirectFiles.gatewayMayHelp(e)) {
+        throw e;
+      }
+      chunks = List.of();
+    }
+    return new LinkPlan(
+        name,
+        info.sizeBytes(),
+        info.etag(),
+        spread.requests(),
+        SharedReads.cachedBytes(spread),
+        offset,
+        chunks);
+  }
+
+  /// A key of a version may also seal other files, and a volume holds them. So keys and tokens are
+  /// those of single chunks.
+  private List<LinkPlan.Chunk> chunks(
+      Stored stored, List<Extent> extents, VolumeRows rows, CachedParts parts) {
+    if (extents.isEmpty()) {
+      return List.of();
+    }
+    List<ChunkUse> uses = new ArrayList<>();
+    for (Extent extent : extents) {
+      ChunkId chunk = extent.chunk();
+      rows.volume(chunk.volume()).members().forEach(node -> uses.add(use(node, chunk)));
+      parts.of(chunk).keySet().forEach(node -> uses.add(use(node, chunk)));
+    }
+    Map<ChunkUse, Plans.Pass> passes = passes(uses);
+    DataKey key = DataKey.of(store.reveal(stored.key()).toArray());
+    List<LinkPlan.Chunk> chunks = new ArrayList<>();
+    for (Extent extent : extents) {
+      ChunkId chunk = extent.chunk();
+      List<LinkPlan.Cache> caches = new ArrayList<>();
+      parts
+          .of(chunk)
+          .forEach((node, frames) ->
+              Optional.ofNullable(passes.get(use(node, chunk)))
+                  .ifPresent(pass -> caches.add(new LinkPlan.Cache(pass, frames))));
+      List<Plans.Pass> members =
+          rows.volume(chunk.volume()).members().stream()
+              .flatMap(node -> Stream.ofNullable(passes.get(use(node, chunk))))
+              .toList();
+      chunks.add(new LinkPlan.Chunk(extent, ChunkCipher.keyOf(key, chunk), members, caches));
+    }
+    return chunks;
+  }
+
+  private static ChunkUse use(NodeId node, ChunkId chunk) {
+    return new ChunkUse(
+        node, new Access(Access.Operation.READ, chunk.volume(), 0, Optional.of(chunk), 0));
+  }
+
+  /// None for a node that has left the cluster.
+  private Map<ChunkUse, Plans.Pass> passes(List<ChunkUse> uses) {
+    Map<NodeId, Endpoint> addresses = nodes.addresses();
+    List<Grant> grants = nodes.grants(uses);
+    Map<ChunkUse, Plans.Pass> passes = new HashMap<>();
+    for (int i = 0; i < uses.size(); i++) {
+      NodeId node = uses.get(i).node();
+      Endpoint address = addresses.get(node);
+      if (address != null) {
+        boolean silent = nodes.reach(node) == StorageNodes.Reach.SILENT;
+        passes.put(
+            uses.get(i),
+            new Plans.Pass(node, address, silent, grants.get(i).token(), grants.get(i).proof()));
+      }
+    }
+    return passes;
+  }
+}

@@ -1,0 +1,54 @@
+package dev.millrace.storage.cache;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.NodeId;
+import dev.millrace.net.ChunkContext;
+import dev.millrace.net.ChunkService;
+import dev.millrace.wire.ChunkInfo;
+import dev.millrace.wire.SealedChunk;
+import java.util.Optional;
+
+/// The chunks of a node's volumes, and then its cached parts. Only reads see a part, so neither a
+/// writer nor a repair takes it for a copy. Thread-safe.
+public record CachingChunks(ChunkService volumes, PartCache cache) implements ChunkService {
+  @Override
+  public NodeId node() {
+    return volumes.node();
+  }
+
+  @Override
+  public void put(ChunkContext context, SealedChunk chunk) {
+    try {
+      volumes.put(context, chunk);
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.DISK_FULL || !cache.makeRoom()) {
+        throw e;
+      }
+      volumes.put(context, chunk);
+    }
+  }
+
+  @Override
+  public int read(ChunkContext context, ChunkId id, int firstFrame, int frameCount, byte[] target) {
+    try {
+      return volumes.read(context, id, firstFrame, frameCount, target);
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_KEY) {
+        throw e;
+      }
+      return cache.read(id, firstFrame, frameCount, target).orElseThrow(() -> e);
+    }
+  }
+
+  @Override
+  public Optional<ChunkInfo> stat(ChunkContext context, ChunkId id) {
+    return volumes.stat(context, id);
+  }
+
+  @Override
+  public void delete(ChunkContext context, ChunkId id) {
+    volumes.delete(context, id);
+  }
+}

@@ -1,0 +1,238 @@
+package dev.millrace.storage.cache;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.NodeId;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.wire.Crc;
+import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.access.PartCalls;
+import dev.millrace.wire.access.PartCalls.Located;
+import dev.millrace.wire.access.PartCalls.Part;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The parts of popular files that the leading master wants at this node, one file for each. Their
+/// index is in memory, so a start begins with none. Thread-safe; one thread calls [#step].
+public final class PartCache {
+  private static final Logger LOG = LoggerFactory.getLogger(PartCache.class);
+
+  /// An order ends after this time, because a new leader does not know it.
+  static final Duration ORDER_LIFE = Duration.ofSeconds(30);
+
+  private static final long FETCH_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(5);
+  private static final int PART_BYTES = PartCalls.FRAMES * SealedChunk.SEALED_FRAME_BYTES;
+
+  /// How much room there is.
+  ///
+  /// @param mostBytes for all parts together
+  /// @param spareBytes that are free and not needed for anything else; negative when space is short
+  public record Room(long mostBytes, long spareBytes) {}
+
+  private record Held(Part part, int lengthBytes, int crc) {}
+
+  private record Key(ChunkId chunk, int firstFrame) {
+    Key(Part part) {
+      this(part.chunk(), part.firstFrame());
+    }
+  }
+
+  private record Order(Map<Key, Located> parts, long sinceNanos) {}
+
+  private final Path folder;
+
+  private final Supplier<Room> room;
+  private final Clock clock;
+  private final Map<Key, Held> held = new ConcurrentHashMap<>();
+  private volatile Order order = new Order(Map.of(), 0);
+  private volatile long pausedUntilNanos;
+  private boolean cleaned;
+
+  public PartCache(Path folder, Supplier<Room> room, Clock clock) {
+    this.folder = folder;
+
+    this.room = room;
+    this.clock = clock;
+    this.pausedUntilNanos = clock.nanoTime();
+  }
+
+  /// As [PartCalls#CACHE]. Does not block.
+  public List<Located> want(List<Located> parts) {
+    Map<Key, Located> wanted = new LinkedHashMap<>();
+    parts.forEach(one -> wanted.put(new Key(one.part()), one));
+    order = new Order(wanted, clock.nanoTime());
+    return parts.stream()
+        .filter(one -> held.containsKey(new Key(one.part())))
+        .map(one -> new Located(one.part(), List.of()))
+        .toList();
+  }
+
+  /// Deletes what is not wanted, and fetches what is missing while there is room.
+  public void step(StorageNodes nodes) {
+    try {
+      if (!cleaned) {
+        deleteLeftovers();
+        cleaned = true;
+      }
+      Order now = order;
+      boolean alive = clock.nanoTime() - now.sinceNanos() < ORDER_LIFE.toNanos();
+      Map<Key, Located> wanted = alive ? now.parts() : Map.of();
+      held.keySet().stream().filter(key -> !wanted.containsKey(key)).forEach(this::drop);
+      if (!held.isEmpty() && room.get().spareBytes() < 0) {
+        makeRoom();
+      }
+      fill(nodes, wanted, now);
+    } catch (IOException e) {
+      LOG.warn("event=parts-not-cached folder={} reason=\"{}\"", folder, e.toString());
+      cleaned = true;
+      pause();
+    }
+  }
+
+  private void deleteLeftovers() throws IOException {
+    if (Files.isDirectory(folder)) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+        for (Path file : files) {
+          Files.deleteIfExists(file);
+        }
+      }
+    }
+  }
+
+  /// Stops at a new order, so that its deletions don't wait.
+  private void fill(StorageNodes nodes, Map<Key, Located> wanted, Order begun) throws IOException {
+    Set<NodeId> failed = new HashSet<>();
+    for (Located one : wanted.values()) {
+      if (held.containsKey(new Key(one.part()))) {
+        continue;
+      }
+      if (order.sinceNanos() != begun.sinceNanos()
+          || clock.nanoTime() - pausedUntilNanos < 0
+          || !hasRoom()) {
+        return;
+      }
+      fetch(nodes, one, failed);
+    }
+    if (!failed.isEmpty()) {
+      pause();
+    }
+  }
+
+  private boolean hasRoom() {
+    Room now = room.get();
+    return now.spareBytes() >= PART_BYTES && (held.size() + 1L) * PART_BYTES <= now.mostBytes();
+  }
+
+  private void fetch(StorageNodes nodes, Located wanted, Set<NodeId> failed) throws IOException {
+    Part part = wanted.part();
+    for (NodeId source : wanted.nodes()) {
+      if (failed.contains(source)) {
+        continue;
+      }
+      try {
+        byte[] bytes = new byte[part.frames() * SealedChunk.SEALED_FRAME_BYTES];
+        int length =
+            nodes
+                .chunks(source)
+                .read(
+                    nodes.context(source, 0, FETCH_NANOS),
+                    part.chunk(),
+                    part.firstFrame(),
+                    part.frames(),
+                    bytes);
+        store(part, Arrays.copyOf(bytes, length));
+        return;
+      } catch (MillraceException e) {
+        LOG.info(
+            "event=part-not-fetched chunk={} node={} reason=\"{}\"",
+            part.chunk(),
+            source,
+            e.getMessage());
+        failed.add(source);
+      }
+    }
+  }
+
+  private void store(Part part, byte[] bytes) throws IOException {
+    Key key = new Key(part);
+    try {
+      Files.createDirectories(folder);
+      Files.write(file(key), bytes);
+    } catch (IOException e) {
+      drop(key);
+      throw e;
+    }
+    held.put(key, new Held(part, bytes.length, Crc.of(bytes, 0, bytes.length)));
+  }
+
+  /// Deletes all parts, and fetches none for a while.
+  ///
+  /// @return whether there were any
+  boolean makeRoom() {
+    pause();
+    boolean any = !held.isEmpty();
+    held.keySet().forEach(this::drop);
+    return any;
+  }
+
+  private void pause() {
+    pausedUntilNanos = clock.nanoTime() + PAUSE_AFTER_FAILURE.toNanos();
+  }
+
+  /// As [dev.millrace.net.ChunkService#read]. Absent when no good part has all of these frames.
+  OptionalInt read(ChunkId chunk, int firstFrame, int frameCount, byte[] target) {
+    Key key = new Key(chunk, firstFrame - firstFrame % PartCalls.FRAMES);
+    Held one = held.get(key);
+    if (one == null || firstFrame + frameCount > key.firstFrame() + one.part().frames()) {
+      return OptionalInt.empty();
+    }
+    try {
+      byte[] bytes = frameCount == one.part().frames() ? target : new byte[one.lengthBytes()];
+      try (InputStream in = Files.newInputStream(file(key))) {
+        int length = in.readNBytes(bytes, 0, one.lengthBytes());
+        if (length != one.lengthBytes() || Crc.of(bytes, 0, length) != one.crc()) {
+          throw new IOException("it is damaged");
+        }
+      }
+      int from = (firstFrame - key.firstFrame()) * SealedChunk.SEALED_FRAME_BYTES;
+      int length = Math.min(one.lengthBytes() - from, frameCount * SealedChunk.SEALED_FRAME_BYTES);
+      System.arraycopy(bytes, from, target, 0, length);
+      return OptionalInt.of(length);
+    } catch (IOException e) {
+      LOG.info("event=part-dropped chunk={} reason=\"{}\"", chunk, e.toString());
+      drop(key);
+      return OptionalInt.empty();
+    }
+  }
+
+  private void drop(Key key) {
+    held.remove(key);
+    try {
+      Files.deleteIfExists(file(key));
+    } catch (IOException e) {
+      LOG.warn("event=part-not-deleted file={} reason=\"{}\"", file(key), e.toString());
+    }
+  }
+
+  private Path file(Key key) {
+    return folder.resolve(key.chunk() + "-" + key.firstFrame());
+  }
+}

@@ -1,0 +1,5 @@
+/// The cached parts of popular files. They are no copies: no census lists them.
+@NullMarked
+package dev.millrace.storage.cache;
+
+import org.jspecify.annotations.NullMarked;
