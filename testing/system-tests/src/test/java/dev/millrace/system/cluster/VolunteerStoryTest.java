@@ -69,7 +69,7 @@ final class VolunteerStoryTest {
           new Server("volunteers-2", second, List.of("up", "--port", "0", "--join", join))) {
         gateway.awaitOutput("listens on");
         shell(
-            "$MILLRACE mb lab; $MILLRACE volunteers allow lab; $MILLRACE put text lab/; $MILLRACE put -r in lab/");
+            "$MILLRACE mb lab; $MILLRACE volunteers allow lab; $MILLRACE put text lab/; $MILLRACE put in/* lab/in/");
         Process honest =
             start(cli.launcher() + " volunteer " + secure(second, gateway, "honest"), "honest");
         Process python = start(PYTHON + EXAMPLE + " " + secure(cli, first, "python"), "python");
