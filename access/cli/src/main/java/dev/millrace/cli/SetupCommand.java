@@ -95,7 +95,9 @@ final class SetupCommand implements Command {
                     refused("MILLRACE_LAUNCHER is not set", "run it with the script 'millrace'")));
     return new NodeService(
         root,
-        new SystemTools(session.terminal()),
+        new SystemTools(
+            session.terminal().err(),
+            session.terminal().surroundings().variable("PATH").orElse("")),
         launcher,
         arguments.value("--home").map(_ -> session.home()));
   }

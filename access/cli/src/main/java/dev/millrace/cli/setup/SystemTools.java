@@ -6,9 +6,9 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
-import dev.millrace.cli.Terminal;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,10 +19,14 @@ import java.util.stream.Stream;
 public final class SystemTools {
   private static final String USUAL_PATH = "/usr/sbin:/usr/bin:/sbin:/bin";
 
-  private final Terminal terminal;
+  private final OutputStream err;
+  private final String path;
 
-  public SystemTools(Terminal terminal) {
-    this.terminal = terminal;
+  /// @param err gets the programs' messages
+  /// @param path the variable `PATH`, or empty
+  public SystemTools(OutputStream err, String path) {
+    this.err = err;
+    this.path = path + ":" + USUAL_PATH;
   }
 
   /// How a program ended.
@@ -66,8 +70,8 @@ public final class SystemTools {
     try {
       byte[] buffer = new byte[(int) ByteUnits.KIB];
       for (int count = messages.read(buffer); count >= 0; count = messages.read(buffer)) {
-        terminal.err().write(buffer, 0, count);
-        terminal.err().flush();
+        err.write(buffer, 0, count);
+        err.flush();
       }
     } catch (IOException _) {
       // No one can read them. The exit status still reports a failure.
@@ -75,7 +79,7 @@ public final class SystemTools {
   }
 
   private String find(String name) {
-    String path = terminal.surroundings().variable("PATH").orElse("") + ":" + USUAL_PATH;
+
     return Stream.of(path.split(":", -1))
         .map(folder -> Path.of(folder, name))
         .filter(file -> file.isAbsolute() && Files.isExecutable(file))
