@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /// Compares every call and answer with fixed bytes. Each line of a resource has the form `NAME HEX
@@ -35,11 +36,11 @@ final class GoldenCallsTest {
   private static final int FIELDS = 3;
   private static final int TEXT_LIMIT = 1 << 20;
 
-  /// Jobs have owners since format 8. A job without one has the bytes and the text of format 7.
-  private static final String NO_OWNER = ", owner=Optional.empty";
-
-  /// The same for the ways to describe a record.
-  private static final String NO_RECORDS = ", recordStart=, recordLines=0";
+  /// The fields of format 8 when they are not set. Such a value has the bytes of format 7.
+  private static final Pattern UNSET =
+      Pattern.compile(
+          ", (?:owner=Optional.empty|recordStart=, recordLines=0|volunteers=NONE"
+              + "|volunteers=VolunteerWork\\[pieces=0, unchecked=0]|(?:volunteer|evidence)=Optional.empty)");
 
   /// @param text the value as text, so that the test detects two exchanged fields of the same type
   private record Golden(String hex, String text) {
@@ -130,7 +131,7 @@ final class GoldenCallsTest {
                 .toList()
                 .toString()
             : value.toString();
-    return Text.printable(text.replace(NO_OWNER, "").replace(NO_RECORDS, ""), TEXT_LIMIT);
+    return Text.printable(UNSET.matcher(text).replaceAll(""), TEXT_LIMIT);
   }
 
   private static Map<String, Golden> golden(String resource) throws IOException {

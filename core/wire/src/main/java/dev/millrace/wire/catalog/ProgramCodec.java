@@ -32,7 +32,10 @@ public final class ProgramCodec {
 
   public static ProgramRow write(Program program) {
     ProgramRow plain = plain(program);
-    if (!program.extended()) {
+    // A shipped folder needs no field of its own, and release 0.1 refuses a name with a slash.
+    boolean newCut =
+        program instanceof Program.Executable executable && executable.cut().extended();
+    if (!newCut && program.settings().equals(ProgramSettings.NONE)) {
       return plain;
     }
     ProgramRow.Extended.Builder row =
