@@ -1,10 +1,10 @@
 package dev.millrace.analysis.table;
 
-import java.util.stream.IntStream;
 import dev.millrace.analysis.io.Source;
 import dev.millrace.analysis.template.Template;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// Decides whether a table may leave the cluster. A table with persons never does: a damaged row
 /// can have a name in any of its cells, so no replacement of columns would be safe.
