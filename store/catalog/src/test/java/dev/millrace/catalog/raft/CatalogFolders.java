@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 
 /// Folders of catalogs under test.
 final class CatalogFolders {
+  private static final int MOST_COPIES = 20;
+
   private CatalogFolders() {}
 
   static CatalogConfig config(Path folder) {
@@ -50,10 +52,35 @@ final class CatalogFolders {
     }
   }
 
-  /// What a crash of the process leaves: the files as they are at this moment, more or less. The
-  /// log first, so that nothing else is ahead of it by much; files that vanish meanwhile are left
-  /// out.
+  /// What a crash of the process leaves. RocksDB compacts in the background, and a copy that is
+  /// made meanwhile is a state that never was on the disk. Such a copy is made again.
   static void copy(Path from, Path to) throws IOException {
+    for (int tries = 1; ; tries++) {
+      List<String> before = tableFiles(from);
+      copyOnce(from, to);
+      if (before.equals(tableFiles(from)) || tries == MOST_COPIES) {
+        return;
+      }
+      try (Stream<Path> copied = Files.walk(to)) {
+        for (Path file : copied.toList().reversed()) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+
+  /// The names and sizes of the files that make up the state of the tables.
+  private static List<String> tableFiles(Path folder) {
+    return Stream.ofNullable(folder.resolve("db").toFile().listFiles())
+        .flatMap(Stream::of)
+        .filter(file -> file.getName().matches("MANIFEST.*|.*\\.sst"))
+        .map(file -> file.getName() + " " + file.length())
+        .sorted()
+        .toList();
+  }
+
+  /// Files that vanish meanwhile are left out.
+  private static void copyOnce(Path from, Path to) throws IOException {
     try (Stream<Path> files = Files.walk(from)) {
       for (Path file : files.toList()) {
         Path target = to.resolve(from.relativize(file).toString());
