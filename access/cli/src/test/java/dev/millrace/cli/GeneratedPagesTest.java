@@ -97,7 +97,7 @@ final class GeneratedPagesTest {
     assertThat(completed("millrace run -o rep")).containsExactly("report.pdf");
     assertThat(completed("millrace --home d")).containsExactly("data");
     assertThat(completed("millrace catalog re")).containsExactly("rebuild", "restore");
-    assertThat(completed("millrace help stat")).containsExactly("stat");
+    assertThat(completed("millrace help stat")).containsExactly("stat", "status");
     assertThat(completed("millrace job --wait -")).contains("--json");
     assertThat(completed("millrace get b")).as("no node runs").isEmpty();
   }

@@ -33,12 +33,12 @@ final class SystemdUnitsTest {
     assertThat(unit)
         .containsEntry("Restart", "always")
         .containsEntry("StartLimitIntervalSec", "0")
-        .containsEntry("Conflicts", file(other))
-        .containsEntry(
-            "Environment",
-            "MILLRACE_HOME=/var/lib/"
-                + unit.getProperty("StateDirectory")
-                + " XDG_CACHE_HOME=/var/cache");
+        .containsEntry("Delegate", "yes")
+        .containsEntry("Conflicts", file(other));
+    assertThat(unit.getProperty("Environment").split(" ", -1))
+        .contains(
+            "MILLRACE_HOME=/var/lib/" + unit.getProperty("StateDirectory"),
+            "XDG_CACHE_HOME=/var/cache");
   }
 
   private static String file(String name) {
