@@ -47,7 +47,11 @@ final class LocalInputs {
     while (tree.hasNext()) {
       switch (tree.next()) {
         case LocalTree.Found.File file -> add(file, found, word);
-        case LocalTree.Found.Skipped(Path path, String why) -> skip(path, why);
+        case LocalTree.Found.Skipped(Path path, String why) -> {
+          if (!path.equals(root)) { // The error below says that.
+            skip(path, why);
+          }
+        }
         case LocalTree.Found.Reserved(_, Path path, String why) -> skip(path, why);
         case LocalTree.Found.Failed(MillraceException error) -> throw error;
       }
