@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 /// Computes the figures about tables of values in the SOURCES.md of the vital signs. Instructions
 /// count and sort, and shell commands do the rest. Every expected figure is quoted from that page.
 @Tag("data")
+@Tag("full")
 final class VitalsTest extends AbstractLabTest {
   /// The number of missing values by column.
   private static final Map<Integer, Long> MISSING = Map.of(2, 4L, 3, 128L, 4, 153L, 5, 128L);

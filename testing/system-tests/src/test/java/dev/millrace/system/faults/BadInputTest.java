@@ -16,11 +16,13 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Mistakes of people and scripts, with real processes. One line must say what is wrong and what to
 /// do, and nothing may be stored or left behind.
+@Tag("full")
 final class BadInputTest {
   private static final int FAILED = 1;
 

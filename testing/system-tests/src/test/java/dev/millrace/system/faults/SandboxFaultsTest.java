@@ -15,11 +15,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests hostile commands, and a machine without the sandbox. A command that the sandbox forbids is
 /// also run without it, and must succeed there. This proves that the sandbox is the reason. Needs
 /// root to hide a program of the machine.
+@Tag("full")
 final class SandboxFaultsTest extends AbstractRunsTest {
   private static final String SECRET = "the secret of this machine";
   private static final Path GROUPS = Path.of("/sys/fs/cgroup");
