@@ -96,7 +96,10 @@ final class ProgramFaultsTest extends AbstractRunsTest {
               no such colour
             """);
     runs.fails("ended by signal 11 (SEGV)", "correct the program", "echo half; kill -SEGV $$");
-    runs.fails("exit code 1", "correct the command or its input", "false | cat");
+    runs.fails(
+        "exit code 1",
+        "or add --ok-status 0,1 if 1 only means that nothing was found",
+        "false | cat");
   }
 
   @Test
