@@ -36,6 +36,7 @@
     <module>access/service</module>
     <module>access/foreign</module>
     <module>access/gateway</module>
+    <module>access/s3</module>
     <module>access/console</module>
     <module>access/cli</module>
     <module>node</module>
@@ -152,6 +153,7 @@
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-service</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-foreign</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-gateway</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-s3</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-node</artifactId><version>${project.version}</version></dependency>

@@ -34,13 +34,14 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node's running API, with the file by which commands on its home find it.
+/// A node's running API and S3 endpoint, with the file by which commands on its home find it.
 final class ApiListener implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ApiListener.class);
 
   private final Home home;
   private final Place place;
   private final ApiServer server;
+  private final S3Listener s3;
   private final URI address;
   private final ServerCertificates certificates;
   private final Access access;
@@ -93,7 +94,13 @@ final class ApiListener implements AutoCloseable {
     access.volunteers().showCertificate(certificates::fingerprint);
     List<Route> further = new ArrayList<>(Console.routes(access, Clock.system()));
     further.add(volunteers.route());
-    this.server = ApiServer.start(config, access, further, notReady);
+    this.s3 = new S3Listener(place, certificates, access);
+    try {
+      this.server = ApiServer.start(config, access, further, notReady);
+    } catch (RuntimeException e) {
+      s3.close();
+      throw e;
+    }
     try {
       this.address =
           URI.create(
@@ -102,6 +109,7 @@ final class ApiListener implements AutoCloseable {
       new RunningNode(ProcessHandle.current().pid(), address).publish(home);
     } catch (RuntimeException e) {
       server.close();
+      s3.close();
       throw e;
     }
     LOG.info("event=up address={} home={}", address, home.folder());
@@ -144,6 +152,11 @@ final class ApiListener implements AutoCloseable {
     }
   }
 
+  /// See [S3Listener#describe].
+  String describeS3() {
+    return s3.describe();
+  }
+
   private static void warnWhenWide(String host, boolean plainHttp) {
     try {
       if (!InetAddress.getByName(host).isLoopbackAddress() && plainHttp) {
@@ -163,7 +176,8 @@ final class ApiListener implements AutoCloseable {
   /// The file goes before the API ends, so that new commands wait for the home.
   @Override
   public void close() {
-    try (server) {
+    try (server;
+        s3) {
       RunningNode.retract(home.folder());
       LOG.info("event=stopping home={}", home.folder());
     }

@@ -120,6 +120,11 @@ final class ClusterNode implements AutoCloseable {
     return Optional.ofNullable(api).map(ApiListener::describeHttps);
   }
 
+  /// See [ApiListener#describeS3]; absent at a node that is not a gateway.
+  Optional<String> describeS3() {
+    return Optional.ofNullable(api).map(ApiListener::describeS3);
+  }
+
   /// As [ApiListener#welcome]; absent at a node that is not a gateway.
   Optional<String> welcome() {
     return Optional.ofNullable(api).flatMap(ApiListener::welcome);

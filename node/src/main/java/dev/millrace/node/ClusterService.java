@@ -70,6 +70,7 @@ final class ClusterService {
       if (step(node, true) && node.membership().awaitOpen(Duration.ZERO)) {
         UpService.sayRunning(terminal, home, node.api());
         node.describeHttps().ifPresent(line -> UpService.say(terminal, line));
+        node.describeS3().ifPresent(line -> UpService.say(terminal, line));
         node.welcome().ifPresent(line -> UpService.say(terminal, line));
         UpService.sayLast(terminal, home);
         return;

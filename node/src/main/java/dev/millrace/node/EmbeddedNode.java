@@ -154,10 +154,14 @@ public final class EmbeddedNode implements Millrace {
                 compute::checkup),
             compute.slots());
     this.newService =
-        () ->
-            new Service(
-                new Service.Parts(
-                    this, catalog, content, keys, ids, clock, this::publicUrl, requests));
+        () -> {
+          var made =
+              new Service(
+                  new Service.Parts(
+                      this, catalog, content, keys, ids, clock, this::publicUrl, requests));
+          made.s3IsAt(config.s3Url());
+          return made;
+        };
   }
 
   /// Before the node listens, the address at which `up` will.

@@ -45,6 +45,7 @@ final class UpService {
       node.listensAt(api.address(), api.publicUrl());
       sayRunning(terminal, node.home(), Optional.of(api.address()));
       say(terminal, api.describeHttps());
+      say(terminal, api.describeS3());
       api.welcome().ifPresent(line -> say(terminal, line));
       sayLast(terminal, node.home());
       asked.await();

@@ -10,6 +10,7 @@ import dev.millrace.client.access.Permission;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.api.ApiNames;
+import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.OfUser;
 import dev.millrace.client.operation.LinkOperations;
@@ -134,6 +135,10 @@ final class RouteRightsTest {
           "POST /credentials {'user':'{user}','label':'stolen'}",
           "DELETE /credentials/{id}",
           "DELETE /credentials/{id}?user={user}",
+          "GET /access-keys?user={user}",
+          "POST /access-keys {'user':'{user}','label':'stolen'}",
+          "DELETE /access-keys/{accessKey}",
+          "DELETE /access-keys/{accessKey}?user={user}",
           "POST /links {'bucket':'{bucket}','path':'{key}'}",
           "POST /links {'bucket':'{bucket}','path':''}",
           "GET /links?all=true",
@@ -171,6 +176,9 @@ final class RouteRightsTest {
     ObjectInfo file = put(anna, "anna/diagnosis", "text");
     JobInfo job = Lab.run(anna, Lab.job(new Program.Instruction("count", List.of()), file.ref()));
     var credentials = anna.call(AccountOperations.LIST_CREDENTIALS, new OfUser(Optional.empty()));
+    var accessKey =
+        anna.call(
+            AccessKeyOperations.CREATE, new AccessKeyOperations.CreateKey(Optional.empty(), ""));
     var link =
         anna.call(
             LinkOperations.CREATE_LINK,
@@ -192,18 +200,21 @@ final class RouteRightsTest {
             anna.files().stat(Lab.ref(".results/" + job.id())),
             put(lab.node(), ".logs/" + job.id() + "/0/1", "text"),
             put(lab.node(), ".pieces/" + job.id(), "text"))) {
-      annas.add(
-          Map.of(
-              "bucket", version.bucket().value(),
-              "key", version.key().value(),
-              "version", version.id().toString(),
-              "job", job.id().toString(),
-              "plan", job.id().toString(),
-              "link", link.id(),
-              "upload", upload.id(),
-              "user", "anna",
-              "name", "anna",
-              "id", credentials.credentials().getFirst().id()));
+      Map<String, String> names =
+          new HashMap<>(
+              Map.of(
+                  "bucket", version.bucket().value(),
+                  "key", version.key().value(),
+                  "version", version.id().toString(),
+                  "job", job.id().toString(),
+                  "plan", job.id().toString(),
+                  "link", link.id(),
+                  "upload", upload.id(),
+                  "user", "anna",
+                  "name", "anna",
+                  "id", credentials.credentials().getFirst().id()));
+      names.put("accessKey", accessKey.accessKey());
+      annas.add(names);
     }
     before = state();
   }
@@ -230,6 +241,7 @@ final class RouteRightsTest {
     state.add(node.call(AccountOperations.LIST_USERS, Operation.NONE));
     state.add(node.call(AccountOperations.LIST_GROUPS, Operation.NONE));
     state.add(node.call(AccountOperations.LIST_CREDENTIALS, new OfUser(Optional.of("anna"))));
+    state.add(node.call(AccessKeyOperations.LIST, new OfUser(Optional.of("anna"))));
     Millrace anna = inProcess("anna");
     state.add(
         anna.call(

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Lists and changes accounts, their rights and their tokens.
+/// Lists and changes accounts, their rights, tokens and access keys.
 final class UsersCommand implements Command {
   /// The usage of each action, which names its arguments and options.
   private static final List<String> USAGES =
@@ -37,7 +37,10 @@ final class UsersCommand implements Command {
           "revoke NAME BUCKET[/PREFIX] [RIGHTS]",
           "token NAME --label --expires",
           "tokens NAME",
-          "revoke-token NAME ID");
+          "revoke-token NAME ID",
+          "key NAME --label",
+          "keys NAME",
+          "revoke-key NAME ID");
 
   @Override
   public void define(Syntax syntax) {
@@ -48,7 +51,7 @@ final class UsersCommand implements Command {
             "add, set: whether its jobs may run shell commands (default: no)",
             "--commands")
         .flag("add, password: read the password from standard input", "--password-stdin")
-        .value("TEXT", "token: what it is for", "--label")
+        .value("TEXT", "token, key: what it is for", "--label")
         .value(
             "TIME",
             "token: how long it works, such as 90d (default: until it is revoked)",
@@ -60,7 +63,8 @@ final class UsersCommand implements Command {
             SubWords.describe(USAGES) + ". RIGHTS are some of read,write,delete,share")
         .example("millrace users add anna --password-stdin < password.txt")
         .example("millrace users grant anna lab/scans read,write")
-        .example("millrace users token anna --label backup");
+        .example("millrace users token anna --label backup")
+        .example("millrace users key anna --json");
   }
 
   @Override
@@ -108,6 +112,9 @@ final class UsersCommand implements Command {
       }
       case "token" -> token(name, arguments, session);
       case "tokens" -> tokens(name, session);
+      case "key" -> AccessKeyActions.create(name, arguments.value("--label").orElse(""), session);
+      case "keys" -> AccessKeyActions.list(name, session);
+      case "revoke-key" -> AccessKeyActions.revoke(name, arguments.word(2), session);
       default -> {
         String id = arguments.word(2);
         var _ =

@@ -12,6 +12,7 @@ import dev.millrace.client.PublicLinks;
 import dev.millrace.client.Uploads;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.client.s3.S3Access;
 import dev.millrace.content.ContentStore;
 import dev.millrace.content.SharedReads;
 import dev.millrace.net.Catalog;
@@ -32,9 +33,11 @@ import dev.millrace.service.records.Handlers;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.retention.KeepRules;
 import dev.millrace.service.retention.Requests;
+import dev.millrace.service.s3.S3Guard;
 import dev.millrace.service.uploads.ResumableUploads;
 import dev.millrace.service.volunteers.VolunteerAdmin;
 import dev.millrace.wire.seal.MasterKeys;
+import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
@@ -87,6 +90,8 @@ public final class Service implements Access, AutoCloseable {
   private final Guard guard;
   private final PublicLinks publicLinks;
   private final VolunteerAdmin volunteers;
+  private final S3Access s3;
+  private volatile String s3Endpoint = "";
 
   /// For a machine without a cluster.
   public Service(Parts parts) {
@@ -119,11 +124,13 @@ public final class Service implements Access, AutoCloseable {
                 audit,
                 passwords,
                 throttle,
-                parts.keys()::apiToken,
+                parts.keys(),
                 parts.clock(),
                 random),
             handlers,
-            exports);
+            exports,
+            () -> s3Endpoint);
+    this.s3 = new S3Guard(this, accounts, parts.catalog());
     RightCheck rights = guard::may;
     var links =
         new Links(
@@ -172,6 +179,16 @@ public final class Service implements Access, AutoCloseable {
   /// The layer that checks rights, for doors whose callers are not accounts.
   public Guard guard() {
     return guard;
+  }
+
+  /// For the S3 endpoint.
+  public S3Access s3() {
+    return s3;
+  }
+
+  /// Sets the URL that is shown with access keys.
+  public void s3IsAt(URI endpoint) {
+    s3Endpoint = endpoint.toString();
   }
 
   /// For the door at which volunteers connect.

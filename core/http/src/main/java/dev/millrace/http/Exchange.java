@@ -64,6 +64,10 @@ public interface Exchange {
   /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT when there are several
   Optional<String> header(String name);
 
+  /// All header fields, by their names in lower case. The values of a repeated field are joined by
+  /// commas. Each character of a value is one byte as it was sent.
+  Map<String, String> headers();
+
   /// The header fields whose names begin with `prefix` (in lower case). The keys are the rest of
   /// the names, in lower case.
   Map<String, String> headersWithPrefix(String prefix);

@@ -5,4 +5,9 @@ package dev.millrace.http;
 @FunctionalInterface
 public interface HttpHandler {
   void handle(Exchange exchange);
+
+  /// Whether requests may have a `Content-Encoding`. The server never decodes one.
+  default boolean takesContentEncoding() {
+    return false;
+  }
 }

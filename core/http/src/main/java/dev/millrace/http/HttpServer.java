@@ -73,6 +73,9 @@ public final class HttpServer implements AutoCloseable {
     http.setRequestHeaderSize(limits.headerBytes());
     http.setInputBufferSize(INPUT_BUFFER_BYTES);
     http.setUriCompliance(config.rawPaths() ? UriCompliance.UNSAFE : UriCompliance.DEFAULT);
+    // Otherwise Jetty replaces a value by a known one that differs in case, which breaks
+    // signatures.
+    http.setHeaderCacheCaseSensitive(config.rawPaths());
     HttpConnectionFactory factory = new HttpConnectionFactory(http);
     factory.setInputBufferSize(INPUT_BUFFER_BYTES);
     Optional<ConnectionFactory> tls = tlsDetector(config, factory);

@@ -153,6 +153,18 @@ final class JettyExchange implements Exchange {
   }
 
   @Override
+  public Map<String, String> headers() {
+    Map<String, String> all = new HashMap<>();
+    for (HttpField field : request.getHeaders()) {
+      all.merge(
+          field.getLowerCaseName(),
+          field.getValue() == null ? "" : field.getValue(),
+          (a, b) -> a + "," + b);
+    }
+    return all;
+  }
+
+  @Override
   public Map<String, String> headersWithPrefix(String prefix) {
     Map<String, String> found = new HashMap<>();
     for (HttpField field : request.getHeaders()) {
@@ -187,14 +199,14 @@ final class JettyExchange implements Exchange {
   /// as the whole.
   ///
   /// @throws MillraceException INVALID_ARGUMENT
-  void refuseUnknownCodings() {
+  void refuseUnknownCodings(boolean takesContentEncoding) {
     String transfer = all(HttpHeader.TRANSFER_ENCODING);
     if (!transfer.isEmpty() && !transfer.equalsIgnoreCase("chunked")) {
       throw refused(
           "Transfer-Encoding", transfer, "only 'chunked' is supported: send the body without it");
     }
     String content = all(HttpHeader.CONTENT_ENCODING);
-    if (!content.isEmpty() && !content.equalsIgnoreCase("identity")) {
+    if (!takesContentEncoding && !content.isEmpty() && !content.equalsIgnoreCase("identity")) {
       throw refused(
           "Content-Encoding",
           content,

@@ -90,7 +90,7 @@ final class RequestRunner extends Handler.Abstract {
         throw new MillraceException(
             ErrorCode.UNAVAILABLE, "node: it is stopping: try again when it runs again");
       }
-      exchange.refuseUnknownCodings();
+      exchange.refuseUnknownCodings(handler.takesContentEncoding());
       handler.handle(exchange);
       return exchange.answered() ? null : answer(exchange, unanswered(exchange));
     } catch (MillraceException e) {

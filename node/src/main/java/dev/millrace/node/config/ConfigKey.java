@@ -60,6 +60,20 @@ enum ConfigKey {
       0,
       0,
       "A PEM file with that certificate's private key; `auto` if it is in the same file."),
+  S3_PORT(
+      "s3.port",
+      Unit.COUNT,
+      "9000",
+      0,
+      65_535,
+      "The port of the [S3 endpoint](s3.md), at the address of the API; 0 for any free port. Unless it is set, a free port is taken when 9000 is in use, or when `api.port` is 0."),
+  S3_URL(
+      "s3.url",
+      Unit.TEXT,
+      "auto",
+      0,
+      0,
+      "The address that is shown with access keys, such as `https://s3.example.org`; `auto` for this node's own."),
   DISKS(
       "storage.disks",
       Unit.PATHS,

@@ -199,14 +199,7 @@ public final class ConfigReader {
     if (!plain.equals("on") && !plain.equals("off")) {
       throw wrong("api.plain-http has an unknown value", "write on or off");
     }
-    Optional<URI> url =
-        unlessAuto(ConfigKey.API_URL)
-            .map(text ->
-                SiteConfig.origin(text)
-                    .orElseThrow(() ->
-                        wrong(
-                            "api.url is not an address without a path",
-                            "write one such as \"https://files.example.org\"")));
+    Optional<URI> url = url(ConfigKey.API_URL);
     Optional<Path> certificate = unlessAuto(ConfigKey.API_CERTIFICATE).map(file::resolveSibling);
     Optional<Path> key = unlessAuto(ConfigKey.API_KEY).map(file::resolveSibling);
     if (key.isPresent() && certificate.isEmpty()) {
@@ -215,7 +208,24 @@ public final class ConfigReader {
     Proxies proxies = Proxies.parse(texts(ConfigKey.API_PROXIES));
     return new SiteConfig(
         new Site(names, url, proxies, plain.equals("on")),
-        certificate.map(chain -> new KeyFiles(chain, key.orElse(chain))));
+        certificate.map(chain -> new KeyFiles(chain, key.orElse(chain))),
+        s3());
+  }
+
+  private S3Config s3() {
+    OptionalInt port = portIfSet(ConfigKey.S3_PORT);
+    boolean anyPort = port.isEmpty() && number(ConfigKey.API_PORT) == 0;
+    return new S3Config(anyPort ? OptionalInt.of(0) : port, url(ConfigKey.S3_URL));
+  }
+
+  private Optional<URI> url(ConfigKey key) {
+    return unlessAuto(key)
+        .map(text ->
+            SiteConfig.origin(text)
+                .orElseThrow(() ->
+                    wrong(
+                        key.path() + " is not an address without a path",
+                        "write one such as \"https://files.example.org\"")));
   }
 
   private Optional<String> unlessAuto(ConfigKey key) {

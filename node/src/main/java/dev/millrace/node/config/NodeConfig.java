@@ -45,4 +45,10 @@ public record NodeConfig(
   public URI publicUrl() {
     return web.site().publicUrl(apiHost, apiPort);
   }
+
+  /// The same for the S3 endpoint. A free port is not known before, so it has the usual one.
+  public URI s3Url() {
+    int port = web.s3().port().orElse(0);
+    return web.s3Url(apiHost, port == 0 ? S3Config.USUAL_PORT : port);
+  }
 }

@@ -11,7 +11,12 @@ import java.util.Optional;
 /// The settings for how people reach a gateway.
 ///
 /// @param certificate absent for the node's self-signed one
-public record SiteConfig(Site site, Optional<KeyFiles> certificate) {
+public record SiteConfig(Site site, Optional<KeyFiles> certificate, S3Config s3) {
+  /// The URL of the S3 endpoint that listens at this host and port.
+  public URI s3Url(String host, int port) {
+    return new Site(site.names(), s3.url(), site.proxies(), site.plainHttp()).publicUrl(host, port);
+  }
+
   static boolean isHost(String name) {
     return name.matches("[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?")
         || (!name.startsWith("[") && Hosts.literal(name).isPresent());

@@ -19,6 +19,8 @@ record Launcher(String script, Map<String, String> variables, Map<String, String
       Map.of(
           "api.port",
           "0",
+          "s3.port",
+          "0",
           "cluster.control-port",
           "0",
           "cluster.data-port",

@@ -10,6 +10,7 @@ public final class Operations {
   public static List<Operation<?, ?>> all() {
     List<Operation<?, ?>> all = new ArrayList<>();
     all.addAll(AccountOperations.ALL);
+    all.addAll(AccessKeyOperations.ALL);
     all.addAll(AnalysisOperations.ALL);
     all.addAll(AuditOperations.ALL);
     all.addAll(FileOperations.ALL);

@@ -35,7 +35,7 @@ public final class HttpDate {
   }
 
   /// Seconds since 1970; absent when the text is not a date.
-  static Optional<Long> parseSeconds(String text) {
+  public static Optional<Long> parseSeconds(String text) {
     for (DateTimeFormatter form : READ) {
       try {
         return Optional.of(

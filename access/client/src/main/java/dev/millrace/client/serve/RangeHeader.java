@@ -7,12 +7,12 @@ import java.util.regex.Pattern;
 
 /// The `Range` header (RFC 9110 section 14.2). One range of bytes is understood; anything else is
 /// ignored, as the RFC allows, and the whole is sent.
-final class RangeHeader {
+public final class RangeHeader {
   private static final Pattern ONE = Pattern.compile("bytes=(\\d{0,18})-(\\d{0,18})");
 
   private RangeHeader() {}
 
-  static Optional<ByteRange> parse(String value) {
+  public static Optional<ByteRange> parse(String value) {
     Matcher matcher = ONE.matcher(value.strip());
     if (!matcher.matches()) {
       return Optional.empty();

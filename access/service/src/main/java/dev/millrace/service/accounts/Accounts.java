@@ -5,32 +5,27 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.access.Caller;
+import dev.millrace.client.s3.S3Access;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.net.Catalog;
 import dev.millrace.service.audit.Audit;
 import dev.millrace.service.records.Exports;
+import dev.millrace.service.records.FreshCache;
 import dev.millrace.service.records.Handlers;
 import dev.millrace.service.records.Records;
+import dev.millrace.wire.seal.MasterKeys;
 import java.security.SecureRandom;
-import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Accounts and their operations. It says who has a token, and keeps each answer for a second, so
-/// that a change at any gateway takes effect here within that time. Thread-safe.
+/// Accounts and their operations. It says who has a token or an access key, and keeps each answer
+/// for a second, so that a change at any gateway takes effect here within that time. Thread-safe.
 public final class Accounts {
-  private static final Duration FRESH = Duration.ofSeconds(1);
-  private static final int CACHED_CALLERS = 10_000;
-
   /// What accounts are built on.
   ///
   /// @param createBucket with the default policy, and without a check of rights
-  /// @param secret is the same at all gateways, and is not in the catalog
   public record Parts(
       Catalog catalog,
       Records records,
@@ -38,57 +33,60 @@ public final class Accounts {
       Audit audit,
       Passwords passwords,
       Throttle throttle,
-      Supplier<Bytes> secret,
+      MasterKeys keys,
       Clock clock,
-      SecureRandom random) {}
+      SecureRandom random) {
+    /// A secret that is the same at all gateways, and is not in the catalog.
+    Supplier<Bytes> secret() {
+      return keys::apiToken;
+    }
+  }
 
-  /// A caller as it was read at some time after `sinceNanos`.
-  private record Cached(Caller caller, long sinceNanos, long generation) {}
-
-  private final Clock clock;
   private final Directory directory;
   private final Credentials credentials;
-  private final Map<String, Cached> cache = new ConcurrentHashMap<>();
-  private final AtomicLong generation = new AtomicLong();
+  private final AccessKeys accessKeys;
+  private final Users users;
+  private final FreshCache<String, Caller> byToken;
+  private final FreshCache<String, S3Access.Key> byAccessKey;
 
-  public Accounts(Parts parts, Handlers handlers, Exports exports) {
-    this.clock = parts.clock();
+  /// @param s3Endpoint the URL that is shown with access keys
+  public Accounts(Parts parts, Handlers handlers, Exports exports, Supplier<String> s3Endpoint) {
+    this.byToken = new FreshCache<>(parts.clock());
+    this.byAccessKey = new FreshCache<>(parts.clock());
     this.directory = new Directory(parts.records(), parts.catalog());
     this.credentials =
-        new Credentials(parts.records(), directory, parts.audit(), clock, parts.random());
-    var users = new Users(parts, directory, credentials);
+        new Credentials(parts.records(), directory, parts.audit(), parts.clock(), parts.random());
+    this.accessKeys = new AccessKeys(parts, directory);
+    this.users = new Users(parts, directory, credentials);
     var signIn = new SignIn(parts, directory, credentials, users);
     credentials.addTo(handlers, exports);
+    accessKeys.addTo(handlers, exports, s3Endpoint);
     users.addTo(handlers, exports);
     signIn.addTo(handlers);
     new Groups(parts.records(), directory, parts.audit()).addTo(handlers, exports);
     new FirstRun(parts, directory, users, signIn).addTo(handlers);
   }
 
-  /// As [Access#authenticate].
+  /// As [dev.millrace.client.Access#authenticate].
   public Caller authenticate(String token, String address) {
-    long now = clock.nanoTime();
-    long present = generation.get();
-    Cached cached = cache.get(token);
-    if (cached == null
-        || cached.generation != present
-        || now - cached.sinceNanos >= FRESH.toNanos()) {
-      Caller caller =
-          credentials
-              .caller(token)
-              .orElseThrow(() ->
-                  new MillraceException(
-                      ErrorCode.UNAUTHENTICATED,
-                      "request: no token or a wrong one, or the session has ended: sign in again, or run 'millrace login', or send"
-                          + " 'Authorization: Bearer' with a personal token or the token from the node's home;"
-                          + " in a cluster, copy the file 'token' again after 'millrace key rotate'"));
-      if (cache.size() >= CACHED_CALLERS) {
-        cache.clear();
-      }
-      cached = new Cached(caller, now, present);
-      cache.put(token, cached);
-    }
-    return cached.caller.from(address);
+    return byToken.get(token, this::withToken).from(address);
+  }
+
+  private Caller withToken(String token) {
+    return credentials
+        .caller(token)
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.UNAUTHENTICATED,
+                "request: no token or a wrong one, or the session has ended: sign in again, or run 'millrace login', or send"
+                    + " 'Authorization: Bearer' with a personal token or the token from the node's home;"
+                    + " in a cluster, copy the file 'token' again after 'millrace key rotate'"));
+  }
+
+  /// As [S3Access#key].
+  public S3Access.Key accessKey(String id, String address) {
+    S3Access.Key key = byAccessKey.get(id, accessKeys::find);
+    return new S3Access.Key(key.caller().from(address), key.secret());
   }
 
   /// The caller that an account is at present. Empty when it is disabled or removed.
@@ -103,8 +101,15 @@ public final class Accounts {
     return directory.find(name).flatMap(row -> caller(row.key()));
   }
 
+  /// Gives the caller all rights on a bucket that it has just made.
+  public void grantAll(Caller caller, Bucket bucket) {
+    var _ = users.grantAll(caller, caller.name(), bucket);
+    changed();
+  }
+
   /// Forgets the cached callers, so that a change at this gateway takes effect here at once.
   public void changed() {
-    generation.incrementAndGet();
+    byToken.clear();
+    byAccessKey.clear();
   }
 }

@@ -7,7 +7,6 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.access.Caller;
-import dev.millrace.client.access.Permission;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.CreateToken;
 import dev.millrace.client.operation.AccountOperations.Credential;
@@ -189,18 +188,7 @@ final class Credentials {
 
   /// The account that a request is about.
   private Row<Account> named(Caller caller, Optional<String> user) {
-    if (user.isEmpty() && caller.home()) {
-      throw new MillraceException(
-          ErrorCode.INVALID_ARGUMENT, "user: the home's token has no account: name one");
-    }
-    Optional<Row<Account>> own =
-        records
-            .get(Account.KIND, caller.id())
-            .filter(row -> user.map(row.value().name()::equals).orElse(true));
-    return own.orElseGet(() -> {
-      Permission.ADMINISTRATOR.check(caller, "tokens of another account");
-      return directory.account(user.orElse(""));
-    });
+    return directory.named(caller, user, "tokens");
   }
 
   private Stored stored(

@@ -5,6 +5,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Grant;
+import dev.millrace.client.access.Permission;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccountOperations.Group;
 import dev.millrace.client.operation.AccountOperations.User;
@@ -61,6 +62,24 @@ final class Directory {
 
   Row<Account> account(String name) {
     return find(name).orElseThrow(() -> missing("account", name, "users"));
+  }
+
+  /// The account that a request is about: the caller's own, or for administrators any.
+  ///
+  /// @param what is asked for, in the plural
+  Row<Account> named(Caller caller, Optional<String> user, String what) {
+    if (user.isEmpty() && caller.home()) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT, "user: the home's token has no account: name one");
+    }
+    Optional<Row<Account>> own =
+        records
+            .get(Account.KIND, caller.id())
+            .filter(row -> user.map(row.value().name()::equals).orElse(true));
+    return own.orElseGet(() -> {
+      Permission.ADMINISTRATOR.check(caller, what + " of another account");
+      return account(user.orElse(""));
+    });
   }
 
   Row<StoredGroup> group(String name) {

@@ -20,7 +20,8 @@ public final class RestoredAccess {
   /// The kinds of record that let their holder in.
   private static final List<String> SECRETS =
       Stream.concat(
-              Stream.of(Credentials.KIND.name(), "link", "link-of-user", "setup"),
+              Stream.of(
+                  Credentials.KIND.name(), AccessKeys.KIND.name(), "link", "link-of-user", "setup"),
               VolunteerRecords.ACCESS_KINDS.stream())
           .toList();
 

@@ -112,13 +112,18 @@ final class Users {
               + e.getMessage(),
           e);
     }
-    var all = new Rights(account.name(), bucket.name(), "", EnumSet.allOf(Right.class));
+    return grantAll(caller, account.name(), bucket);
+  }
+
+  /// Gives an account all rights on a bucket that was just made for it.
+  Account grantAll(Caller caller, String name, Bucket bucket) {
+    var all = new Rights(name, bucket.name(), "", EnumSet.allOf(Right.class));
     return update(
         caller,
-        account.name(),
+        name,
         "grant",
         StoredGrant.describe(all),
-        it -> it.withGrants(StoredGrant.add(it.grants(), bucket.id(), all)));
+        it -> it.withGrants(StoredGrant.add(directory.inForce(it.grants()), bucket.id(), all)));
   }
 
   private User change(Caller caller, ChangeUser request) {
@@ -200,6 +205,7 @@ final class Users {
         Records.retrying(() -> {
           Row<Account> row = directory.account(name);
           List<RecordChange> changes = new ArrayList<>(credentials.endAll(row.value()));
+          changes.addAll(AccessKeys.endAll(records, row.value()));
           changes.add(Account.KIND.delete(row));
           changes.add(Account.Name.KIND.delete(name));
           changes.add(parts.audit().entry(caller, "remove-user", name));

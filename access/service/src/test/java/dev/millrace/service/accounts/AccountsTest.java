@@ -23,7 +23,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
@@ -62,6 +61,8 @@ import dev.millrace.service.records.Handlers;
 import dev.millrace.service.records.Records;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.SettableClock;
+import dev.millrace.testkit.TestKeys;
+import dev.millrace.wire.seal.MasterKeys;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,6 +80,7 @@ import org.junit.jupiter.api.Test;
 
 /// Two gateways over one catalog.
 final class AccountsTest {
+  private final MasterKeys keys = TestKeys.ring();
   private static final String PASSWORD = "correct horse";
   private static final BucketName LAB = new BucketName("lab");
   private static final Caller STRANGER = Caller.anonymous("192.0.2.1");
@@ -107,11 +109,12 @@ final class AccountsTest {
                   audit,
                   new Passwords(random),
                   new Throttle(clock),
-                  () -> Bytes.copyOf(new byte[32]),
+                  keys,
                   clock,
                   random),
               handlers,
-              exports);
+              exports,
+              () -> "");
     }
   }
 

@@ -1,0 +1,102 @@
+package dev.millrace.s3;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.s3.S3Access;
+import dev.millrace.http.Exchange;
+import dev.millrace.http.HttpHandler;
+import dev.millrace.http.Response;
+import dev.millrace.s3.auth.Payload;
+import dev.millrace.s3.auth.Signatures;
+import dev.millrace.s3.auth.Signer;
+import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.S3Exception;
+import dev.millrace.s3.protocol.S3Request;
+import dev.millrace.s3.protocol.XmlWriter;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Takes each request through the same steps: decode, authenticate, route, ask the guard, handle.
+/// Thread-safe.
+final class S3Handler implements HttpHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(S3Handler.class);
+  private static final String REQUEST_ID = "x-amz-request-id";
+
+  private final S3Server.Config config;
+  private final S3Access access;
+  private final Signatures signatures;
+  private final S3Router router = new S3Router(S3Operations.ALL);
+  private final AtomicLong requestIds;
+
+  S3Handler(S3Server.Config config, S3Access access, Clock clock) {
+    this.config = config;
+    this.access = access;
+    this.signatures = new Signatures(access, clock);
+    this.requestIds = new AtomicLong(clock.currentMillis() << 20);
+  }
+
+  /// S3 stores the `Content-Encoding` of an object with its bytes.
+  @Override
+  public boolean takesContentEncoding() {
+    return true;
+  }
+
+  @Override
+  public void handle(Exchange exchange) {
+    Map<String, String> headers = new HashMap<>();
+    String id = Text.hex(requestIds.incrementAndGet());
+    headers.put(REQUEST_ID, id);
+    S3Exception failure;
+    try {
+      serve(exchange, headers);
+      return;
+    } catch (S3Exception e) {
+      failure = e;
+    } catch (MillraceException e) {
+      failure = S3Exception.of(e);
+      if (failure.error() == S3Error.INTERNAL_ERROR && !exchange.committed()) {
+        LOG.warn("event=s3-failed request={} reason=\"{}\"", id, e.getMessage());
+      }
+    }
+    if (exchange.committed()) {
+      throw new MillraceException(ErrorCode.IO_ERROR, "answer: it broke off: ask again", failure);
+    }
+    headers.put("Content-Type", XmlWriter.MEDIA_TYPE);
+    exchange.respond(
+        new Response(
+            failure.error().status(), headers, failure.document().add("RequestId", id).bytes()));
+  }
+
+  private void serve(Exchange exchange, Map<String, String> answerHeaders) {
+    if (!config.plainHttp() && !exchange.secure()) {
+      throw S3Error.ACCESS_DENIED.exception("This endpoint answers only HTTPS");
+    }
+    S3Request sent = S3Request.of(exchange, config.domains());
+    Signer signer = signatures.verify(sent, exchange.clientAddress());
+    S3Request request = Signatures.withQueryHeaders(sent);
+    S3Operation operation = router.find(request);
+    OptionalLong length = exchange.announcesBody() ? exchange.bodyBytes() : OptionalLong.of(0);
+    var body = new Payload(request, signer, exchange::body, length, operation.checksumIsOfBody());
+    var call = new S3Call(exchange, request, signer, body, access, answerHeaders);
+    operation.action().ifPresent(call::begin);
+    try {
+      operation.handler().accept(call);
+    } catch (RuntimeException e) {
+      throw body.failure().isPresent() ? body.failure().get() : e;
+    }
+  }
+
+  /// The answer to a request that the HTTP server refuses by itself.
+  static Response refusal(int status, ErrorCode code, String message) {
+    S3Error error =
+        code == ErrorCode.TOO_LARGE ? S3Error.REQUEST_HEADER_SECTION_TOO_LARGE : S3Error.of(code);
+    return Response.of(status, XmlWriter.MEDIA_TYPE, error.exception(message).document().bytes());
+  }
+}

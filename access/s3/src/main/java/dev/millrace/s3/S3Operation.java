@@ -1,0 +1,82 @@
+package dev.millrace.s3;
+
+import dev.millrace.client.s3.S3Action;
+import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.S3Request;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// One operation of the S3 protocol.
+///
+/// @param name as in the reference of S3
+/// @param subresource the parameter that selects it; empty for none
+/// @param copy whether the header `x-amz-copy-source` selects it
+/// @param action what the guard must allow before the handler runs. Absent when the handler asks by
+///   itself
+/// @param headers the `x-amz-` headers that the handler obeys, besides the common ones. A final `*`
+///   stands for any ending
+record S3Operation(
+    String name,
+    String method,
+    Target target,
+    String subresource,
+    boolean copy,
+    Optional<S3Action> action,
+    Consumer<S3Call> handler,
+    List<String> headers) {
+  /// What the path names.
+  enum Target {
+    SERVICE,
+    BUCKET,
+    OBJECT;
+
+    static Target of(S3Request request) {
+      return request.bucket().isEmpty() ? SERVICE : request.key().isEmpty() ? BUCKET : OBJECT;
+    }
+  }
+
+  /// Declares an operation.
+  ///
+  /// @param route such as `GET /`, `PUT /bucket?versioning`, `PUT /bucket/key?uploadId copy`
+  static S3Operation operation(
+      String name,
+      String route,
+      @Nullable S3Action action,
+      Consumer<S3Call> handler,
+      String... headers) {
+    String[] words = route.split(" ", -1);
+    String[] path = words[1].split("\\?", -1);
+    Target target =
+        switch (path[0]) {
+          case "/" -> Target.SERVICE;
+          case "/bucket" -> Target.BUCKET;
+          case "/bucket/key" -> Target.OBJECT;
+          default -> throw new IllegalArgumentException("bug: the route " + route);
+        };
+    return new S3Operation(
+        name,
+        words[0],
+        target,
+        path.length > 1 ? path[1] : "",
+        words.length > 2,
+        Optional.ofNullable(action),
+        handler,
+        List.of(headers));
+  }
+
+  boolean obeys(String header) {
+    return headers.stream()
+        .anyMatch(it ->
+            it.endsWith("*")
+                ? header.startsWith(it.substring(0, it.length() - 1))
+                : it.equals(header));
+  }
+
+  /// Whether an `x-amz-checksum-` header is about the body. When an upload is completed, it is
+  /// about the whole object.
+  boolean checksumIsOfBody() {
+    return !(method.equals("POST") && subresource.equals("uploadId"));
+  }
+}

@@ -1,0 +1,53 @@
+package dev.millrace.s3.auth;
+
+import dev.millrace.s3.protocol.S3Request;
+import dev.millrace.s3.protocol.UriCoding;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// The text that Signature Version 4 signs. Its characters are bytes.
+final class CanonicalRequest {
+  private static final Pattern BLANKS = Pattern.compile("[ \t]+");
+
+  private CanonicalRequest() {}
+
+  /// The text for one spelling of the path.
+  ///
+  /// @param signedHeaders their names, with `;` between them
+  static String of(S3Request request, String path, String signedHeaders, String payloadHash) {
+    StringBuilder text = new StringBuilder(512);
+    text.append(request.method()).append('\n').append(path).append('\n');
+    text.append(query(request.parameters())).append('\n');
+    for (String name : signedHeaders.split(";", -1)) {
+      String value = request.header(name).orElse("");
+      boolean plain = !value.contains("  ") && value.indexOf('\t') < 0;
+      text.append(name)
+          .append(':')
+          .append(plain ? value : BLANKS.matcher(value).replaceAll(" "))
+          .append('\n');
+    }
+    return text.append('\n').append(signedHeaders).append('\n').append(payloadHash).toString();
+  }
+
+  /// The spellings of the path that clients sign: as it was sent, or in the encoding of S3. Both
+  /// mean the same key.
+  static List<String> paths(S3Request request) {
+    String sent = request.rawPath();
+    String encoded = UriCoding.encodePath(UriCoding.decode(sent));
+    return encoded.equals(sent) ? List.of(sent) : List.of(encoded, UriCoding.bytesOf(sent));
+  }
+
+  private static String query(Map<String, String> parameters) {
+    SortedMap<String, String> encoded = new TreeMap<>();
+    parameters.forEach(
+        (name, value) -> encoded.put(UriCoding.encode(name), UriCoding.encode(value)));
+    encoded.remove(Signatures.SIGNATURE);
+    return encoded.entrySet().stream()
+        .map(it -> it.getKey() + "=" + it.getValue())
+        .collect(Collectors.joining("&"));
+  }
+}

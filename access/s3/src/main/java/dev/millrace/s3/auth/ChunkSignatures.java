@@ -1,0 +1,38 @@
+package dev.millrace.s3.auth;
+
+import dev.millrace.base.Text;
+import dev.millrace.s3.protocol.S3Error;
+
+/// Verifies the chunks of a signed body. Each signature covers the one before it, and the first
+/// covers that of the request. Not thread-safe.
+final class ChunkSignatures {
+  private static final String EMPTY_SHA256 = SigningKey.sha256("");
+
+  private final SigningKey key;
+  private final String timeAndScope;
+  private String previous;
+
+  ChunkSignatures(SigningKey key, String time, String scope, String seed) {
+    this.key = key;
+    this.timeAndScope = time + "\n" + scope;
+    this.previous = seed;
+  }
+
+  void verifyChunk(byte[] sha256, String signature) {
+    verify("-PAYLOAD", EMPTY_SHA256 + "\n" + Text.hex(sha256), signature);
+  }
+
+  /// Verifies the trailer, whose lines each end with a line feed.
+  void verifyTrailer(String lines, String signature) {
+    verify("-TRAILER", SigningKey.sha256(lines), signature);
+  }
+
+  private void verify(String kind, String digests, String signature) {
+    if (!key.signed(
+        String.join("\n", SigningKey.ALGORITHM + kind, timeAndScope, previous, digests),
+        signature)) {
+      throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception("The signature of a chunk does not match");
+    }
+    previous = signature;
+  }
+}

@@ -1,0 +1,28 @@
+package dev.millrace.s3.auth;
+
+import dev.millrace.s3.protocol.S3Error;
+
+/// The access key that signs, and the scope of its signature. Any region is accepted.
+///
+/// @param scope `DAY/REGION/s3/aws4_request`
+record Credential(String accessKey, String scope) {
+  private static final int REGION_CHARS = 64;
+
+  /// Reads `KEY/DAY/REGION/s3/aws4_request`.
+  ///
+  /// @param time of the request, which must be on that day
+  /// @param malformed the code of a failure
+  static Credential parse(String text, String time, S3Error malformed) {
+    String[] parts = text.split("/", -1);
+    if (parts.length != 5
+        || parts[2].length() > REGION_CHARS
+        || !parts[3].equals("s3")
+        || !parts[4].equals("aws4_request")) {
+      throw malformed.exception("The credential must be KEY/DAY/REGION/s3/aws4_request");
+    }
+    if (!time.startsWith(parts[1] + "T")) {
+      throw malformed.exception("The day of the credential is not that of the request");
+    }
+    return new Credential(parts[0], text.substring(parts[0].length() + 1));
+  }
+}

@@ -1,0 +1,259 @@
+package dev.millrace.s3.auth;
+
+import dev.millrace.base.BlockInput;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Text;
+import dev.millrace.s3.protocol.ChecksumAlgorithm;
+import dev.millrace.s3.protocol.Hasher;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.S3Exception;
+import dev.millrace.s3.protocol.S3Request;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// The body of a request, decoded and verified: its length, the signatures of its chunks, its
+/// SHA-256, its `Content-MD5` and its checksum. A body that is wrong never ends: the read that
+/// would give its last byte, or its end, fails. So whoever commits after the end commits only
+/// verified bytes. A client that expects `100 Continue` gets it at the first read. Not thread-safe.
+public final class Payload extends BlockInput {
+  private static final int MD5_BYTES = 16;
+  private static final Pattern SHA256 = Pattern.compile("[0-9a-fA-F]{64}");
+
+  /// A value that the bytes must have.
+  private record Expected(Hasher hasher, Predicate<byte[]> matches, S3Error error) {}
+
+  private final Supplier<InputStream> opener;
+  private final List<Expected> expected = new ArrayList<>();
+  private OptionalLong length;
+  private Optional<byte[]> md5 = Optional.empty();
+  private Optional<ChecksumAlgorithm> algorithm = Optional.empty();
+
+  private Optional<String> checksum = Optional.empty();
+  private @Nullable InputStream source;
+  private long position;
+  private boolean ended;
+  private @Nullable S3Exception failure;
+
+  /// Checks the headers that describe the body, and reads nothing.
+  ///
+  /// @param rawLength the length of what `raw` gives, if it is known
+  /// @param ownChecksum whether an `x-amz-checksum-` header is about this body
+  public Payload(
+      S3Request request,
+      Signer signer,
+      Supplier<InputStream> raw,
+      OptionalLong rawLength,
+      boolean ownChecksum) {
+    String hash = request.header(Signatures.CONTENT_SHA256).orElse(Signatures.UNSIGNED_PAYLOAD);
+    Optional<String> trailer =
+        request.header("x-amz-trailer").map(name -> name.toLowerCase(Locale.ROOT));
+    if (trailer.isPresent() != hash.endsWith("-TRAILER")) {
+      throw S3Error.INVALID_REQUEST.exception(
+          "x-amz-trailer and x-amz-content-sha256 disagree about a trailer");
+    }
+    Optional<ChunkSignatures> signatures = Optional.empty();
+    boolean chunked = true;
+    switch (hash) {
+      case "STREAMING-AWS4-HMAC-SHA256-PAYLOAD", "STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER" ->
+          signatures =
+              Optional.of(
+                  signer
+                      .chunks()
+                      .orElseThrow(() ->
+                          S3Error.INVALID_REQUEST.exception(
+                              "Signed chunks need a signed request")));
+      case "STREAMING-UNSIGNED-PAYLOAD-TRAILER" -> {}
+      case Signatures.UNSIGNED_PAYLOAD -> chunked = false;
+      default -> {
+        chunked = false;
+        expectSha256(hash);
+      }
+    }
+    Optional<ChunkSignatures> chain = signatures;
+    this.opener = chunked ? () -> new AwsChunkedInput(raw.get(), chain, trailer) : raw;
+    this.length = chunked ? decodedLength(request) : rawLength;
+    this.md5 =
+        request
+            .header("content-md5")
+            .map(text -> base64(text, MD5_BYTES).orElseThrow(S3Error.INVALID_DIGEST::exception));
+    findChecksum(request, trailer, ownChecksum);
+  }
+
+  private void expectSha256(String hex) {
+    if (!SHA256.matcher(hex).matches()) {
+      throw S3Error.INVALID_ARGUMENT.exception(
+          "x-amz-content-sha256 must be a SHA-256, UNSIGNED-PAYLOAD or a known kind of STREAMING");
+    }
+    expected.add(
+        new Expected(
+            Hasher.digest("SHA-256"),
+            value -> Text.hex(value).equalsIgnoreCase(hex),
+            S3Error.SHA256_MISMATCH));
+  }
+
+  private static OptionalLong decodedLength(S3Request request) {
+    Optional<String> text = request.header("x-amz-decoded-content-length");
+    if (text.isPresent() && !text.get().matches("\\d{1,18}")) {
+      throw S3Error.INVALID_ARGUMENT.exception("x-amz-decoded-content-length is not a length");
+    }
+    return text.isPresent() ? OptionalLong.of(Long.parseLong(text.get())) : OptionalLong.empty();
+  }
+
+  private void findChecksum(S3Request request, Optional<String> trailer, boolean inHeader) {
+    for (ChecksumAlgorithm each : ChecksumAlgorithm.values()) {
+      Optional<String> sent = request.header(each.header()).filter(_ -> inHeader);
+      boolean follows = trailer.isPresent() && trailer.get().equals(each.header());
+      if (sent.isEmpty() && !follows) {
+        continue;
+      }
+      if (algorithm.isPresent() || (sent.isPresent() && follows)) {
+        throw S3Error.INVALID_REQUEST.exception("Expecting a single x-amz-checksum- header");
+      }
+      algorithm = Optional.of(each);
+      expected.add(
+          new Expected(
+              each.hasher(),
+              value -> {
+                checksum = Optional.of(Base64.getEncoder().encodeToString(value));
+                return checksum.equals(
+                    source instanceof AwsChunkedInput chunks && follows ? chunks.trailer() : sent);
+              },
+              S3Error.BAD_DIGEST));
+    }
+    if (trailer.isPresent() && !algorithm.map(ChecksumAlgorithm::header).equals(trailer)) {
+      throw S3Error.INVALID_REQUEST.exception("x-amz-trailer names no supported checksum");
+    }
+  }
+
+  private static Optional<byte[]> base64(String text, int sizeBytes) {
+    try {
+      return Optional.of(Base64.getDecoder().decode(text)).filter(it -> it.length == sizeBytes);
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// The length of the decoded bytes, if the request announces it.
+  public OptionalLong length() {
+    return length;
+  }
+
+  /// Hands the check of `Content-MD5` to a caller that computes the MD5 anyway. Call it before the
+  /// first read.
+  public Optional<Bytes> takeMd5() {
+    Optional<Bytes> taken = md5.map(Bytes::copyOf);
+    md5 = Optional.empty();
+    return taken;
+  }
+
+  /// The kind of checksum that comes with the body, in a header or a trailer.
+  public Optional<ChecksumAlgorithm> checksumAlgorithm() {
+    return algorithm;
+  }
+
+  /// Computes a checksum that the client does not send. Call it before the first read. It does
+  /// nothing when there is a [#checksumAlgorithm] already.
+  public void computeChecksum(ChecksumAlgorithm wanted) {
+    if (algorithm.isEmpty()) {
+      algorithm = Optional.of(wanted);
+      expected.add(
+          new Expected(
+              wanted.hasher(),
+              value -> {
+                checksum = Optional.of(Base64.getEncoder().encodeToString(value));
+                return true;
+              },
+              S3Error.BAD_DIGEST));
+    }
+  }
+
+  /// The verified value of the [#checksumAlgorithm], in base 64. Absent before the end.
+  public Optional<String> checksum() {
+    return ended ? checksum : Optional.empty();
+  }
+
+  /// Why a read has failed, if the body was wrong. This is the answer to the request, whatever the
+  /// reader has made of the `IOException`.
+  public Optional<S3Exception> failure() {
+    return Optional.ofNullable(failure);
+  }
+
+  @Override
+  public int read(byte[] target, int offset, int most) throws IOException {
+    try {
+      if (failure != null) {
+        throw failure;
+      }
+      return ended ? -1 : most == 0 ? 0 : readVerified(open(), target, offset, most);
+    } catch (S3Exception e) {
+      failure = e;
+      throw new IOException(e.getMessage(), e);
+    } catch (IOException e) {
+      failure = S3Error.INCOMPLETE_BODY.exception(String.valueOf(e.getMessage()));
+      throw e;
+    }
+  }
+
+  private InputStream open() {
+    if (source == null) {
+      source = opener.get();
+      md5.ifPresent(sent ->
+          expected.add(
+              new Expected(
+                  Hasher.digest("MD5"), value -> Arrays.equals(value, sent), S3Error.BAD_DIGEST)));
+    }
+    return source;
+  }
+
+  private int readVerified(InputStream in, byte[] target, int offset, int most) throws IOException {
+    int count = in.read(target, offset, most);
+    if (count > 0) {
+      position += count;
+      for (Expected each : expected) {
+        each.hasher.update(target, offset, count);
+      }
+    }
+    if (count < 0 || position >= length.orElse(Long.MAX_VALUE)) {
+      if (position != length.orElse(position) || (count >= 0 && in.read() >= 0)) {
+        throw S3Error.INCOMPLETE_BODY.exception();
+      }
+      for (Expected each : expected) {
+        if (!each.matches.test(each.hasher.finish())) {
+          throw each.error.exception();
+        }
+      }
+      ended = true;
+    }
+    return count;
+  }
+
+  /// The whole body.
+  ///
+  /// @throws S3Exception MaxMessageLengthExceeded for more than `limitBytes`
+  public byte[] bytes(int limitBytes) {
+    try {
+      if (length.orElse(0) <= limitBytes) {
+        byte[] bytes = readNBytes(limitBytes + 1);
+        if (bytes.length <= limitBytes) {
+          return bytes;
+        }
+      }
+    } catch (IOException _) {
+      throw Objects.requireNonNull(failure);
+    }
+    throw S3Error.MAX_MESSAGE_LENGTH_EXCEEDED.exception(
+        "The body may have at most " + limitBytes + " bytes");
+  }
+}

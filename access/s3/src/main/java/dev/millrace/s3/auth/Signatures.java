@@ -1,0 +1,254 @@
+package dev.millrace.s3.auth;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.Text;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.s3.S3Access;
+import dev.millrace.client.serve.HttpDate;
+import dev.millrace.s3.protocol.ChecksumAlgorithm;
+import dev.millrace.s3.protocol.HeaderText;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.S3Exception;
+import dev.millrace.s3.protocol.S3Request;
+import dev.millrace.s3.protocol.UriCoding;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.ResolverStyle;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/// Finds who has signed a request with Signature Version 4. A request is anonymous only when it has
+/// no trace of a signature. Thread-safe.
+public final class Signatures {
+  static final String SIGNATURE = "X-Amz-Signature";
+  static final String CONTENT_SHA256 = "x-amz-content-sha256";
+  static final String UNSIGNED_PAYLOAD = "UNSIGNED-PAYLOAD";
+
+  private static final Duration MOST_SKEW = Duration.ofMinutes(15);
+  private static final Duration LONGEST_LIFE = Duration.ofDays(7);
+  private static final int CACHED_KEYS = 10_000;
+  private static final Set<String> QUERY_PARAMETERS =
+      Set.of(
+          "X-Amz-Algorithm",
+          "X-Amz-Credential",
+          "X-Amz-Date",
+          "X-Amz-Expires",
+          "X-Amz-SignedHeaders",
+          SIGNATURE);
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC)
+          .withResolverStyle(ResolverStyle.STRICT);
+
+  /// What a request says about its signature.
+  private record Claim(
+      Signer.Kind kind,
+      Credential credential,
+      String time,
+      String signedHeaders,
+      String payloadHash,
+      String signature) {}
+
+  private final S3Access access;
+  private final Clock clock;
+
+  /// The secret of an access key never changes, so these need not expire.
+  private final Map<Credential, SigningKey> keys = new ConcurrentHashMap<>();
+
+  public Signatures(S3Access access, Clock clock) {
+    this.access = access;
+    this.clock = clock;
+  }
+
+  /// Verifies the signature in the header or the query of a request.
+  ///
+  /// @param address of the client's machine
+  public Signer verify(S3Request request, String address) {
+    Optional<String> header = request.header("authorization");
+    boolean query = !Collections.disjoint(QUERY_PARAMETERS, request.parameters().keySet());
+    if (request.parameter("AWSAccessKeyId").isPresent()) {
+      throw unsupported();
+    }
+    if (header.isPresent() && query) {
+      throw S3Error.INVALID_ARGUMENT.exception(
+          "Sign in the Authorization header or in the query, not in both");
+    }
+    if (header.isEmpty() && !query) {
+      return new Signer(Caller.anonymous(address), Signer.Kind.NONE, Optional.empty());
+    }
+    Claim claim = query ? inQuery(request) : inHeader(request, header.orElseThrow());
+    requireSigned(request, claim);
+    S3Access.Key key = access.key(claim.credential.accessKey(), address);
+    SigningKey signing = signingKey(claim.credential, key);
+    String scope = claim.credential.scope();
+    for (String path : CanonicalRequest.paths(request)) {
+      String digest =
+          SigningKey.sha256(
+              CanonicalRequest.of(request, path, claim.signedHeaders, claim.payloadHash));
+      if (signing.signed(
+          String.join("\n", SigningKey.ALGORITHM, claim.time, scope, digest), claim.signature)) {
+        return new Signer(
+            key.caller(),
+            claim.kind,
+            Optional.of(new ChunkSignatures(signing, claim.time, scope, claim.signature)));
+      }
+    }
+    throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception();
+  }
+
+  /// The request with the `x-amz-` parameters of its query among its headers, where presigned URLs
+  /// have them.
+  public static S3Request withQueryHeaders(S3Request request) {
+    if (request.parameters().isEmpty()) {
+      return request;
+    }
+    Map<String, String> headers = new HashMap<>(request.headers());
+    request
+        .parameters()
+        .forEach((parameter, text) -> {
+          String name = parameter.toLowerCase(Locale.ROOT);
+          if (name.startsWith("x-amz-") && !QUERY_PARAMETERS.contains(parameter)) {
+            String value = UriCoding.bytesOf(text);
+            String other = headers.put(name, value);
+            if (!HeaderText.valid(name, value) || (other != null && !other.equals(value))) {
+              throw S3Error.INVALID_ARGUMENT.exception(
+                  "The parameter '"
+                      + Text.printable(name)
+                      + "' is no valid header, or differs from the header");
+            }
+          }
+        });
+    // The SDK for JavaScript signs the checksum of an empty body into the URL for any upload.
+    if (request.parameter(ChecksumAlgorithm.CRC32.header()).equals(Optional.of("AAAAAA=="))) {
+      headers.remove(ChecksumAlgorithm.CRC32.header());
+    }
+    return request.with(headers);
+  }
+
+  private SigningKey signingKey(Credential credential, S3Access.Key key) {
+    if (keys.size() >= CACHED_KEYS) {
+      keys.clear();
+    }
+    return keys.computeIfAbsent(credential, _ -> new SigningKey(key.secret(), credential.scope()));
+  }
+
+  private Claim inHeader(S3Request request, String header) {
+    if (!header.startsWith(SigningKey.ALGORITHM + " ")) {
+      throw header.isEmpty() ? S3Error.ACCESS_DENIED.exception() : unsupported();
+    }
+    Map<String, String> fields = new HashMap<>();
+    for (String field : header.substring(SigningKey.ALGORITHM.length()).split(",", -1)) {
+      String[] pair = field.strip().split("=", 2);
+      if (pair.length != 2 || fields.put(pair[0], pair[1]) != null) {
+        throw S3Error.AUTHORIZATION_HEADER_MALFORMED.exception();
+      }
+    }
+    Function<String, String> field =
+        name ->
+            Optional.ofNullable(fields.get(name))
+                .orElseThrow(S3Error.AUTHORIZATION_HEADER_MALFORMED::exception);
+    Optional<String> stamp = request.header("x-amz-date");
+    long millis =
+        (stamp.isPresent()
+                ? stamp.flatMap(Signatures::millis)
+                : request
+                    .header("date")
+                    .flatMap(date ->
+                        HttpDate.parseSeconds(date)
+                            .map(seconds -> seconds * 1000)
+                            .or(() -> millis(date))))
+            .orElseThrow(() ->
+                S3Error.ACCESS_DENIED.exception(
+                    "The request needs a valid x-amz-date or Date header"));
+    if (Math.abs(clock.currentMillis() - millis) > MOST_SKEW.toMillis()) {
+      throw S3Error.REQUEST_TIME_TOO_SKEWED.exception();
+    }
+    String time = stamp.orElseGet(() -> TIME.format(Instant.ofEpochMilli(millis)));
+    return new Claim(
+        Signer.Kind.HEADER,
+        Credential.parse(field.apply("Credential"), time, S3Error.AUTHORIZATION_HEADER_MALFORMED),
+        time,
+        field.apply("SignedHeaders"),
+        request
+            .header(CONTENT_SHA256)
+            .orElseThrow(() ->
+                S3Error.INVALID_REQUEST.exception("The header x-amz-content-sha256 is missing")),
+        field.apply("Signature"));
+  }
+
+  private Claim inQuery(S3Request request) {
+    S3Error malformed = S3Error.AUTHORIZATION_QUERY_PARAMETERS_ERROR;
+    Function<String, String> field =
+        name ->
+            request.parameter(name).orElseThrow(() -> malformed.exception(name + " is missing"));
+    if (!field.apply("X-Amz-Algorithm").equals(SigningKey.ALGORITHM)) {
+      throw malformed.exception("X-Amz-Algorithm must be " + SigningKey.ALGORITHM);
+    }
+    String time = field.apply("X-Amz-Date");
+    long ageMillis =
+        clock.currentMillis()
+            - millis(time).orElseThrow(() -> malformed.exception("X-Amz-Date is not a time"));
+    String life = field.apply("X-Amz-Expires");
+    if (!life.matches("\\d{1,9}") || Long.parseLong(life) > LONGEST_LIFE.toSeconds()) {
+      throw malformed.exception(
+          "X-Amz-Expires must be 0 to " + LONGEST_LIFE.toSeconds() + " seconds");
+    }
+    if (ageMillis < -MOST_SKEW.toMillis()) {
+      throw S3Error.ACCESS_DENIED.exception("Request is not valid yet");
+    }
+    if (ageMillis >= Long.parseLong(life) * 1000) {
+      throw S3Error.ACCESS_DENIED.exception("Request has expired");
+    }
+    String signedHeaders = field.apply("X-Amz-SignedHeaders");
+    return new Claim(
+        Signer.Kind.QUERY,
+        Credential.parse(field.apply("X-Amz-Credential"), time, malformed),
+        time,
+        signedHeaders,
+        request
+            .parameter("X-Amz-Content-Sha256")
+            .or(() ->
+                request.header(CONTENT_SHA256).filter(_ -> signedHeaders.contains(CONTENT_SHA256)))
+            .orElse(UNSIGNED_PAYLOAD),
+        field.apply(SIGNATURE));
+  }
+
+  /// Otherwise the holder of a presigned URL could add a header that turns the upload into a copy.
+  private static void requireSigned(S3Request request, Claim claim) {
+    List<String> signed = List.of(claim.signedHeaders.split(";", -1));
+    if (!signed.contains("host")) {
+      throw S3Error.ACCESS_DENIED.exception("The header host must be signed");
+    }
+    for (String name : request.headers().keySet()) {
+      // The payload's hash is a part of the signed text anyway, or only adds a check.
+      if (name.startsWith("x-amz-") && !signed.contains(name) && !name.equals(CONTENT_SHA256)) {
+        throw S3Error.ACCESS_DENIED.exception(
+            "There were headers present in the request which were not signed: "
+                + Text.printable(name));
+      }
+    }
+  }
+
+  private static Optional<Long> millis(String time) {
+    try {
+      return Optional.of(TIME.parse(time, Instant::from).toEpochMilli());
+    } catch (DateTimeException | ArithmeticException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static S3Exception unsupported() {
+    return S3Error.INVALID_REQUEST.exception(
+        "The authorization mechanism you have provided is not supported. Please use AWS4-HMAC-SHA256.");
+  }
+}

@@ -1,0 +1,55 @@
+package dev.millrace.s3.auth;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Text;
+import dev.millrace.s3.protocol.Hasher;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/// The key of Signature Version 4 for one secret, day and region. Thread-safe.
+final class SigningKey {
+  static final String ALGORITHM = "AWS4-HMAC-SHA256";
+
+  private static final String HMAC = "HmacSHA256";
+
+  /// Has the key, and is only copied.
+  private final Mac prototype;
+
+  /// @param scope `DAY/REGION/s3/aws4_request`
+  SigningKey(String secret, String scope) {
+    byte[] key = ("AWS4" + secret).getBytes(UTF_8);
+    for (String part : scope.split("/", -1)) {
+      key = mac(key).doFinal(part.getBytes(UTF_8));
+    }
+    this.prototype = mac(key);
+  }
+
+  private static Mac mac(byte[] key) {
+    try {
+      Mac mac = Mac.getInstance(HMAC);
+      mac.init(new SecretKeySpec(key, HMAC));
+      return mac;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("bug: every JDK has " + HMAC, e);
+    }
+  }
+
+  /// Whether `signature` is that of `text`. The time does not depend on where they differ.
+  boolean signed(String text, String signature) {
+    try {
+      byte[] right = ((Mac) prototype.clone()).doFinal(text.getBytes(UTF_8));
+      return MessageDigest.isEqual(Text.hex(right).getBytes(UTF_8), signature.getBytes(UTF_8));
+    } catch (CloneNotSupportedException e) {
+      throw new IllegalStateException("bug: the JDK's " + HMAC + " can be copied", e);
+    }
+  }
+
+  /// The SHA-256 of a text whose characters are bytes, in hexadecimal digits.
+  static String sha256(String text) {
+    return Text.hex(Hasher.digest("SHA-256").finish(text.getBytes(ISO_8859_1)));
+  }
+}

@@ -1,0 +1,27 @@
+package dev.millrace.s3.call;
+
+import dev.millrace.http.Exchange;
+import dev.millrace.s3.auth.Signer;
+import dev.millrace.s3.protocol.S3Request;
+import java.util.List;
+import java.util.Optional;
+
+/// What the conditions of a bucket policy can know of a request.
+record ConditionKeys(
+    Exchange exchange, S3Request request, Signer signer, Optional<String> version) {
+  /// The values of a condition key, whose name is in lower case.
+  List<String> values(String key) {
+    Optional<String> value =
+        switch (key) {
+          case "aws:securetransport" -> Optional.of(Boolean.toString(exchange.secure()));
+          case "aws:referer" -> request.header("referer");
+          case "aws:useragent" -> request.header("user-agent");
+          case "s3:authtype" -> Optional.of(signer.kind().authType());
+          case "s3:versionid" -> version;
+          case "s3:prefix", "s3:delimiter", "s3:max-keys" -> request.parameter(key.substring(3));
+          default ->
+              key.startsWith("s3:x-amz-") ? request.header(key.substring(3)) : Optional.empty();
+        };
+    return value.stream().toList();
+  }
+}

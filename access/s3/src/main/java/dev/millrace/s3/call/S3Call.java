@@ -1,0 +1,189 @@
+package dev.millrace.s3.call;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.client.Files;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.s3.S3Access;
+import dev.millrace.client.s3.S3Action;
+import dev.millrace.http.BodyWriter;
+import dev.millrace.http.Exchange;
+import dev.millrace.http.Response;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.s3.auth.Payload;
+import dev.millrace.s3.auth.Signer;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.S3Request;
+import dev.millrace.s3.protocol.UriCoding;
+import dev.millrace.s3.protocol.XmlElement;
+import dev.millrace.s3.protocol.XmlWriter;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/// One authenticated request, for its handler. The guard has allowed the operation's action on the
+/// request's bucket and key. A handler that touches another object must ask with [#permit] or
+/// [#copySource]. Not thread-safe.
+public final class S3Call {
+  /// Enough for 10,000 parts, and for 1,000 keys of the greatest length.
+  private static final int XML_BYTES = 4 << 20;
+
+  private static final byte[] EMPTY = {};
+
+  /// The object that a copy reads.
+  ///
+  /// @param version as the request names it, which may be `null`
+  public record CopySource(BucketName bucket, ObjectKey key, Optional<String> version) {}
+
+  private final Exchange exchange;
+  private final S3Request request;
+  private final Signer signer;
+  private final Payload body;
+  private final S3Access access;
+  private final Map<String, String> answerHeaders;
+  private @Nullable Millrace permitted;
+
+  /// @param answerHeaders go with any answer, also with that of a failure
+  public S3Call(
+      Exchange exchange,
+      S3Request request,
+      Signer signer,
+      Payload body,
+      S3Access access,
+      Map<String, String> answerHeaders) {
+    this.exchange = exchange;
+    this.request = request;
+    this.signer = signer;
+    this.body = body;
+    this.access = access;
+    this.answerHeaders = answerHeaders;
+  }
+
+  public S3Request request() {
+    return request;
+  }
+
+  public Caller caller() {
+    return signer.caller();
+  }
+
+  public S3Access access() {
+    return access;
+  }
+
+  public BucketName bucket() {
+    return S3Request.bucketName(request.bucket());
+  }
+
+  public ObjectKey key() {
+    return S3Request.objectKey(request.key());
+  }
+
+  /// See [S3Request#header].
+  public Optional<String> header(String name) {
+    return request.header(name);
+  }
+
+  public Optional<String> parameter(String name) {
+    return request.parameter(name);
+  }
+
+  public Payload body() {
+    return body;
+  }
+
+  /// The body as XML with this root element.
+  public XmlElement xml(String root) {
+    return XmlElement.parse(body.bytes(XML_BYTES), root);
+  }
+
+  /// Asks the guard for the action of the operation, before its handler runs.
+  public void begin(S3Action action) {
+    permitted =
+        action.need().onObject()
+            ? permit(action, bucket(), key().value(), parameter("versionId"))
+            : permit(action, bucket(), parameter("prefix").orElse(""), Optional.empty());
+  }
+
+  /// Millrace for the action of the operation. It does not check rights again.
+  public Millrace millrace() {
+    return Objects.requireNonNull(permitted, "the operation declares no action");
+  }
+
+  public Files files() {
+    return millrace().files();
+  }
+
+  /// Asks the guard for a further action.
+  ///
+  /// @param version as the request names it. With one, the action is [S3Action#onVersion]
+  /// @throws MillraceException ACCESS_DENIED, NO_SUCH_BUCKET
+  public Millrace permit(S3Action action, BucketName bucket, String key, Optional<String> version) {
+    var context = new ConditionKeys(exchange, request, signer, version);
+    return access.permit(
+        caller(),
+        new S3Access.Attempt(
+            version.isPresent() ? action.onVersion() : action,
+            bucket,
+            key,
+            version,
+            context::values));
+  }
+
+  /// The object in `x-amz-copy-source`, once the guard has allowed the caller to read it.
+  public CopySource copySource() {
+    String text = header("x-amz-copy-source").orElse("");
+    String[] parts = new String(text.getBytes(ISO_8859_1), UTF_8).split("\\?versionId=", 2);
+    String[] names = UriCoding.decode(parts[0]).replaceFirst("^/", "").split("/", 2);
+    if (names.length < 2 || names[1].isEmpty()) {
+      throw S3Error.INVALID_ARGUMENT.exception("x-amz-copy-source must be BUCKET/KEY");
+    }
+    var source =
+        new CopySource(
+            S3Request.bucketName(names[0]),
+            S3Request.objectKey(names[1]),
+            parts.length == 2 ? Optional.of(UriCoding.decode(parts[1])) : Optional.empty());
+    var _ = permit(S3Action.GET_OBJECT, source.bucket, source.key.value(), source.version);
+    return source;
+  }
+
+  /// Adds a header to the answer, also to that of a failure.
+  public void answerHeader(String name, String value) {
+    answerHeaders.put(name, value);
+  }
+
+  /// Answers without a body.
+  public void answer(int status) {
+    exchange.respond(new Response(status, answerHeaders, EMPTY));
+  }
+
+  /// Answers with status 200.
+  public void answer(XmlWriter document) {
+    answer(200, XmlWriter.MEDIA_TYPE, document.bytes());
+  }
+
+  public void answer(int status, String mediaType, byte[] bytes) {
+    answerHeader("Content-Type", mediaType);
+    exchange.respond(new Response(status, answerHeaders, bytes));
+  }
+
+  /// Answers with the bytes of an object. For `HEAD`, `writer` is not called.
+  ///
+  /// A browser sends the cookies of the console to this port too. So the object gets an origin of
+  /// its own, and none of its scripts run.
+  ///
+  /// @param headers are left out when the answer becomes that of a failure
+  public void answer(int status, Map<String, String> headers, long length, BodyWriter writer) {
+    Map<String, String> all = new HashMap<>(answerHeaders);
+    all.putAll(headers);
+    all.put("Content-Security-Policy", "sandbox");
+    all.put("X-Content-Type-Options", "nosniff");
+    exchange.respond(status, all, OptionalLong.of(length), writer);
+  }
+}

@@ -1,0 +1,123 @@
+package dev.millrace.s3.protocol;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Limits;
+import dev.millrace.base.Text;
+import dev.millrace.http.Exchange;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectKey;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/// The head of a request, decoded once. Signature, rights and storage all use these values.
+///
+/// @param rawPath as it was sent
+/// @param bucket empty for a request to the service
+/// @param key empty for a request to a bucket
+/// @param parameters of the query; one without `=` has the empty value
+/// @param headers by their names in lower case. Each character of a value is one byte as it was
+///   sent. The values of a repeated header are joined by commas
+public record S3Request(
+    String method,
+    String rawPath,
+    String bucket,
+    String key,
+    Map<String, String> parameters,
+    Map<String, String> headers) {
+
+  /// Reads a request in path style, or one to `BUCKET.DOMAIN`.
+  ///
+  /// @param domains in lower case
+  public static S3Request of(Exchange exchange, List<String> domains) {
+    String path = exchange.path();
+    if (!path.startsWith("/")) {
+      throw S3Error.INVALID_URI.exception();
+    }
+    Map<String, String> headers = exchange.headers();
+    String bucket = bucketOfHost(headers.getOrDefault("host", ""), domains);
+    String key = path.substring(1);
+    if (bucket.isEmpty()) {
+      int slash = key.indexOf('/');
+      bucket = UriCoding.decode(slash < 0 ? key : key.substring(0, slash));
+      key = slash < 0 ? "" : key.substring(slash + 1);
+    }
+    if (bucket.isEmpty() && !key.isEmpty()) {
+      throw S3Error.INVALID_BUCKET_NAME.exception();
+    }
+    return new S3Request(
+        exchange.method(),
+        path,
+        bucket,
+        UriCoding.decode(key),
+        parameters(exchange.rawQuery()),
+        headers);
+  }
+
+  private static String bucketOfHost(String authority, List<String> domains) {
+    int colon = authority.lastIndexOf(':');
+    String host = (colon < 0 ? authority : authority.substring(0, colon)).toLowerCase(Locale.ROOT);
+    String longest = "";
+    for (String domain : domains) {
+      if (host.equals(domain)) {
+        return "";
+      }
+      if (domain.length() > longest.length() && host.endsWith("." + domain)) {
+        longest = domain;
+      }
+    }
+    return longest.isEmpty() ? "" : host.substring(0, host.length() - longest.length() - 1);
+  }
+
+  /// Decodes `a=1&b`.
+  ///
+  /// @throws S3Exception InvalidArgument when a name comes twice
+  public static Map<String, String> parameters(String query) {
+    Map<String, String> parameters = new LinkedHashMap<>();
+    for (String pair : query.split("&", -1)) {
+      if (pair.isEmpty()) {
+        continue;
+      }
+      int equals = pair.indexOf('=');
+      String name = UriCoding.decodeQuery(equals < 0 ? pair : pair.substring(0, equals));
+      String value = equals < 0 ? "" : UriCoding.decodeQuery(pair.substring(equals + 1));
+      if (parameters.put(name, value) != null) {
+        throw S3Error.INVALID_ARGUMENT.exception(
+            "The parameter '" + Text.printable(name) + "' is given twice");
+      }
+    }
+    return parameters;
+  }
+
+  /// The value of a header, whose name is in lower case.
+  public Optional<String> header(String name) {
+    return Optional.ofNullable(headers.get(name));
+  }
+
+  public Optional<String> parameter(String name) {
+    return Optional.ofNullable(parameters.get(name));
+  }
+
+  /// The same request with other headers.
+  public S3Request with(Map<String, String> other) {
+    return new S3Request(method, rawPath, bucket, key, parameters, other);
+  }
+
+  /// The name of a bucket that S3 may reach. Those of Millrace itself are not among them.
+  public static BucketName bucketName(String name) {
+    if (name.startsWith(".")) {
+      throw S3Error.INVALID_BUCKET_NAME.exception();
+    }
+    return new BucketName(name);
+  }
+
+  public static ObjectKey objectKey(String key) {
+    if (key.length() > Limits.KEY_BYTES / 3 && key.getBytes(UTF_8).length > Limits.KEY_BYTES) {
+      throw S3Error.KEY_TOO_LONG.exception();
+    }
+    return new ObjectKey(key);
+  }
+}

@@ -1,0 +1,53 @@
+package dev.millrace.service.records;
+
+import dev.millrace.base.Clock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+
+/// Keeps what was read from the catalog for a second, so that a change at any gateway takes effect
+/// here within that time. Failures are not kept. Thread-safe.
+public final class FreshCache<K, V> {
+  private static final Duration FRESH = Duration.ofSeconds(1);
+  private static final int MOST_ENTRIES = 10_000;
+
+  /// A value as it was read at some time after `sinceNanos`.
+  private record Entry<V>(V value, long sinceNanos, long generation) {}
+
+  private final Clock clock;
+  private final Map<K, Entry<V>> entries = new ConcurrentHashMap<>();
+  private final AtomicLong generation = new AtomicLong();
+
+  public FreshCache(Clock clock) {
+    this.clock = clock;
+  }
+
+  /// The value that is kept, or else the one that `read` gives.
+  public V get(K key, Function<K, V> read) {
+    Entry<V> entry = entries.get(key);
+    return entry != null
+            && entry.generation == generation.get()
+            && clock.nanoTime() - entry.sinceNanos < FRESH.toNanos()
+        ? entry.value
+        : reload(key, read);
+  }
+
+  /// Reads the value, and keeps it.
+  public V reload(K key, Function<K, V> read) {
+    long now = clock.nanoTime();
+    long present = generation.get();
+    V value = read.apply(key);
+    if (entries.size() >= MOST_ENTRIES) {
+      entries.clear();
+    }
+    entries.put(key, new Entry<>(value, now, present));
+    return value;
+  }
+
+  /// Forgets all values, also those that are being read.
+  public void clear() {
+    generation.incrementAndGet();
+  }
+}
