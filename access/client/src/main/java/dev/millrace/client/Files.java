@@ -1,6 +1,8 @@
 package dev.millrace.client;
 
 import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
@@ -36,6 +38,13 @@ public interface Files {
 
   /// By name; those of Millrace itself are left out.
   List<Bucket> buckets();
+
+  /// The same buckets and objects as S3 has them. UNSUPPORTED unless they are those of this
+  /// process, without a check of rights.
+  default ObjectStore objects() {
+    throw new MillraceException(
+        ErrorCode.UNSUPPORTED, "objects: not offered here: use an S3 client");
+  }
 
   /// Stores all of `body` as the key's new current version, which is durable on return. Nothing is
   /// stored when `body` fails or has another length than announced. A node on this machine may read
@@ -175,7 +184,8 @@ public interface Files {
   /// All versions of exactly one key, newest first. NO_SUCH_KEY when there is none.
   List<VersionInfo> versions(BucketName bucket, ObjectKey key);
 
-  /// Adds a delete marker. NO_SUCH_KEY when there is no such key, or it is deleted already.
+  /// Adds a delete marker. NO_SUCH_KEY when there is no such key, or it is deleted already. In an
+  /// unversioned bucket it removes the version for good, and the marker is not stored.
   default DeleteMarker delete(BucketName bucket, ObjectKey key) {
     return delete(bucket, key, Optional.empty());
   }

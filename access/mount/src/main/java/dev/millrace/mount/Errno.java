@@ -42,7 +42,7 @@ public enum Errno {
   /// The number for a failure of the store.
   static Errno of(ErrorCode code) {
     return switch (code) {
-      case ACCESS_DENIED, UNAUTHENTICATED -> EACCES;
+      case ACCESS_DENIED, UNAUTHENTICATED, OBJECT_LOCKED -> EACCES;
       case NO_SUCH_BUCKET, NO_SUCH_KEY -> ENOENT;
       case NO_SUCH_VERSION, INPUT_CHANGED -> ESTALE;
       case INVALID_ARGUMENT, INVALID_KEY -> EINVAL;

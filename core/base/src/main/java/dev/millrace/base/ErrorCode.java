@@ -37,6 +37,8 @@ public enum ErrorCode {
   CONFIGURATION(1044, Kind.USER),
   SANDBOX_INCOMPLETE(1045, Kind.USER),
   UNSUPPORTED(1046, Kind.USER),
+  /// A retention or a legal hold keeps the version.
+  OBJECT_LOCKED(1047, Kind.USER),
   NO_SUCH_RECORD(1050, Kind.USER),
   RECORD_EXISTS(1051, Kind.USER),
   LINK_ENDED(1055, Kind.USER),

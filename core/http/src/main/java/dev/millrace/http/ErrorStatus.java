@@ -8,7 +8,7 @@ import dev.millrace.base.ErrorCode;
 /// |---|---|
 /// | 400 Bad Request | `INVALID_ARGUMENT`, `INVALID_BUCKET_NAME`, `INVALID_KEY`, `DIGEST_MISMATCH`, `INCOMPLETE_BODY` |
 /// | 401 Unauthorized | `UNAUTHENTICATED` |
-/// | 403 Forbidden | `ACCESS_DENIED` |
+/// | 403 Forbidden | `ACCESS_DENIED`, `OBJECT_LOCKED` |
 /// | 404 Not Found | `NO_SUCH_BUCKET`, `NO_SUCH_KEY`, `NO_SUCH_VERSION`, `NO_SUCH_JOB`, `NO_SUCH_PROGRAM`, `NO_SUCH_FILE`, `NO_SUCH_RECORD` |
 /// | 408 Request Timeout | only for a body that came too slowly; `TIMEOUT` otherwise is 504 |
 /// | 409 Conflict | `BUCKET_EXISTS`, `BUCKET_NOT_EMPTY`, `INPUT_CHANGED`, `CHUNK_DIFFERS`, `CHUNK_GONE`, `CANCELLED`, `HOME_IN_USE`, `RECORD_EXISTS` |
@@ -35,7 +35,7 @@ public final class ErrorStatus {
       case INVALID_ARGUMENT, INVALID_BUCKET_NAME, INVALID_KEY, DIGEST_MISMATCH, INCOMPLETE_BODY ->
           400;
       case UNAUTHENTICATED -> 401;
-      case ACCESS_DENIED -> 403;
+      case ACCESS_DENIED, OBJECT_LOCKED -> 403;
       case NO_SUCH_BUCKET,
           NO_SUCH_KEY,
           NO_SUCH_VERSION,

@@ -14,4 +14,17 @@ public record Listed(
     long sizeBytes,
     String etag,
     long createdMillis,
-    FileAttributes file) {}
+    FileAttributes file,
+    boolean nullVersion) {
+  public Listed(
+      ObjectKey key,
+      VersionId version,
+      boolean current,
+      boolean deleteMarker,
+      long sizeBytes,
+      String etag,
+      long createdMillis,
+      FileAttributes file) {
+    this(key, version, current, deleteMarker, sizeBytes, etag, createdMillis, file, false);
+  }
+}

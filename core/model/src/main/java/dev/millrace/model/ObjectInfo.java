@@ -22,8 +22,39 @@ public record ObjectInfo(
     Map<String, String> metadata,
     Optional<JobId> producer,
     FileAttributes file,
-    Optional<Shortfall> shortfall)
+    Optional<Shortfall> shortfall,
+    ObjectDetails details,
+    boolean nullVersion)
     implements VersionInfo {
+  /// Without what only S3 shows.
+  public ObjectInfo(
+      BucketName bucket,
+      ObjectKey key,
+      VersionId id,
+      long sequence,
+      long createdMillis,
+      long sizeBytes,
+      String etag,
+      Map<String, String> metadata,
+      Optional<JobId> producer,
+      FileAttributes file,
+      Optional<Shortfall> shortfall) {
+    this(
+        bucket,
+        key,
+        id,
+        sequence,
+        createdMillis,
+        sizeBytes,
+        etag,
+        metadata,
+        producer,
+        file,
+        shortfall,
+        ObjectDetails.NONE,
+        false);
+  }
+
   public ObjectInfo {
     metadata = Map.copyOf(metadata);
   }
@@ -43,6 +74,8 @@ public record ObjectInfo(
         stored.file(),
         stored.content() instanceof Content.Chunked chunked
             ? chunked.manifest().shortfall()
-            : Optional.empty());
+            : Optional.empty(),
+        stored.details(),
+        version.nullVersion());
   }
 }

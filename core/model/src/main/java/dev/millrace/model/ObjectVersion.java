@@ -1,6 +1,6 @@
 package dev.millrace.model;
 
-/// One version of an object, immutable once committed.
+/// One version of an object, whose bytes are immutable once committed.
 public sealed interface ObjectVersion permits StoredVersion, DeleteMarker {
   BucketName bucket();
 
@@ -13,4 +13,7 @@ public sealed interface ObjectVersion permits StoredVersion, DeleteMarker {
 
   /// Milliseconds since 1970, stamped by the leader at commit.
   long createdMillis();
+
+  /// Whether it was stored while its bucket did not keep versions ([BucketSettings.Versioning]).
+  boolean nullVersion();
 }

@@ -26,7 +26,20 @@ public record Stored(
     WrappedKey key,
     Map<String, String> metadata,
     Optional<JobId> producer,
-    FileAttributes file) {
+    FileAttributes file,
+    ObjectDetails details) {
+  /// Bytes that did not come through S3.
+  public Stored(
+      long sizeBytes,
+      String etag,
+      Content content,
+      WrappedKey key,
+      Map<String, String> metadata,
+      Optional<JobId> producer,
+      FileAttributes file) {
+    this(sizeBytes, etag, content, key, metadata, producer, file, ObjectDetails.NONE);
+  }
+
   /// Bytes that did not come from a file.
   public Stored(
       long sizeBytes,
@@ -63,6 +76,21 @@ public record Stored(
 
   /// The same bytes with other file attributes.
   public Stored with(FileAttributes other) {
-    return new Stored(sizeBytes, etag, content, key, metadata, producer, other);
+    return new Stored(sizeBytes, etag, content, key, metadata, producer, other, details);
+  }
+
+  public Stored with(ObjectDetails other) {
+    return new Stored(sizeBytes, etag, content, key, metadata, producer, file, other);
+  }
+
+  /// The same with its data key wrapped otherwise.
+  public Stored with(WrappedKey other) {
+    return new Stored(sizeBytes, etag, content, other, metadata, producer, file, details);
+  }
+
+  /// The key, for a reader that has no customer's key. ACCESS_DENIED when the bytes need one.
+  public WrappedKey readableKey() {
+    details.encryption().require(Optional.empty());
+    return key;
   }
 }

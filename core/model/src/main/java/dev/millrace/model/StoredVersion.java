@@ -7,8 +7,23 @@ public record StoredVersion(
     VersionId id,
     long sequence,
     long createdMillis,
-    Stored stored)
+    Stored stored,
+    boolean nullVersion)
     implements ObjectVersion {
+  public StoredVersion(
+      BucketName bucket,
+      ObjectKey key,
+      VersionId id,
+      long sequence,
+      long createdMillis,
+      Stored stored) {
+    this(bucket, key, id, sequence, createdMillis, stored, false);
+  }
+
+  public StoredVersion with(Stored other) {
+    return new StoredVersion(bucket, key, id, sequence, createdMillis, other, nullVersion);
+  }
+
   public long sizeBytes() {
     return stored.sizeBytes();
   }

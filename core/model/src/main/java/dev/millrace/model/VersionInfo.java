@@ -16,6 +16,9 @@ public sealed interface VersionInfo permits ObjectInfo, DeleteMarker {
   /// Milliseconds since 1970, stamped by the leader at commit.
   long createdMillis();
 
+  /// Whether it was stored while its bucket did not keep versions ([BucketSettings.Versioning]).
+  boolean nullVersion();
+
   /// Names exactly this version.
   default ObjectRef ref() {
     return new ObjectRef(bucket(), key(), Optional.of(id()));

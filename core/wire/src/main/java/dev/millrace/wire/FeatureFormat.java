@@ -29,7 +29,7 @@ public final class FeatureFormat {
   public static final int JOBS = 7;
 
   /// From this format on there are general records, commands with a condition on a key, programs
-  /// with settings, and striped volumes.
+  /// with settings, striped volumes, and what S3 adds to buckets and versions.
   public static final int RECORDS = 8;
 
   private FeatureFormat() {}

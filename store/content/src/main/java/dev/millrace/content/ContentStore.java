@@ -1,5 +1,6 @@
 package dev.millrace.content;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Content;
@@ -37,6 +38,23 @@ public interface ContentStore {
   default ContentWriter write(WriteOrder order, ResumableMd5 md5) {
     throw new MillraceException(
         ErrorCode.UNSUPPORTED, "upload: this store can't continue one: put the file as a whole");
+  }
+
+  /// As [#open(Stored, List)], for content that was written with a customer's key.
+  ///
+  /// @throws MillraceException ACCESS_DENIED for another key; UNSUPPORTED in a store without them
+  default ContentReader open(Stored stored, List<Volume> volumes, Bytes customerKey) {
+    throw noCustomerKeys();
+  }
+
+  /// As [#write(WriteOrder)], for content that opens only with this key.
+  default ContentWriter write(WriteOrder order, Bytes customerKey) {
+    throw noCustomerKeys();
+  }
+
+  private static MillraceException noCustomerKeys() {
+    return new MillraceException(
+        ErrorCode.UNSUPPORTED, "customer's key: this store takes none: leave it out");
   }
 
   /// Whether content has all the copies that a policy asks for. Only a cluster counts copies.

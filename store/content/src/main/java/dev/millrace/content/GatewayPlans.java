@@ -122,7 +122,7 @@ public final class GatewayPlans implements Plans {
                 holders(volume, Access.toAll(Access.Operation.READ, volume.id(), volume.epoch())))
             .toList();
     return new Plans.ReadPlan(
-        ObjectInfo.of(version), store.reveal(version.stored().key()), extents, volumes);
+        ObjectInfo.of(version), store.reveal(version.stored().readableKey()), extents, volumes);
   }
 
   private void refuseUnderTls() {

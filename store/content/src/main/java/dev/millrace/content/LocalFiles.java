@@ -9,6 +9,7 @@ import dev.millrace.base.Text;
 import dev.millrace.client.FileBody;
 import dev.millrace.client.Files;
 import dev.millrace.client.Files.PutRequest;
+import dev.millrace.client.ObjectStore;
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.SparseFiles;
 import dev.millrace.content.ContentWriter.Written;
@@ -83,6 +84,13 @@ public final class LocalFiles implements Files {
 
   @Override
   public Bucket createBucket(BucketName name, Optional<StoragePolicy> policy) {
+    refuseReserved(name);
+    policy.ifPresent(leases::admit);
+    return catalog.execute(
+        new CatalogCommand.CreateBucket(name, policy.orElseGet(leases::defaultPolicy)));
+  }
+
+  static void refuseReserved(BucketName name) {
     if (name.system()) {
       throw new MillraceException(
           ErrorCode.INVALID_BUCKET_NAME,
@@ -90,9 +98,11 @@ public final class LocalFiles implements Files {
               + name
               + "': names that begin with a dot are reserved for Millrace: choose another");
     }
-    policy.ifPresent(leases::admit);
-    return catalog.execute(
-        new CatalogCommand.CreateBucket(name, policy.orElseGet(leases::defaultPolicy)));
+  }
+
+  @Override
+  public ObjectStore objects() {
+    return new LocalObjects(this, catalog, content, leases, ids, copies);
   }
 
   @Override
@@ -203,7 +213,7 @@ public final class LocalFiles implements Files {
     }
   }
 
-  private static void checkMd5(PutRequest request, String etag, Runnable discard) {
+  static void checkMd5(PutRequest request, String etag, Runnable discard) {
     Optional<Bytes> expected = request.expectedMd5();
     if (expected.isPresent() && !Text.hex(expected.get().toArray()).equals(etag)) {
       discard.run();

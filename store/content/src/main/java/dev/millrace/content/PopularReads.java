@@ -160,7 +160,7 @@ public final class PopularReads implements SharedReads {
       parts.of(chunk).keySet().forEach(node -> uses.add(use(node, chunk)));
     }
     Map<ChunkUse, Plans.Pass> passes = passes(uses);
-    DataKey key = DataKey.of(store.reveal(stored.key()).toArray());
+    DataKey key = DataKey.of(store.reveal(stored.readableKey()).toArray());
     List<LinkPlan.Chunk> chunks = new ArrayList<>();
     for (Extent extent : extents) {
       ChunkId chunk = extent.chunk();

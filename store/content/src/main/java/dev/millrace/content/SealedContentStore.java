@@ -9,6 +9,7 @@ import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
+import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.Volume;
@@ -71,6 +72,29 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
     @Override
     public void free(List<ChunkId> chunks) {
       transfers.delete(chunks);
+    }
+  }
+
+  /// Rows and recovery headers keep the data key alone, which opens nothing.
+  private record CustomerCustody(Custody full, Bytes customerKey) implements Custody {
+    @Override
+    public DataKey unwrap(WrappedKey key) {
+      return full.unwrap(key).with(customerKey);
+    }
+
+    @Override
+    public Bucket bucket(BucketName name) {
+      return full.bucket(name);
+    }
+
+    @Override
+    public Bytes header(ChunkId chunk, Recovery recovery) {
+      return full.header(chunk, recovery);
+    }
+
+    @Override
+    public void free(List<ChunkId> chunks) {
+      full.free(chunks);
     }
   }
 
@@ -160,6 +184,15 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
     return open(stored, new LocatedRows(volumes, rows()));
   }
 
+  @Override
+  public ContentReader open(Stored stored, List<Volume> volumes, Bytes customerKey) {
+    stored.details().encryption().require(Optional.of(customerKey));
+    return transfers.open(
+        stored.with(ObjectDetails.NONE),
+        new CustomerCustody(custody, customerKey),
+        new LocatedRows(volumes, rows()));
+  }
+
   ContentReader open(Stored stored, VolumeRows rows) {
     return transfers.open(stored, custody, rows);
   }
@@ -172,6 +205,11 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
   @Override
   public ContentWriter write(WriteOrder order, ResumableMd5 md5) {
     return transfers.write(order, custody, Optional.of(md5));
+  }
+
+  @Override
+  public ContentWriter write(WriteOrder order, Bytes customerKey) {
+    return transfers.write(order, new CustomerCustody(custody, customerKey));
   }
 
   @Override

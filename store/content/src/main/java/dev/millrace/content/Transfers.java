@@ -50,7 +50,7 @@ public final class Transfers {
         reads.with(rows),
         writing.pool(),
         clock,
-        custody.unwrap(stored.key()),
+        custody.unwrap(stored.readableKey()),
         stored.content(),
         stored.sizeBytes());
   }

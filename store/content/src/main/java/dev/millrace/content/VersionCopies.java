@@ -1,9 +1,11 @@
 package dev.millrace.content;
 
+import dev.millrace.base.BlockInput;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.Limits;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ByteRange;
 import dev.millrace.model.Content;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.Manifest;
@@ -19,7 +21,11 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.VolumeLeases;
+import java.io.BufferedInputStream;
+import java.io.InputStream;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +35,8 @@ import org.slf4j.LoggerFactory;
 /// bytes are written again. Thread-safe.
 final class VersionCopies {
   private static final Logger LOG = LoggerFactory.getLogger(VersionCopies.class);
+
+  private static final int BLOCK_BYTES = 8 * Limits.FRAME_BYTES;
 
   /// A transfer waits for a reader's buffer while it holds a writer's. Many at once could hold all.
   private static final int TRANSFERS = 2;
@@ -62,7 +70,9 @@ final class VersionCopies {
       shortfall = leases.shortfall(target.policy(), manifest.volumes());
       if (shortfall.isPresent() && !accepts(target, shortfall.get())) {
         WriteOrder order = new WriteOrder(bucket, key, id, content.newDataKey(), 0, false, false);
-        var commit = writeAgain(stored.with(file.orElse(stored.file())), order);
+        Stored again = writeAgain(stored.with(file.orElse(stored.file())), order);
+        var commit =
+            new CatalogCommand.CommitVersion(bucket, key, id, again, new Precondition.None());
         return ConditionalVersions.add(catalog, bucket, key, current, commit);
       }
     }
@@ -73,29 +83,79 @@ final class VersionCopies {
     return copy;
   }
 
+  /// The bytes of `source` for a version that the caller commits, on the condition that the source
+  /// still exists.
+  Stored share(Stored source, BucketName bucket, ObjectKey key, VersionId id) {
+    if (!(source.content() instanceof Content.Chunked(Manifest manifest))) {
+      return source;
+    }
+    Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
+    Optional<Shortfall> shortfall = leases.shortfall(target.policy(), manifest.volumes());
+    if (shortfall.isPresent() && !accepts(target, shortfall.get())) {
+      return writeAgain(
+          source, new WriteOrder(bucket, key, id, content.newDataKey(), 0, false, false));
+    }
+    shortfall.ifPresent(missing -> LeasedPlaces.logDegraded(bucket, id, missing));
+    Content shared =
+        new Content.Chunked(new Manifest(manifest.extents(), shortfall, OptionalLong.empty()));
+    return new Stored(
+        source.sizeBytes(),
+        source.etag(),
+        shared,
+        source.key(),
+        Map.of(),
+        source.producer(),
+        source.file());
+  }
+
+  /// A part of some content, as the body of other content. It must be closed.
+  InputStream stream(ContentReader reader, ByteRange.Resolved part) {
+    transfers.acquireUninterruptibly();
+    InputStream blocks =
+        new BlockInput() {
+          private long doneBytes;
+
+          @Override
+          public int read(byte[] target, int offset, int length) {
+            if (doneBytes == part.length()) {
+              return -1;
+            }
+            int count = (int) Math.min(length, part.length() - doneBytes);
+            reader.read(part.offset() + doneBytes, target, offset, count);
+            doneBytes += count;
+            return count;
+          }
+
+          @Override
+          public void close() {
+            transfers.release();
+          }
+        };
+    // It closes the inner stream only once.
+    return new BufferedInputStream(blocks, Math.clamp(part.length(), 1, BLOCK_BYTES));
+  }
+
   private static boolean accepts(Bucket bucket, Shortfall shortfall) {
     return !bucket.fullWrites()
         && shortfall.copies() >= bucket.policy().minimum(shortfall.target());
   }
 
   /// The chunks of a commit that fails are swept later.
-  private CatalogCommand.CommitVersion writeAgain(Stored source, WriteOrder order) {
+  private Stored writeAgain(Stored source, WriteOrder order) {
     LOG.info(
         "event=copy-writes-bytes bucket={} version={} bytes={}",
         order.bucket(),
         order.version(),
         source.sizeBytes());
-    Stored stored =
-        new Stored(
-            source.sizeBytes(),
-            source.etag(),
-            transfer(source, order),
-            order.dataKey(),
-            source.metadata(),
-            source.producer(),
-            source.file());
-    return new CatalogCommand.CommitVersion(
-        order.bucket(), order.key(), order.version(), stored, new Precondition.None());
+    return new Stored(
+        source.sizeBytes(),
+        source.etag(),
+        transfer(source, order),
+        order.dataKey(),
+        source.metadata(),
+        source.producer(),
+        source.file(),
+        source.details().ofCopy());
   }
 
   private Content transfer(Stored source, WriteOrder order) {

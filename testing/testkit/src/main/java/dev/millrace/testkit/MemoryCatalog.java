@@ -17,6 +17,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.LocatedVersion;
+import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.StoredRegistry;
@@ -166,7 +167,8 @@ public final class MemoryCatalog implements Catalog {
                   c.bucket(), c.key(), c.id(), c.stored(), new Precondition.None()),
               c.createdMillis());
       case CatalogCommand.AddDeleteMarker c -> objects.addDeleteMarker(c, now);
-      case CatalogCommand.DestroyVersion c -> objects.destroy(c);
+      case CatalogCommand.DestroyVersion c -> objects.destroy(c, now);
+      case ObjectCommand<?> c -> objects.decide(c, now);
       case CatalogCommand.CopyVersion c -> objects.copy(c, now);
       case CatalogCommand.CreateVolume c -> {
         Volume volume =

@@ -4,6 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
 import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.ListPage;
@@ -13,11 +14,14 @@ import dev.millrace.model.Missing;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.ObjectRules;
 import dev.millrace.model.catalog.Precondition;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -43,11 +47,16 @@ final class MemoryObjects {
   }
 
   Bucket createBucket(CatalogCommand.CreateBucket command, long now) {
-    if (shelves.containsKey(command.name())) {
-      throw failure(ErrorCode.BUCKET_EXISTS, "bucket '" + command.name() + "': it exists already");
+    return createBucket(command.name(), command.policy(), BucketSettings.VERSIONED, now);
+  }
+
+  private Bucket createBucket(
+      BucketName name, StoragePolicy policy, BucketSettings settings, long now) {
+    if (shelves.containsKey(name)) {
+      throw failure(ErrorCode.BUCKET_EXISTS, "bucket '" + name + "': it exists already");
     }
-    Bucket bucket = new Bucket(++bucketsMade, command.name(), command.policy(), now);
-    shelves.put(command.name(), new Shelf(bucket, new TreeMap<>()));
+    Bucket bucket = new Bucket(++bucketsMade, name, policy, now, false, settings);
+    shelves.put(name, new Shelf(bucket, new TreeMap<>()));
     return bucket;
   }
 
@@ -93,8 +102,12 @@ final class MemoryObjects {
 
   /// Adds a version and counts its chunks.
   StoredVersion add(BucketName bucket, ObjectKey key, VersionId id, Stored stored, long now) {
-    StoredVersion version = new StoredVersion(bucket, key, id, ++sequence, now, stored);
+    BucketSettings settings = bucket(bucket).settings();
+    StoredVersion version =
+        new StoredVersion(
+            bucket, key, id, ++sequence, now, settings.applyTo(stored, now), settings.replaces());
     counts.add(stored.content());
+    replaceNullVersion(bucket, key);
     shelf(bucket).keys().computeIfAbsent(key, _ -> new ArrayList<>()).addFirst(version);
     added.add(version);
     return version;
@@ -114,8 +127,15 @@ final class MemoryObjects {
   }
 
   DeleteMarker addDeleteMarker(CatalogCommand.AddDeleteMarker command, long now) {
+    BucketSettings settings = bucket(command.bucket()).settings();
+    replaceNullVersion(command.bucket(), command.key());
     DeleteMarker marker =
-        new DeleteMarker(command.bucket(), command.key(), command.id(), ++sequence, now);
+        new DeleteMarker(
+            command.bucket(), command.key(), command.id(), sequence + 1, now, settings.replaces());
+    if (settings.versioning() == BucketSettings.Versioning.OFF) {
+      return marker;
+    }
+    sequence++;
     shelf(command.bucket())
         .keys()
         .computeIfAbsent(command.key(), _ -> new ArrayList<>())
@@ -124,18 +144,93 @@ final class MemoryObjects {
     return marker;
   }
 
-  Done destroy(CatalogCommand.DestroyVersion command) {
+  Done destroy(CatalogCommand.DestroyVersion command, long now) {
     ObjectVersion version =
         version(new ObjectRef(command.bucket(), command.key(), Optional.of(command.id())));
-    List<ObjectVersion> versions = versions(command.bucket(), command.key());
+    ObjectRules.requireUnlocked(version, now, false);
+    drop(version);
+    return Done.DONE;
+  }
+
+  private void replaceNullVersion(BucketName bucket, ObjectKey key) {
+    if (bucket(bucket).settings().replaces()) {
+      versions(bucket, key).stream()
+          .filter(ObjectVersion::nullVersion)
+          .findFirst()
+          .ifPresent(this::drop);
+    }
+  }
+
+  private void drop(ObjectVersion version) {
+    List<ObjectVersion> versions = versions(version.bucket(), version.key());
     versions.remove(version);
     if (versions.isEmpty()) {
-      shelf(command.bucket()).keys().remove(command.key());
+      shelf(version.bucket()).keys().remove(version.key());
     }
     if (version instanceof StoredVersion stored) {
       counts.remove(stored.stored().content());
     }
-    return Done.DONE;
+  }
+
+  private static boolean isNamed(ObjectVersion version, VersionId id) {
+    return version.id().equals(id) || (version.nullVersion() && id.equals(VersionId.NULL));
+  }
+
+  Object decide(ObjectCommand<?> command, long now) {
+    return new ObjectRules(new State(now), now).decide(command);
+  }
+
+  private final class State implements ObjectRules.State {
+    private final long now;
+
+    State(long now) {
+      this.now = now;
+    }
+
+    @Override
+    public Bucket bucket(BucketName name) {
+      return shelf(name).bucket();
+    }
+
+    @Override
+    public Optional<ObjectVersion> find(Bucket bucket, ObjectKey key, Optional<VersionId> id) {
+      return versions(bucket.name(), key).stream()
+          .filter(version -> id.isEmpty() || isNamed(version, id.get()))
+          .findFirst();
+    }
+
+    @Override
+    public Bucket create(BucketName name, StoragePolicy policy, BucketSettings settings) {
+      return createBucket(name, policy, settings, now);
+    }
+
+    @Override
+    public void replace(Bucket bucket) {
+      shelves.put(bucket.name(), new Shelf(bucket, shelf(bucket.name()).keys()));
+    }
+
+    @Override
+    public void replace(Bucket bucket, StoredVersion version) {
+      versions(bucket.name(), version.key())
+          .replaceAll(old -> old.id().equals(version.id()) ? version : old);
+    }
+
+    @Override
+    public StoredVersion add(Bucket bucket, ObjectKey key, VersionId id, Stored stored) {
+      return commit(
+          new CatalogCommand.CommitVersion(bucket.name(), key, id, stored, new Precondition.None()),
+          now);
+    }
+
+    @Override
+    public DeleteMarker mark(Bucket bucket, ObjectKey key, VersionId id) {
+      return addDeleteMarker(new CatalogCommand.AddDeleteMarker(bucket.name(), key, id), now);
+    }
+
+    @Override
+    public void remove(Bucket bucket, ObjectVersion version) {
+      drop(version);
+    }
   }
 
   StoredVersion copy(CatalogCommand.CopyVersion command, long now) {
@@ -164,23 +259,7 @@ final class MemoryObjects {
         if (versions.get(i) instanceof StoredVersion version
             && Optional.of(version.id()).equals(row.version().version())
             && version.stored().key().equals(row.expected())) {
-          Stored old = version.stored();
-          versions.set(
-              i,
-              new StoredVersion(
-                  version.bucket(),
-                  version.key(),
-                  version.id(),
-                  version.sequence(),
-                  version.createdMillis(),
-                  new Stored(
-                      old.sizeBytes(),
-                      old.etag(),
-                      old.content(),
-                      row.replacement(),
-                      old.metadata(),
-                      old.producer(),
-                      old.file())));
+          versions.set(i, version.with(version.stored().with(row.replacement())));
           replaced++;
         }
       }
@@ -197,7 +276,7 @@ final class MemoryObjects {
       return versions.getFirst();
     }
     return versions.stream()
-        .filter(version -> version.id().equals(ref.version().get()))
+        .filter(version -> isNamed(version, ref.version().get()))
         .findFirst()
         .orElseThrow(() -> Missing.version(ref));
   }
@@ -277,7 +356,7 @@ final class MemoryObjects {
       }
       if (order == 0) {
         int at = 0;
-        while (at < shown.size() && !shown.get(at).id().equals(after.version().get())) {
+        while (at < shown.size() && !isNamed(shown.get(at), after.version().get())) {
           at++;
         }
         return shown.subList(Math.min(at + 1, shown.size()), shown.size());
@@ -310,9 +389,19 @@ final class MemoryObjects {
               v.sizeBytes(),
               v.etag(),
               v.createdMillis(),
-              v.stored().file());
+              v.stored().file(),
+              v.nullVersion());
       case DeleteMarker v ->
-          new Listed(v.key(), v.id(), current, true, 0, "", v.createdMillis(), FileAttributes.NONE);
+          new Listed(
+              v.key(),
+              v.id(),
+              current,
+              true,
+              0,
+              "",
+              v.createdMillis(),
+              FileAttributes.NONE,
+              v.nullVersion());
     };
   }
 

@@ -3,15 +3,24 @@ package dev.millrace.testkit;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Id128;
 import dev.millrace.base.Limits;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.Checksum;
+import dev.millrace.model.Encryption;
 import dev.millrace.model.JobState;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectLock;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.Amendment;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
 import dev.millrace.model.catalog.LocatedVersion;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.RecordChange;
@@ -23,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
@@ -76,6 +86,17 @@ public final class RandomCalls {
             nouns.pick(List.of(StoragePolicy.AUTO, nouns.policy())),
             random.nextBoolean()),
         new CatalogCommand.SealVolume(nouns.volumeId()),
+        new ObjectCommand.MakeBucket(nouns.bucketName(), nouns.policy(), settings()),
+        new ObjectCommand.Configure(nouns.bucketName(), settings(), settings()),
+        new ObjectCommand.Put(
+            nouns.bucketName(),
+            nouns.key(),
+            nouns.versionId(),
+            nouns.stored().with(details()),
+            condition(),
+            nouns.maybe(nouns::ref)),
+        new ObjectCommand.Delete(nouns.ref(), nouns.versionId(), condition(), random.nextBoolean()),
+        new ObjectCommand.Amend(nouns.ref(), amendment()),
         new CatalogCommand.ForgetChunks(nouns.some(4, nouns::chunk)),
         new CatalogCommand.CondemnChunks(nouns.some(4, nouns::chunk)),
         new CatalogCommand.SetRegistry(nouns.smallNatural(), registry()),
@@ -223,6 +244,18 @@ public final class RandomCalls {
         switch (command) {
           case CatalogCommand.CreateBucket _, CatalogCommand.SetBucketPolicy _ -> nouns.bucket();
           case CatalogCommand.DeleteBucket _ -> Done.DONE;
+          case ObjectCommand.MakeBucket _, ObjectCommand.Configure _ ->
+              nouns.bucket().with(settings());
+          case ObjectCommand.Put _, ObjectCommand.Amend _ ->
+              new StoredVersion(
+                  nouns.bucketName(),
+                  nouns.key(),
+                  nouns.versionId(),
+                  1,
+                  2,
+                  nouns.stored().with(details()),
+                  true);
+          case ObjectCommand.Delete _ -> nouns.pick(List.of(ObjectCommand.Deletion.values()));
           case CatalogCommand.CommitVersion _ -> nouns.storedVersion();
           case CatalogCommand.AddDeleteMarker _ -> nouns.marker();
           case CatalogCommand.DestroyVersion _ -> Done.DONE;
@@ -297,5 +330,58 @@ public final class RandomCalls {
         nouns.natural(),
         nouns.maybe(nouns::text),
         Duration.ofMillis(nouns.smallNatural()));
+  }
+
+  private BucketSettings settings() {
+    var retention =
+        new BucketSettings.DefaultRetention(
+            nouns.pick(List.of(ObjectLock.Mode.values())),
+            1 + nouns.smallNatural(),
+            random.nextBoolean());
+    return nouns.pick(
+        List.of(
+            BucketSettings.UNVERSIONED.with(Encryption.MANAGED),
+            BucketSettings.VERSIONED
+                .with(BucketSettings.Versioning.SUSPENDED)
+                .with(new Encryption(Encryption.Kind.NAMED, "")),
+            BucketSettings.VERSIONED.locking(nouns.maybe(() -> retention))));
+  }
+
+  private ObjectDetails details() {
+    return new ObjectDetails(
+        Map.of("content-type", word()),
+        Map.of(word(), word()),
+        nouns.maybe(() -> new Checksum("CRC32", word())),
+        nouns.some(
+            3, () -> new ObjectDetails.Part(nouns.smallNatural(), nouns.smallNatural(), word())),
+        Encryption.ofCustomer(nouns.bytes(32), random.nextLong()),
+        new ObjectLock(nouns.maybe(this::retention), random.nextBoolean()),
+        word());
+  }
+
+  private ObjectLock.Retention retention() {
+    return new ObjectLock.Retention(
+        nouns.pick(List.of(ObjectLock.Mode.values())), random.nextLong());
+  }
+
+  private ObjectCondition condition() {
+    return new ObjectCondition(
+        nouns.maybe(this::word),
+        nouns.maybe(this::word),
+        nouns.maybe(random::nextLong),
+        nouns.maybe(random::nextLong));
+  }
+
+  private Amendment amendment() {
+    return nouns.pick(
+        List.of(
+            new Amendment.Tags(Map.of(word(), word())),
+            new Amendment.Acl(word()),
+            new Amendment.Retain(nouns.maybe(this::retention), random.nextBoolean()),
+            new Amendment.LegalHold(random.nextBoolean())));
+  }
+
+  private String word() {
+    return nouns.key().value();
   }
 }

@@ -26,6 +26,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
 import dev.millrace.model.catalog.LocatedVersion;
+import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.wire.Crc;
 import dev.millrace.wire.catalog.CallCodec;
 import dev.millrace.wire.catalog.QueryCodec;
@@ -41,6 +42,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -175,7 +177,11 @@ final class CallCodecTest {
   void thereIsARandomValueOfEachKind() {
     RandomCalls calls = new RandomCalls(new SplittableRandom(1), 1);
     assertThat(classes(calls.commands()))
-        .containsExactlyInAnyOrder(CatalogCommand.class.getPermittedSubclasses());
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.<Class<?>>of(CatalogCommand.class, ObjectCommand.class)
+                .flatMap(type -> Stream.of(type.getPermittedSubclasses()))
+                .filter(Class::isRecord)
+                .toList());
     assertThat(classes(calls.queries()))
         .containsExactlyInAnyOrder(CatalogQuery.class.getPermittedSubclasses());
   }

@@ -11,8 +11,11 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
 import dev.millrace.service.records.Records;
@@ -40,7 +43,7 @@ final class KeyExpiry {
   /// Of a longer history the oldest part is handled first.
   private static final int WINDOW_ENTRIES = 5_000;
 
-  /// The wait for a version that is due, but that a job reads: one hour.
+  /// The wait for a version that is due, but locked or read by a job: one hour.
   private static final long IN_USE_MILLIS = 3_600_000L;
 
   private static final int ORPHANS_AT_ONCE = 500;
@@ -106,6 +109,7 @@ final class KeyExpiry {
     private final Deque<Entry> history = new ArrayDeque<>();
     private Optional<VersionId> current = Optional.empty();
     private boolean truncated;
+    private boolean lockable;
     private long destroyed;
 
     Look(BucketName bucket, ObjectKey key) {
@@ -157,6 +161,7 @@ final class KeyExpiry {
 
     /// @return when to look again
     private Optional<Long> expire(Row<Rule> rule) {
+      lockable = catalog.query(new CatalogQuery.GetBucket(bucket)).settings().objectLock();
       ExpiryPlan plan =
           ExpiryPlan.of(List.copyOf(history), entry -> end(rule.value(), entry), nowMillis);
       for (Listed listed : plan.destroy()) {
@@ -197,9 +202,16 @@ final class KeyExpiry {
       return rule.end(
               entry.listed().createdMillis(), entry.replacedMillis(), requests, periodMillis)
           .map(at ->
-              at <= nowMillis && isInUse(entry.listed().version())
+              at <= nowMillis && (isInUse(entry.listed().version()) || isLocked(entry.listed()))
                   ? nowMillis + IN_USE_MILLIS
                   : at);
+    }
+
+    private boolean isLocked(Listed listed) {
+      var ref = new ObjectRef(bucket, key, Optional.of(listed.version()));
+      return lockable
+          && catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
+          && version.stored().details().lock().holds(nowMillis, false);
     }
 
     private void execute(Row<Rule> rule, RecordChange count, CatalogCommand<?> command) {

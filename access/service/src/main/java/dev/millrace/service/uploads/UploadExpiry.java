@@ -8,6 +8,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.UploadOperations.Upload;
+import dev.millrace.content.MultipartRows;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
@@ -29,11 +30,13 @@ public final class UploadExpiry {
 
   private final Records records;
   private final StoredParts parts;
+  private final MultipartRows multipart;
   private final Clock clock;
 
   public UploadExpiry(Catalog catalog, Clock clock) {
     this.records = new Records(catalog);
     this.parts = new StoredParts(catalog);
+    this.multipart = new MultipartRows(catalog);
     this.clock = clock;
   }
 
@@ -53,10 +56,11 @@ public final class UploadExpiry {
     deleteExpired(OPEN, OpenUpload::upload);
     deleteExpired(FINISHED, upload -> upload);
     parts.eachUpload(key -> {
-      if (records.get(OPEN, key).isEmpty()) {
+      if (!key.equals(MultipartRows.FOLDER) && records.get(OPEN, key).isEmpty()) {
         parts.destroy(key);
       }
     });
+    multipart.sweep();
   }
 
   private <T extends Record> void deleteExpired(Kind<T> kind, Function<T, Upload> upload) {

@@ -43,7 +43,37 @@ import java.util.Set;
 /// adds the time. It is executed completely or not at all.
 ///
 /// @param <R> the type of its result
-public sealed interface CatalogCommand<R> {
+public sealed interface CatalogCommand<R>
+    permits ObjectCommand,
+        CatalogCommand.CreateBucket,
+        CatalogCommand.SetLease,
+        CatalogCommand.Fenced,
+        CatalogCommand.ChangeRecords,
+        CatalogCommand.WithRecords,
+        CatalogCommand.IfCurrent,
+        CatalogCommand.SetBucketPolicy,
+        CatalogCommand.DeleteBucket,
+        CatalogCommand.CommitVersion,
+        CatalogCommand.AddDeleteMarker,
+        CatalogCommand.DestroyVersion,
+        CatalogCommand.CopyVersion,
+        CatalogCommand.CreateVolume,
+        CatalogCommand.ChangeVolume,
+        CatalogCommand.SealVolume,
+        CatalogCommand.ForgetChunks,
+        CatalogCommand.CondemnChunks,
+        CatalogCommand.RewrapKeys,
+        CatalogCommand.AcceptJob,
+        CatalogCommand.ReuseResult,
+        CatalogCommand.RecordTasks,
+        CatalogCommand.PublishJob,
+        CatalogCommand.PublishFiles,
+        CatalogCommand.EndJob,
+        CatalogCommand.RetryJob,
+        CatalogCommand.ForgetJob,
+        CatalogCommand.ImportVersion,
+        CatalogCommand.Touch,
+        CatalogCommand.SetRegistry {
   /// Marks a command or query that returns nothing.
   enum Done {
     DONE
@@ -126,12 +156,14 @@ public sealed interface CatalogCommand<R> {
       BucketName bucket, ObjectKey key, VersionId id, Stored stored, Precondition precondition)
       implements CatalogCommand<StoredVersion> {}
 
-  /// Adds a delete marker. NO_SUCH_BUCKET. Also works for a key that never existed, as in S3.
+  /// Adds a delete marker. NO_SUCH_BUCKET. Also works for a key that never existed, as in S3. In an
+  /// unversioned bucket it removes the version instead, and the marker that it returns is not
+  /// stored.
   record AddDeleteMarker(BucketName bucket, ObjectKey key, VersionId id)
       implements CatalogCommand<DeleteMarker> {}
 
   /// Removes one version or delete marker for good. Chunks that no version names any more become
-  /// garbage. NO_SUCH_BUCKET, NO_SUCH_VERSION.
+  /// garbage. NO_SUCH_BUCKET, NO_SUCH_VERSION, OBJECT_LOCKED.
   record DestroyVersion(BucketName bucket, ObjectKey key, VersionId id)
       implements CatalogCommand<Done> {}
 
@@ -172,7 +204,8 @@ public sealed interface CatalogCommand<R> {
           from.key(),
           from.metadata(),
           from.producer(),
-          file.orElse(from.file()));
+          file.orElse(from.file()),
+          from.details().ofCopy());
     }
   }
 

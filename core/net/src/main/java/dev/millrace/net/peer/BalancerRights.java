@@ -6,6 +6,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.JobVersions;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.wire.catalog.CallCodec;
 import java.util.List;
@@ -61,6 +62,7 @@ final class BalancerRights {
           CatalogCommand.SealVolume _,
           CatalogCommand.ForgetChunks _,
           CatalogCommand.CondemnChunks _,
+          ObjectCommand<?> _,
           CatalogCommand.RewrapKeys _,
           CatalogCommand.ForgetJob _,
           CatalogCommand.SetLease _,

@@ -4,6 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.wire.proto.Answer;
 
 /// Converts answers to commands and queries to messages, and back.
@@ -60,6 +61,7 @@ public final class AnswerCodec {
           case CatalogCommand.Fenced<R> fenced -> form(fenced.command());
           case CatalogCommand.WithRecords<R> with -> form(with.command());
           case CatalogCommand.IfCurrent<R> condition -> form(condition.command());
+          case ObjectCommand<R> object -> ObjectCommandCodec.form(object);
           case CatalogCommand.AddDeleteMarker _ -> AnswerForm.MARKER;
           case CatalogCommand.CreateVolume _ -> AnswerForm.VOLUME;
           case CatalogCommand.RewrapKeys _ -> AnswerForm.COUNT;

@@ -79,6 +79,7 @@ final class CallNouns {
               .setKey(entry.key().value())
               .setVersion(NounCodec.write(entry.version().value()))
               .setCurrent(entry.current())
+              .setNullVersion(entry.nullVersion())
               .setDeleteMarker(entry.deleteMarker())
               .setSizeBytes(entry.sizeBytes())
               .setEtag(entry.etag())
@@ -102,7 +103,8 @@ final class CallNouns {
               listed.getSizeBytes(),
               listed.getEtag(),
               listed.getCreatedMillis(),
-              listed.hasFile() ? FileCodec.read(listed.getFile()) : FileAttributes.NONE));
+              listed.hasFile() ? FileCodec.read(listed.getFile()) : FileAttributes.NONE,
+              listed.getNullVersion()));
     }
     return new ListPage(
         entries,

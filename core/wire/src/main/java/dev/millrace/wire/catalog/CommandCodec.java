@@ -10,6 +10,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
+import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.wire.proto.Command;
@@ -160,6 +161,7 @@ public final class CommandCodec {
         message.setTouch(reason);
       }
       case CatalogCommand.ImportVersion version -> message.setImportVersion(message(version));
+      case ObjectCommand<?> object -> message.setObject(ObjectCommandCodec.write(object));
     }
     return message;
   }
@@ -371,6 +373,7 @@ public final class CommandCodec {
           new CatalogCommand.ChangeRecords(GeneralRecordCodec.read(message.getChangeRecords()));
       case WITH_RECORDS -> withRecords(message.getWithRecords());
       case IF_CURRENT -> ifCurrent(message.getIfCurrent());
+      case OBJECT -> ObjectCommandCodec.read(message.getObject());
       case KIND_NOT_SET -> throw NounCodec.newer("a command");
     };
   }

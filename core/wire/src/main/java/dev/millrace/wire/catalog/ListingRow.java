@@ -21,7 +21,8 @@ public record ListingRow(
     long createdMillis,
     long sequence,
     int masterKeyNumber,
-    FileAttributes file) {
+    FileAttributes file,
+    boolean nullVersion) {
 
   /// Reads this part of a row.
   ///
@@ -30,6 +31,7 @@ public record ListingRow(
     long idHigh = 0;
     long idLow = 0;
     boolean deleteMarker = false;
+    boolean nullVersion = false;
     long sizeBytes = 0;
     String etag = "";
     long createdMillis = 0;
@@ -45,6 +47,7 @@ public record ListingRow(
           case VersionRow.ID_HIGH_FIELD_NUMBER -> idHigh = in.readFixed64();
           case VersionRow.ID_LOW_FIELD_NUMBER -> idLow = in.readFixed64();
           case VersionRow.DELETE_MARKER_FIELD_NUMBER -> deleteMarker = in.readBool();
+          case VersionRow.NULL_VERSION_FIELD_NUMBER -> nullVersion = in.readBool();
           case VersionRow.SIZE_BYTES_FIELD_NUMBER -> sizeBytes = in.readUInt64();
           case VersionRow.ETAG_FIELD_NUMBER -> etag = in.readString();
           case VersionRow.CREATED_MILLIS_FIELD_NUMBER -> createdMillis = in.readUInt64();
@@ -66,7 +69,8 @@ public record ListingRow(
         createdMillis,
         sequence,
         masterKeyNumber,
-        file);
+        file,
+        nullVersion);
   }
 
   private static int masterKeyNumber(CodedInputStream in) throws IOException {
@@ -79,6 +83,7 @@ public record ListingRow(
   }
 
   public Listed listed(ObjectKey key, boolean current) {
-    return new Listed(key, id, current, deleteMarker, sizeBytes, etag, createdMillis, file);
+    return new Listed(
+        key, id, current, deleteMarker, sizeBytes, etag, createdMillis, file, nullVersion);
   }
 }

@@ -13,6 +13,7 @@ import dev.millrace.model.Extent;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.JobId;
 import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Shortfall;
@@ -158,6 +159,7 @@ public final class NounCodec {
             .putAllMetadata(new TreeMap<>(stored.metadata()));
     stored.producer().ifPresent(job -> row.setProducer(write(job.value())));
     FileCodec.write(stored.file()).ifPresent(row::setFile);
+    DetailsCodec.write(stored.details()).ifPresent(row::setDetails);
     switch (stored.content()) {
       case Content.Inline inline -> row.setInline(write(inline));
       case Content.Chunked chunked -> row.setManifest(write(chunked.manifest()));
@@ -179,7 +181,8 @@ public final class NounCodec {
         read(row.getKey()),
         row.getMetadataMap(),
         row.hasProducer() ? Optional.of(new JobId(read(row.getProducer()))) : Optional.empty(),
-        row.hasFile() ? FileCodec.read(row.getFile()) : FileAttributes.NONE);
+        row.hasFile() ? FileCodec.read(row.getFile()) : FileAttributes.NONE,
+        row.hasDetails() ? DetailsCodec.read(row.getDetails()) : ObjectDetails.NONE);
   }
 
   public static ObjectRefRow write(ObjectRef ref) {

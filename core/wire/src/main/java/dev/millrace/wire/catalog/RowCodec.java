@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.millrace.base.Id128;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
 import dev.millrace.model.DeleteMarker;
@@ -15,6 +16,7 @@ import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.Stored;
@@ -26,6 +28,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.proto.BucketRow;
+import dev.millrace.wire.proto.DetailsRow;
 import dev.millrace.wire.proto.FailureRow;
 import dev.millrace.wire.proto.HeldRow;
 import dev.millrace.wire.proto.Id;
@@ -53,8 +56,11 @@ public final class RowCodec {
   }
 
   public static BucketRow message(Bucket bucket) {
-    return BucketRow.newBuilder()
-        .setId(bucket.id())
+    BucketRow.Builder row = BucketRow.newBuilder();
+    if (!bucket.settings().equals(BucketSettings.VERSIONED)) {
+      row.setSettings(DetailsCodec.write(bucket.settings()));
+    }
+    return row.setId(bucket.id())
         .setName(bucket.name().value())
         .setPolicy(NounCodec.write(bucket.policy()))
         .setCreatedMillis(bucket.createdMillis())
@@ -76,7 +82,8 @@ public final class RowCodec {
         new BucketName(row.getName()),
         NounCodec.read(row.getPolicy()),
         row.getCreatedMillis(),
-        row.getFullWrites());
+        row.getFullWrites(),
+        row.hasSettings() ? DetailsCodec.read(row.getSettings()) : BucketSettings.VERSIONED);
   }
 
   /// The complete version: a value of the table `versions`.
@@ -90,6 +97,7 @@ public final class RowCodec {
       Stored content = stored.stored();
       row.setKey(NounCodec.write(content.key()));
       row.putAllMetadata(new TreeMap<>(content.metadata()));
+      DetailsCodec.write(content.details()).ifPresent(row::setDetails);
       content.producer().ifPresent(job -> row.setProducer(NounCodec.write(job.value())));
       switch (content.content()) {
         case Content.Inline inline -> row.setInline(NounCodec.write(inline));
@@ -110,7 +118,8 @@ public final class RowCodec {
             .setIdHigh(version.id().value().high())
             .setIdLow(version.id().value().low())
             .setCreatedMillis(version.createdMillis())
-            .setSequence(version.sequence());
+            .setSequence(version.sequence())
+            .setNullVersion(version.nullVersion());
     switch (version) {
       case StoredVersion stored -> {
         row.setSizeBytes(stored.sizeBytes()).setEtag(stored.etag());
@@ -133,7 +142,8 @@ public final class RowCodec {
   public static ObjectVersion noun(BucketName bucket, ObjectKey key, VersionRow row) {
     VersionId id = new VersionId(new Id128(row.getIdHigh(), row.getIdLow()));
     if (row.getDeleteMarker()) {
-      return new DeleteMarker(bucket, key, id, row.getSequence(), row.getCreatedMillis());
+      return new DeleteMarker(
+          bucket, key, id, row.getSequence(), row.getCreatedMillis(), row.getNullVersion());
     }
     Content content =
         switch (row.getContentCase()) {
@@ -151,8 +161,23 @@ public final class RowCodec {
             row.hasProducer()
                 ? Optional.of(new JobId(NounCodec.read(row.getProducer())))
                 : Optional.empty(),
-            row.hasFile() ? FileCodec.read(row.getFile()) : FileAttributes.NONE);
-    return new StoredVersion(bucket, key, id, row.getSequence(), row.getCreatedMillis(), stored);
+            row.hasFile() ? FileCodec.read(row.getFile()) : FileAttributes.NONE,
+            row.hasDetails() ? DetailsCodec.read(row.getDetails()) : ObjectDetails.NONE);
+    return new StoredVersion(
+        bucket, key, id, row.getSequence(), row.getCreatedMillis(), stored, row.getNullVersion());
+  }
+
+  /// The details of a version that is not committed yet.
+  public static byte[] write(ObjectDetails details) {
+    return DetailsCodec.write(details).map(DetailsRow::toByteArray).orElse(new byte[0]);
+  }
+
+  public static ObjectDetails details(byte[] row) {
+    try {
+      return DetailsCodec.read(DetailsRow.parseFrom(row));
+    } catch (InvalidProtocolBufferException e) {
+      throw NounCodec.corrupt("the details of an upload can't be read", e);
+    }
   }
 
   public static byte[] write(Volume volume) {

@@ -2,6 +2,7 @@ package dev.millrace.wire.seal;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Check;
+import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 
 /// An unencrypted 256-bit data key. It exists only in memory. On disks there is only the
@@ -32,6 +33,17 @@ public final class DataKey {
   /// The key, for a caller who may read the version anyway.
   public Bytes reveal() {
     return Bytes.copyOf(value);
+  }
+
+  /// The key that seals bytes which must not open without a customer's key: HKDF-SHA256 of both
+  /// keys, with the info `millrace customer key v1`.
+  public DataKey with(Bytes customerKey) {
+    byte[] both =
+        ByteBuffer.allocate(BYTES + customerKey.length())
+            .put(value)
+            .put(customerKey.toArray())
+            .array();
+    return new DataKey(Primitives.derive(both, "millrace customer key v1").getEncoded());
   }
 
   /// The key itself, not a copy. Only for this package, which must not change it.

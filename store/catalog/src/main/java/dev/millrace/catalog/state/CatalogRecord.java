@@ -33,8 +33,8 @@ sealed interface CatalogRecord {
   /// A version is gone, and its chunks are named once less.
   record VersionRemoved(long bucketId, ObjectVersion version) implements CatalogRecord {}
 
-  /// A version's wrapped key was replaced; nothing else.
-  record VersionRewrapped(long bucketId, StoredVersion version) implements CatalogRecord {}
+  /// A version's wrapped key or its details were replaced; nothing that a listing shows.
+  record VersionChanged(long bucketId, StoredVersion version) implements CatalogRecord {}
 
   /// A new or changed row of the volume map.
   record VolumeSet(Volume volume) implements CatalogRecord {}

@@ -4,6 +4,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
 import dev.millrace.model.DeleteMarker;
@@ -12,6 +13,7 @@ import dev.millrace.model.Missing;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
@@ -19,9 +21,12 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.ObjectRules;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.ListingRow;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +55,11 @@ final class Decider {
   ///   tables can't be read
   Object decide(CatalogCommand<?> command) {
     return switch (command) {
-      case CatalogCommand.CreateBucket create -> createBucket(create);
+      case CatalogCommand.CreateBucket create ->
+          createBucket(create.name(), create.policy(), BucketSettings.VERSIONED);
+      case ObjectCommand<?> object ->
+          new ObjectRules(new ObjectState(this, rows, timeMillis, records), timeMillis)
+              .decide(object);
       case CatalogCommand.DeleteBucket delete -> deleteBucket(delete);
       case CatalogCommand.CommitVersion commit -> commit(commit);
       case CatalogCommand.ImportVersion version ->
@@ -102,14 +111,14 @@ final class Decider {
     return decide(condition.command());
   }
 
-  private Bucket createBucket(CatalogCommand.CreateBucket create) {
-    if (rows.bucket(create.name()).isPresent()) {
+  Bucket createBucket(BucketName name, StoragePolicy policy, BucketSettings settings) {
+    if (rows.bucket(name).isPresent()) {
       throw new MillraceException(
           ErrorCode.BUCKET_EXISTS,
-          "bucket '" + create.name() + "': it exists already: use it or choose another name");
+          "bucket '" + name + "': it exists already: use it or choose another name");
     }
     Bucket bucket =
-        new Bucket(rows.last(Rows.Counter.BUCKET) + 1, create.name(), create.policy(), timeMillis);
+        new Bucket(rows.last(Rows.Counter.BUCKET) + 1, name, policy, timeMillis, false, settings);
     records.add(new CatalogRecord.BucketMade(bucket));
     return bucket;
   }
@@ -191,11 +200,16 @@ final class Decider {
   /// there already stays.
   void addVersions(Bucket bucket, List<CatalogCommand.PublishedFile> files) {
     long sequence = nextSequence();
+    List<ObjectKey> added = new ArrayList<>();
     for (CatalogCommand.PublishedFile file : files) {
       if (storedBefore(bucket, file.key(), file.versionId()).isEmpty()) {
         newVersion(bucket, file.key(), file.versionId(), sequence++, timeMillis, file.stored());
+        added.add(file.key());
       }
     }
+    // Only after all were added: one of them may name the chunks of a version that another
+    // replaces.
+    added.forEach(key -> replaceNullVersion(bucket, key));
   }
 
   /// The version that has this id already.
@@ -209,7 +223,19 @@ final class Decider {
 
   private StoredVersion newVersion(
       Bucket bucket, ObjectKey key, VersionId id, long createdMillis, Stored stored) {
-    return newVersion(bucket, key, id, nextSequence(), createdMillis, stored);
+    StoredVersion version = newVersion(bucket, key, id, nextSequence(), createdMillis, stored);
+    replaceNullVersion(bucket, key);
+    return version;
+  }
+
+  /// Removes what a new version or delete marker replaces. Call it after that was added, so that
+  /// chunks which both name never count zero. Nothing here is locked: a bucket with object lock
+  /// replaces no version.
+  private void replaceNullVersion(Bucket bucket, ObjectKey key) {
+    if (bucket.settings().replaces()) {
+      rows.nullVersion(bucket, key)
+          .ifPresent(old -> records.add(new CatalogRecord.VersionRemoved(bucket.id(), old)));
+    }
   }
 
   private StoredVersion newVersion(
@@ -223,7 +249,14 @@ final class Decider {
       refuseFreed(chunked.manifest());
     }
     StoredVersion version =
-        new StoredVersion(bucket.name(), key, id, sequence, createdMillis, stored);
+        new StoredVersion(
+            bucket.name(),
+            key,
+            id,
+            sequence,
+            createdMillis,
+            bucket.settings().applyTo(stored, createdMillis),
+            bucket.settings().replaces());
     records.add(new CatalogRecord.VersionAdded(bucket.id(), version));
     return version;
   }
@@ -278,7 +311,7 @@ final class Decider {
     }
   }
 
-  private DeleteMarker addDeleteMarker(CatalogCommand.AddDeleteMarker add) {
+  DeleteMarker addDeleteMarker(CatalogCommand.AddDeleteMarker add) {
     Bucket bucket = rows.requireBucket(add.bucket());
     Optional<ObjectVersion> there = executedBefore(bucket, add.key(), add.id());
     if (there.isPresent()) {
@@ -288,8 +321,17 @@ final class Decider {
       throw idTaken(add.id(), add.bucket(), add.key());
     }
     DeleteMarker marker =
-        new DeleteMarker(bucket.name(), add.key(), add.id(), nextSequence(), timeMillis);
-    records.add(new CatalogRecord.VersionAdded(bucket.id(), marker));
+        new DeleteMarker(
+            bucket.name(),
+            add.key(),
+            add.id(),
+            nextSequence(),
+            timeMillis,
+            bucket.settings().replaces());
+    if (bucket.settings().versioning() != BucketSettings.Versioning.OFF) {
+      records.add(new CatalogRecord.VersionAdded(bucket.id(), marker));
+    }
+    replaceNullVersion(bucket, add.key());
     return marker;
   }
 
@@ -299,6 +341,7 @@ final class Decider {
         rows.version(bucket, destroy.key(), destroy.id())
             .orElseThrow(
                 () -> noSuchVersion(ObjectRefs.of(destroy.bucket(), destroy.key(), destroy.id())));
+    ObjectRules.requireUnlocked(version, timeMillis, false);
     records.add(new CatalogRecord.VersionRemoved(bucket.id(), version));
     return Done.DONE;
   }
@@ -401,8 +444,8 @@ final class Decider {
           && version.stored().key().equals(row.expected())
           && replaced.add(id.get())) {
         records.add(
-            new CatalogRecord.VersionRewrapped(
-                bucket.get().id(), ObjectRefs.withKey(version, row.replacement())));
+            new CatalogRecord.VersionChanged(
+                bucket.get().id(), version.with(version.stored().with(row.replacement()))));
       }
     }
     return replaced.size();

@@ -10,6 +10,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
+import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.CommandCodec;
 import dev.millrace.wire.catalog.NounCodec;
@@ -63,7 +64,7 @@ public final class EntryCodec {
           CatalogCommand.ChangeVolume _,
           CatalogCommand.SetRegistry _ ->
           FeatureFormat.CLUSTER;
-      case CatalogCommand.ChangeRecords _ -> FeatureFormat.RECORDS;
+      case CatalogCommand.ChangeRecords _, ObjectCommand<?> _ -> FeatureFormat.RECORDS;
       case CatalogCommand.WithRecords<?> with ->
           Math.max(FeatureFormat.RECORDS, formatOf(with.command()));
       case CatalogCommand.IfCurrent<?> condition ->

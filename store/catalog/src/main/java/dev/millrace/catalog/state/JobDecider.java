@@ -101,7 +101,9 @@ final class JobDecider {
 
   private StoredVersion input(ObjectRef ref) {
     try {
-      return versions.source(ref);
+      StoredVersion input = versions.source(ref);
+      input.stored().details().encryption().require(Optional.empty());
+      return input;
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.NO_SUCH_KEY) {
         throw Decider.noSuchVersion(ref);

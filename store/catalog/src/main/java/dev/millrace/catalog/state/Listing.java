@@ -165,10 +165,9 @@ final class Listing {
     } else if (after.version().isEmpty()) {
       first = Objects.requireNonNull(Keys.afterPrefix(Keys.versions(bucketId, key)));
     } else {
-      Optional<Rows.Place> place =
-          rows.place(after.version().get()).filter(found -> found.of(bucketId, key));
-      if (place.isPresent()) {
-        first = Keys.after(Keys.version(bucketId, key, place.get().sequence()));
+      Optional<Long> sequence = rows.sequence(bucketId, key, after.version().get());
+      if (sequence.isPresent()) {
+        first = Keys.after(Keys.version(bucketId, key, sequence.get()));
         previousKey = key;
       } else {
         first = Keys.versions(bucketId, key);

@@ -7,9 +7,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.Stored;
-import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
-import dev.millrace.model.WrappedKey;
 import dev.millrace.wire.catalog.ListingRow;
 import java.util.Optional;
 
@@ -45,24 +43,5 @@ final class ObjectRefs {
         stored.metadata(),
         Optional.of(producer),
         stored.file());
-  }
-
-  /// The same version with its data key wrapped otherwise.
-  static StoredVersion withKey(StoredVersion version, WrappedKey key) {
-    Stored stored = version.stored();
-    return new StoredVersion(
-        version.bucket(),
-        version.key(),
-        version.id(),
-        version.sequence(),
-        version.createdMillis(),
-        new Stored(
-            stored.sizeBytes(),
-            stored.etag(),
-            stored.content(),
-            key,
-            stored.metadata(),
-            stored.producer(),
-            stored.file()));
   }
 }

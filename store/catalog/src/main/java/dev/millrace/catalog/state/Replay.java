@@ -65,11 +65,11 @@ final class Replay {
           tables.remove(Table.BUCKETS, Keys.bucket(removed.bucket().name()));
       case CatalogRecord.VersionAdded added -> add(added.bucketId(), added.version());
       case CatalogRecord.VersionRemoved removed -> remove(removed.bucketId(), removed.version());
-      case CatalogRecord.VersionRewrapped rewrapped ->
+      case CatalogRecord.VersionChanged changed ->
           tables.put(
               Table.VERSIONS,
-              versionKey(rewrapped.bucketId(), rewrapped.version()),
-              RowCodec.write(rewrapped.version()));
+              versionKey(changed.bucketId(), changed.version()),
+              RowCodec.write(changed.version()));
       case CatalogRecord.VolumeSet set -> {
         if (set.volume().id().value() > rows.last(Rows.Counter.VOLUME)) {
           count(Rows.Counter.VOLUME, set.volume().id().value());

@@ -202,10 +202,40 @@ final class Rows {
 
   /// The version with this id, if the key of this bucket has it.
   Optional<ObjectVersion> version(Bucket bucket, ObjectKey key, VersionId id) {
-    byte[] utf8 = key.utf8();
+    return sequence(bucket.id(), key.utf8(), id)
+        .map(sequence -> version(bucket.name(), key, bucket.id(), sequence));
+  }
+
+  /// The sequence of the version with this id, which may be [VersionId#NULL].
+  Optional<Long> sequence(long bucketId, byte[] key, VersionId id) {
     return place(id)
-        .filter(place -> place.of(bucket.id(), utf8))
-        .map(place -> version(bucket.name(), key, bucket.id(), place.sequence()));
+        .filter(place -> place.of(bucketId, key))
+        .map(Place::sequence)
+        .or(() -> id.equals(VersionId.NULL) ? nullSequence(bucketId, key) : Optional.empty());
+  }
+
+  /// The null version of a key, which may be a delete marker.
+  Optional<ObjectVersion> nullVersion(Bucket bucket, ObjectKey key) {
+    return nullSequence(bucket.id(), key.utf8())
+        .map(sequence -> version(bucket.name(), key, bucket.id(), sequence));
+  }
+
+  /// The key's versions are searched only when the current one was stored with versioning.
+  private Optional<Long> nullSequence(long bucketId, byte[] key) {
+    Optional<ListingRow> current = current(bucketId, key);
+    if (current.isEmpty() || current.get().nullVersion()) {
+      return current.map(ListingRow::sequence);
+    }
+    try (CatalogView.RowCursor versions =
+        view.range(Table.VERSIONS, Keys.versions(bucketId, key))) {
+      for (; versions.valid(); versions.next()) {
+        ListingRow row = ListingRow.read(versions.value());
+        if (row.nullVersion()) {
+          return Optional.of(row.sequence());
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   long count(ChunkId chunk) {

@@ -2,16 +2,20 @@ package dev.millrace.catalog.state;
 
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
 import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.Missing;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.catalog.ObjectCommand;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -26,6 +30,7 @@ record ShortResult(long number, long millis) {
       case Bucket bucket -> new ShortResult(bucket.id(), bucket.createdMillis());
       case ObjectVersion version -> new ShortResult(version.sequence(), version.createdMillis());
       case Volume volume -> new ShortResult(volume.id().value(), 0);
+      case ObjectCommand.Deletion deletion -> new ShortResult(deletion.number(), 0);
       case Integer count -> new ShortResult(count, 0);
       default -> new ShortResult(0, 0);
     };
@@ -44,13 +49,31 @@ record ShortResult(long number, long millis) {
       case CatalogCommand.CreateBucket create ->
           new Bucket(number, create.name(), create.policy(), millis);
       case CatalogCommand.SetBucketPolicy set ->
-          new Bucket(number, set.name(), set.policy(), millis, set.fullWrites());
+          new Bucket(
+              number,
+              set.name(),
+              set.policy(),
+              millis,
+              set.fullWrites(),
+              settings(rows, set.name()));
+      case ObjectCommand.MakeBucket make ->
+          new Bucket(number, make.name(), make.policy(), millis, false, make.settings());
+      case ObjectCommand.Configure configure -> rows.requireBucket(configure.name());
+      case ObjectCommand.Put put -> added(rows, put.bucket(), put.key(), put.id(), put.stored());
+      case ObjectCommand.Delete _ -> ObjectCommand.Deletion.ofNumber(number);
+      case ObjectCommand.Amend amend -> amended(rows, amend.ref());
       case CatalogCommand.CommitVersion commit -> committed(commit, rows);
       case CatalogCommand.ImportVersion version ->
           new StoredVersion(
               version.bucket(), version.key(), version.id(), number, millis, version.stored());
       case CatalogCommand.AddDeleteMarker add ->
-          new DeleteMarker(add.bucket(), add.key(), add.id(), number, millis);
+          new DeleteMarker(
+              add.bucket(),
+              add.key(),
+              add.id(),
+              number,
+              millis,
+              settings(rows, add.bucket()).replaces());
       case CatalogCommand.CopyVersion copy ->
           version(rows, copy.bucket(), copy.key(), Optional.of(copy.id()));
       case CatalogCommand.CreateVolume _ -> rows.volume(new VolumeId(number)).orElseThrow();
@@ -90,9 +113,23 @@ record ShortResult(long number, long millis) {
         .filter(there ->
             there.sequence() == number
                 && !there.stored().content().equals(commit.stored().content()))
-        .orElseGet(() ->
-            new StoredVersion(
-                commit.bucket(), commit.key(), commit.id(), number, millis, commit.stored()));
+        .orElseGet(() -> added(rows, commit.bucket(), commit.key(), commit.id(), commit.stored()));
+  }
+
+  private StoredVersion added(
+      Rows rows, BucketName bucket, ObjectKey key, VersionId id, Stored stored) {
+    BucketSettings settings = settings(rows, bucket);
+    return new StoredVersion(
+        bucket, key, id, number, millis, settings.applyTo(stored, millis), settings.replaces());
+  }
+
+  private static BucketSettings settings(Rows rows, BucketName bucket) {
+    return rows.bucket(bucket).map(Bucket::settings).orElse(BucketSettings.VERSIONED);
+  }
+
+  private static StoredVersion amended(Rows rows, ObjectRef ref) {
+    return rows.stored(ObjectRef.of(ObjectRefs.find(rows, ref)))
+        .orElseThrow(() -> Missing.version(ref));
   }
 
   private static ObjectVersion version(

@@ -1,0 +1,48 @@
+package dev.millrace.client;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.model.Checksum;
+import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.ObjectCondition;
+import dev.millrace.model.catalog.Page;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// An unfinished multipart upload. Its parts can come in any order, and at any gateway. After its
+/// end each change fails with NO_SUCH_RECORD. Thread-safe.
+public interface MultipartUpload {
+  /// The highest number of a part.
+  int PARTS = 10_000;
+
+  /// Also the id of the version that it becomes.
+  VersionId id();
+
+  /// Those that it was begun with.
+  ObjectDetails details();
+
+  record Part(
+      int number, long sizeBytes, String etag, Optional<Checksum> checksum, long createdMillis) {}
+
+  /// Stores a part, in place of an earlier one with this number.
+  Part put(int number, ObjectStore.Body body, Optional<Bytes> customerKey);
+
+  /// The parts with a higher number than `after`, in order.
+  Page<Part> parts(int after, int limit);
+
+  /// What the parts are together.
+  record Whole(String etag, Optional<Checksum> checksum) {}
+
+  /// Commits the concatenation of these parts as a version, and frees the others. No bytes are
+  /// copied. The upload goes on when this fails.
+  ///
+  /// @param check gets those of the parts that exist, in the order of `numbers`. It must throw when
+  ///   one is missing
+  ObjectInfo complete(
+      List<Integer> numbers, Function<List<Part>, Whole> check, ObjectCondition condition);
+
+  /// Ends the upload and frees its parts.
+  void abort();
+}

@@ -1,0 +1,110 @@
+package dev.millrace.client;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.Checksum;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionInfo;
+import dev.millrace.model.catalog.Amendment;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.ObjectCondition;
+import dev.millrace.model.catalog.Page;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/// Buckets and objects as S3 has them: with settings, details, conditions and multipart uploads.
+/// They are the same that [Files] shows. Thread-safe.
+///
+/// A `customerKey` is a key of 32 bytes that is never stored (SSE-C). Bytes that were written with
+/// one open only with it; a call with another key, or without one, is ACCESS_DENIED.
+public interface ObjectStore {
+  /// BUCKET_EXISTS, INVALID_BUCKET_NAME.
+  Bucket createBucket(BucketName name, BucketSettings settings);
+
+  /// NO_SUCH_BUCKET.
+  Bucket bucket(BucketName name);
+
+  /// Changes the settings of a bucket. `change` is called again when another change came between.
+  Bucket configure(BucketName name, UnaryOperator<BucketSettings> change);
+
+  /// A version that is to be stored.
+  ///
+  /// @param details with a customer's key, their encryption is set by the store
+  record NewObject(
+      BucketName bucket,
+      ObjectKey key,
+      Map<String, String> metadata,
+      ObjectDetails details,
+      Optional<Bytes> customerKey) {}
+
+  /// Bytes that are to be stored.
+  ///
+  /// @param md5 DIGEST_MISMATCH when they have another
+  /// @param checksum called after the last byte and before the commit. Nothing is stored when it
+  ///   throws
+  record Body(
+      InputStream bytes,
+      Optional<Long> lengthBytes,
+      Optional<Bytes> md5,
+      Supplier<Optional<Checksum>> checksum) {}
+
+  /// Stores a version in one commit. Fails as [ObjectCommand.Put] and [Files#put] do.
+  ObjectInfo put(NewObject object, Body body, ObjectCondition condition);
+
+  /// Stores a version with the bytes, ETag, checksum and parts of `source`, by reference. Neither
+  /// may have a customer's key.
+  ObjectInfo copy(ObjectRef source, NewObject object, ObjectCondition condition);
+
+  /// A version or delete marker, whose bytes can be read without a further query.
+  interface Found {
+    VersionInfo info();
+
+    /// Fails as [Files#open] does.
+    OpenObject open(ByteRange range, Optional<Bytes> customerKey);
+
+    /// The same as the body of another version. Close it: only a few are read at a time.
+    InputStream stream(ByteRange range, Optional<Bytes> customerKey);
+  }
+
+  /// Asks the catalog once. NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION.
+  Found find(ObjectRef ref);
+
+  /// What a delete did.
+  ///
+  /// @param marker the id of the delete marker, if one was added
+  record Deleted(ObjectCommand.Deletion what, VersionId marker) {}
+
+  /// As [ObjectCommand.Delete].
+  Deleted delete(ObjectRef ref, ObjectCondition condition, boolean bypassGovernance);
+
+  /// As [ObjectCommand.Amend].
+  ObjectInfo amend(ObjectRef ref, Amendment amendment);
+
+  /// Begins a multipart upload. The checksum of `object` names the algorithm of its parts.
+  MultipartUpload begin(NewObject object);
+
+  /// NO_SUCH_RECORD when this key has no such upload, or it has ended; NO_SUCH_BUCKET.
+  MultipartUpload upload(BucketName bucket, ObjectKey key, VersionId id);
+
+  /// An unfinished upload.
+  ///
+  /// @param acl as in [ObjectDetails]
+  record ListedUpload(ObjectKey key, VersionId id, long createdMillis, String acl) {}
+
+  /// The unfinished uploads of keys with a prefix, by key and then by age.
+  ///
+  /// @param after without a version, the page begins after all uploads of its key
+  Page<ListedUpload> uploads(
+      BucketName bucket, String prefix, Optional<ListRequest.Cursor> after, int limit);
+}

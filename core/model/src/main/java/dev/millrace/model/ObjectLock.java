@@ -1,0 +1,62 @@
+package dev.millrace.model;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.time.Instant;
+import java.util.Optional;
+
+/// What keeps a version from being removed.
+///
+/// @param legalHold keeps it until the hold is lifted, whatever the retention says
+public record ObjectLock(Optional<Retention> retention, boolean legalHold) {
+  public static final ObjectLock NONE = new ObjectLock(Optional.empty(), false);
+
+  public enum Mode {
+    /// A caller that may bypass it can shorten it, or remove the version.
+    GOVERNANCE,
+    /// No one can.
+    COMPLIANCE
+  }
+
+  /// Keeps a version until a time.
+  ///
+  /// @param untilMillis since 1970
+  public record Retention(Mode mode, long untilMillis) {
+    /// Whether it binds a caller at this time.
+    boolean binds(long nowMillis, boolean bypassGovernance) {
+      return untilMillis > nowMillis && (mode == Mode.COMPLIANCE || !bypassGovernance);
+    }
+  }
+
+  /// Whether the version must stay at this time.
+  public boolean holds(long nowMillis, boolean bypassGovernance) {
+    return legalHold || retention.filter(it -> it.binds(nowMillis, bypassGovernance)).isPresent();
+  }
+
+  /// Whether the retention may become `next`. One that binds can only be extended, in its mode.
+  public boolean allows(Optional<Retention> next, long nowMillis, boolean bypassGovernance) {
+    return retention
+        .filter(it -> it.binds(nowMillis, bypassGovernance))
+        .map(it ->
+            next.isPresent()
+                && next.get().mode() == it.mode()
+                && next.get().untilMillis() >= it.untilMillis())
+        .orElse(true);
+  }
+
+  /// OBJECT_LOCKED, for a version with this lock.
+  public MillraceException refusal(ObjectRef version) {
+    String why =
+        retention
+            .map(it ->
+                "it is locked until "
+                    + Instant.ofEpochMilli(it.untilMillis())
+                    + ": nothing was changed; wait until then")
+            .filter(_ -> !legalHold)
+            .orElse(
+                "it is under a legal hold: nothing was changed; lift the hold with an S3 client");
+    return new MillraceException(
+        ErrorCode.OBJECT_LOCKED, Text.printable(version.toString()) + ": " + why);
+  }
+}

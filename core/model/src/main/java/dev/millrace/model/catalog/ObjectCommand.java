@@ -1,0 +1,75 @@
+package dev.millrace.model.catalog;
+
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The commands for what S3 adds to buckets and versions. [ObjectRules] decides them. In each of
+/// them, [VersionId#NULL] names the null version of a key.
+public sealed interface ObjectCommand<R> extends CatalogCommand<R> {
+  /// As [CatalogCommand.CreateBucket].
+  record MakeBucket(BucketName name, StoragePolicy policy, BucketSettings settings)
+      implements ObjectCommand<Bucket> {}
+
+  /// NO_SUCH_BUCKET; PRECONDITION_FAILED unless it has the expected settings; INVALID_ARGUMENT for
+  /// turning off object lock or versioning.
+  record Configure(BucketName name, BucketSettings expected, BucketSettings next)
+      implements ObjectCommand<Bucket> {}
+
+  /// As [CatalogCommand.CommitVersion]. NO_SUCH_KEY when the condition needs a version and there is
+  /// none; INVALID_ARGUMENT for a lock in a bucket without object lock.
+  ///
+  /// @param source the version whose chunks it shares. NO_SUCH_VERSION when that is gone
+  record Put(
+      BucketName bucket,
+      ObjectKey key,
+      VersionId id,
+      Stored stored,
+      ObjectCondition condition,
+      Optional<ObjectRef> source)
+      implements ObjectCommand<StoredVersion> {}
+
+  /// Removes the version that `ref` names. Without a version it deletes the key as the versioning
+  /// of its bucket says. NO_SUCH_BUCKET; PRECONDITION_FAILED; OBJECT_LOCKED.
+  ///
+  /// @param marker the id of the delete marker, if one is added
+  record Delete(
+      ObjectRef ref, VersionId marker, ObjectCondition condition, boolean bypassGovernance)
+      implements ObjectCommand<Deletion> {}
+
+  /// What a [Delete] did.
+  enum Deletion {
+    NOTHING(0),
+    VERSION_REMOVED(1),
+    MARKER_REMOVED(2),
+    MARKER_ADDED(3),
+    NULL_MARKER_ADDED(4);
+
+    private final int number;
+
+    Deletion(int number) {
+      this.number = number;
+    }
+
+    /// Stable: sessions and answers hold it.
+    public int number() {
+      return number;
+    }
+
+    public static Deletion ofNumber(long number) {
+      return Stream.of(values()).filter(it -> it.number == number).findFirst().orElseThrow();
+    }
+  }
+
+  /// NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION; OBJECT_LOCKED for a retention that can't be
+  /// changed so; INVALID_ARGUMENT for a lock in a bucket without object lock.
+  record Amend(ObjectRef ref, Amendment amendment) implements ObjectCommand<StoredVersion> {}
+}

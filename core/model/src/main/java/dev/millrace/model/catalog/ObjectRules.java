@@ -1,0 +1,196 @@
+package dev.millrace.model.catalog;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.Missing;
+import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectLock;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import java.util.Optional;
+
+/// Decides an [ObjectCommand]. It reads all that it needs before it makes its one change.
+public final class ObjectRules {
+  /// The catalog at the time of one command.
+  public interface State {
+    /// NO_SUCH_BUCKET.
+    Bucket bucket(BucketName name);
+
+    /// The version or delete marker with this id, or the current one.
+    Optional<ObjectVersion> find(Bucket bucket, ObjectKey key, Optional<VersionId> id);
+
+    /// BUCKET_EXISTS.
+    Bucket create(BucketName name, StoragePolicy policy, BucketSettings settings);
+
+    void replace(Bucket bucket);
+
+    /// Adds a version as the settings of its bucket say.
+    StoredVersion add(Bucket bucket, ObjectKey key, VersionId id, Stored stored);
+
+    /// Deletes a key as the settings of its bucket say.
+    DeleteMarker mark(Bucket bucket, ObjectKey key, VersionId id);
+
+    void remove(Bucket bucket, ObjectVersion version);
+
+    /// Gives a version other details.
+    void replace(Bucket bucket, StoredVersion version);
+  }
+
+  private final State state;
+  private final long nowMillis;
+
+  public ObjectRules(State state, long nowMillis) {
+    this.state = state;
+    this.nowMillis = nowMillis;
+  }
+
+  /// The result of the command.
+  public Object decide(ObjectCommand<?> command) {
+    return switch (command) {
+      case ObjectCommand.MakeBucket make ->
+          state.create(make.name(), make.policy(), make.settings());
+      case ObjectCommand.Configure configure -> configure(configure);
+      case ObjectCommand.Put put -> put(put);
+      case ObjectCommand.Delete delete -> delete(delete);
+      case ObjectCommand.Amend amend -> amend(amend);
+    };
+  }
+
+  /// Fails with OBJECT_LOCKED for a version that must stay.
+  public static void requireUnlocked(
+      ObjectVersion version, long nowMillis, boolean bypassGovernance) {
+    if (version instanceof StoredVersion stored
+        && stored.stored().details().lock().holds(nowMillis, bypassGovernance)) {
+      throw stored.stored().details().lock().refusal(ObjectRef.of(version));
+    }
+  }
+
+  private Bucket configure(ObjectCommand.Configure command) {
+    Bucket bucket = state.bucket(command.name());
+    BucketSettings before = bucket.settings();
+    BucketSettings next = command.next();
+    if (!before.equals(command.expected())) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "bucket '" + bucket.name() + "': its settings were changed meanwhile: try again");
+    }
+    if ((before.objectLock() && !next.objectLock())
+        || (before.versioning() != BucketSettings.Versioning.OFF
+            && next.versioning() == BucketSettings.Versioning.OFF)) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "bucket '"
+              + bucket.name()
+              + "': object lock and versioning can't be turned off: make another bucket");
+    }
+    state.replace(bucket.with(next));
+    return bucket.with(next);
+  }
+
+  private StoredVersion put(ObjectCommand.Put put) {
+    Bucket bucket = state.bucket(put.bucket());
+    if (!put.stored().details().lock().equals(ObjectLock.NONE)) {
+      requireObjectLock(bucket);
+    }
+    put.source().ifPresent(source -> stored(state.bucket(source.bucket()), source));
+    if (!put.condition().equals(ObjectCondition.NONE)) {
+      Optional<ObjectVersion> current =
+          state.find(bucket, put.key(), Optional.empty()).filter(StoredVersion.class::isInstance);
+      if (current.isEmpty() && put.condition().needsVersion()) {
+        throw Missing.object(put.bucket(), put.key().value());
+      }
+      current.ifPresent(version -> require(put.condition(), version));
+    }
+    return state.add(bucket, put.key(), put.id(), put.stored());
+  }
+
+  private ObjectCommand.Deletion delete(ObjectCommand.Delete delete) {
+    ObjectRef ref = delete.ref();
+    Bucket bucket = state.bucket(ref.bucket());
+    Optional<ObjectVersion> found = state.find(bucket, ref.key(), ref.version());
+    found.ifPresent(version -> require(delete.condition(), version));
+    boolean marks =
+        ref.version().isEmpty() && bucket.settings().versioning() != BucketSettings.Versioning.OFF;
+    if (marks && (found.isPresent() || !delete.condition().needsVersion())) {
+      return state.mark(bucket, ref.key(), delete.marker()).nullVersion()
+          ? ObjectCommand.Deletion.NULL_MARKER_ADDED
+          : ObjectCommand.Deletion.MARKER_ADDED;
+    }
+    if (found.isEmpty()) {
+      return ObjectCommand.Deletion.NOTHING;
+    }
+    requireUnlocked(found.get(), nowMillis, delete.bypassGovernance());
+    state.remove(bucket, found.get());
+    return found.get() instanceof DeleteMarker
+        ? ObjectCommand.Deletion.MARKER_REMOVED
+        : ObjectCommand.Deletion.VERSION_REMOVED;
+  }
+
+  private StoredVersion amend(ObjectCommand.Amend amend) {
+    Bucket bucket = state.bucket(amend.ref().bucket());
+    StoredVersion version = stored(bucket, amend.ref());
+    ObjectDetails details = version.stored().details();
+    ObjectLock lock = details.lock();
+    ObjectDetails next =
+        switch (amend.amendment()) {
+          case Amendment.Tags tags -> details.withTags(tags.tags());
+          case Amendment.Acl acl -> details.withAcl(acl.acl());
+          case Amendment.LegalHold hold -> {
+            requireObjectLock(bucket);
+            yield details.with(new ObjectLock(lock.retention(), hold.on()));
+          }
+          case Amendment.Retain retain -> {
+            requireObjectLock(bucket);
+            if (!lock.allows(retain.retention(), nowMillis, retain.bypassGovernance())) {
+              throw new ObjectLock(lock.retention(), false).refusal(ObjectRef.of(version));
+            }
+            yield details.with(new ObjectLock(retain.retention(), lock.legalHold()));
+          }
+        };
+    StoredVersion amended = version.with(version.stored().with(next));
+    state.replace(bucket, amended);
+    return amended;
+  }
+
+  private StoredVersion stored(Bucket bucket, ObjectRef ref) {
+    ObjectVersion version =
+        state
+            .find(bucket, ref.key(), ref.version())
+            .orElseThrow(() ->
+                ref.version().isPresent()
+                    ? Missing.version(ref)
+                    : Missing.object(ref.bucket(), ref.key().value()));
+    if (version instanceof StoredVersion stored) {
+      return stored;
+    }
+    throw Missing.deleted(ref, version.id());
+  }
+
+  private static void require(ObjectCondition condition, ObjectVersion version) {
+    if (!condition.holdsFor(version)) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          Text.printable(version.bucket() + "/" + version.key())
+              + ": a condition does not hold: nothing was changed; look at it again");
+    }
+  }
+
+  /// Fails with INVALID_ARGUMENT for a bucket without object lock.
+  public static void requireObjectLock(Bucket bucket) {
+    if (!bucket.settings().objectLock()) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "bucket '" + bucket.name() + "': it has no object lock: enable that first");
+    }
+  }
+}

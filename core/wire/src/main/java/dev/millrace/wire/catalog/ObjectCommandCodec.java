@@ -1,0 +1,156 @@
+package dev.millrace.wire.catalog;
+
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.Amendment;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.ObjectCondition;
+import dev.millrace.wire.proto.Answer;
+import dev.millrace.wire.proto.ObjectCommandRow;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// The part of [CommandCodec] and [AnswerCodec] for an [ObjectCommand].
+final class ObjectCommandCodec {
+  private static final AnswerForm<ObjectCommand.Deletion> DELETION =
+      new AnswerForm<>(
+          Answer.KindCase.COUNT,
+          (answer, deletion) -> answer.setCount(deletion.number()),
+          answer -> ObjectCommand.Deletion.ofNumber(answer.getCount()));
+
+  private ObjectCommandCodec() {}
+
+  static AnswerForm<?> form(ObjectCommand<?> command) {
+    return switch (command) {
+      case ObjectCommand.MakeBucket _, ObjectCommand.Configure _ -> AnswerForm.BUCKET;
+      case ObjectCommand.Put _, ObjectCommand.Amend _ -> AnswerForm.STORED;
+      case ObjectCommand.Delete _ -> DELETION;
+    };
+  }
+
+  static ObjectCommandRow.Builder write(ObjectCommand<?> command) {
+    ObjectCommandRow.Builder row = ObjectCommandRow.newBuilder();
+    return switch (command) {
+      case ObjectCommand.MakeBucket make ->
+          row.setMakeBucket(
+              ObjectCommandRow.MakeBucket.newBuilder()
+                  .setName(make.name().value())
+                  .setPolicy(NounCodec.write(make.policy()))
+                  .setSettings(DetailsCodec.write(make.settings())));
+      case ObjectCommand.Configure configure ->
+          row.setConfigure(
+              ObjectCommandRow.Configure.newBuilder()
+                  .setName(configure.name().value())
+                  .setExpected(DetailsCodec.write(configure.expected()))
+                  .setNext(DetailsCodec.write(configure.next())));
+      case ObjectCommand.Put put -> row.setPut(write(put));
+      case ObjectCommand.Delete delete ->
+          row.setDelete(
+              ObjectCommandRow.Delete.newBuilder()
+                  .setRef(NounCodec.write(delete.ref()))
+                  .setMarker(NounCodec.write(delete.marker().value()))
+                  .setCondition(write(delete.condition()))
+                  .setBypassGovernance(delete.bypassGovernance()));
+      case ObjectCommand.Amend amend ->
+          row.setAmend(write(amend.amendment()).setRef(NounCodec.write(amend.ref())));
+    };
+  }
+
+  private static ObjectCommandRow.Put.Builder write(ObjectCommand.Put put) {
+    ObjectCommandRow.Put.Builder row =
+        ObjectCommandRow.Put.newBuilder()
+            .setBucket(put.bucket().value())
+            .setKey(put.key().value())
+            .setId(NounCodec.write(put.id().value()))
+            .setStored(NounCodec.write(put.stored()))
+            .setCondition(write(put.condition()));
+    put.source().map(NounCodec::write).ifPresent(row::setSource);
+    return row;
+  }
+
+  private static ObjectCommandRow.Condition.Builder write(ObjectCondition condition) {
+    ObjectCommandRow.Condition.Builder row = ObjectCommandRow.Condition.newBuilder();
+    condition.match().ifPresent(row::setMatch);
+    condition.noneMatch().ifPresent(row::setNoneMatch);
+    condition.sizeBytes().ifPresent(row::setSizeBytes);
+    condition.modifiedSeconds().ifPresent(row::setModifiedSeconds);
+    return row;
+  }
+
+  private static ObjectCommandRow.Amend.Builder write(Amendment amendment) {
+    ObjectCommandRow.Amend.Builder row = ObjectCommandRow.Amend.newBuilder();
+    return switch (amendment) {
+      case Amendment.Tags tags ->
+          row.setTags(
+              ObjectCommandRow.Amend.Tags.newBuilder().putAllTags(new TreeMap<>(tags.tags())));
+      case Amendment.Acl acl -> row.setAcl(acl.acl());
+      case Amendment.LegalHold hold -> row.setLegalHold(hold.on());
+      case Amendment.Retain retain -> {
+        var message =
+            ObjectCommandRow.Amend.Retain.newBuilder()
+                .setBypassGovernance(retain.bypassGovernance());
+        retain.retention().map(DetailsCodec::write).ifPresent(message::setRetention);
+        yield row.setRetain(message);
+      }
+    };
+  }
+
+  static ObjectCommand<?> read(ObjectCommandRow row) {
+    return switch (row.getKindCase()) {
+      case MAKE_BUCKET ->
+          new ObjectCommand.MakeBucket(
+              new BucketName(row.getMakeBucket().getName()),
+              NounCodec.read(row.getMakeBucket().getPolicy()),
+              DetailsCodec.read(row.getMakeBucket().getSettings()));
+      case CONFIGURE ->
+          new ObjectCommand.Configure(
+              new BucketName(row.getConfigure().getName()),
+              DetailsCodec.read(row.getConfigure().getExpected()),
+              DetailsCodec.read(row.getConfigure().getNext()));
+      case PUT -> read(row.getPut());
+      case DELETE ->
+          new ObjectCommand.Delete(
+              NounCodec.read(row.getDelete().getRef()),
+              new VersionId(NounCodec.read(row.getDelete().getMarker())),
+              read(row.getDelete().getCondition()),
+              row.getDelete().getBypassGovernance());
+      case AMEND ->
+          new ObjectCommand.Amend(NounCodec.read(row.getAmend().getRef()), read(row.getAmend()));
+      case KIND_NOT_SET -> throw NounCodec.newer("a command");
+    };
+  }
+
+  private static ObjectCommand.Put read(ObjectCommandRow.Put row) {
+    return new ObjectCommand.Put(
+        new BucketName(row.getBucket()),
+        new ObjectKey(row.getKey()),
+        new VersionId(NounCodec.read(row.getId())),
+        NounCodec.read(row.getStored()),
+        read(row.getCondition()),
+        row.hasSource() ? Optional.of(NounCodec.read(row.getSource())) : Optional.empty());
+  }
+
+  private static ObjectCondition read(ObjectCommandRow.Condition row) {
+    return new ObjectCondition(
+        row.hasMatch() ? Optional.of(row.getMatch()) : Optional.empty(),
+        row.hasNoneMatch() ? Optional.of(row.getNoneMatch()) : Optional.empty(),
+        row.hasSizeBytes() ? Optional.of(row.getSizeBytes()) : Optional.empty(),
+        row.hasModifiedSeconds() ? Optional.of(row.getModifiedSeconds()) : Optional.empty());
+  }
+
+  private static Amendment read(ObjectCommandRow.Amend row) {
+    return switch (row.getKindCase()) {
+      case TAGS -> new Amendment.Tags(row.getTags().getTagsMap());
+      case ACL -> new Amendment.Acl(row.getAcl());
+      case LEGAL_HOLD -> new Amendment.LegalHold(row.getLegalHold());
+      case RETAIN ->
+          new Amendment.Retain(
+              row.getRetain().hasRetention()
+                  ? Optional.of(DetailsCodec.read(row.getRetain().getRetention()))
+                  : Optional.empty(),
+              row.getRetain().getBypassGovernance());
+      case KIND_NOT_SET -> throw NounCodec.newer("a change to a version");
+    };
+  }
+}

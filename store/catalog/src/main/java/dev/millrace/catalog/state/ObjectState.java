@@ -1,0 +1,63 @@
+package dev.millrace.catalog.state;
+
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.ObjectRules;
+import java.util.List;
+import java.util.Optional;
+
+/// The tables as [ObjectRules] sees them. Its changes become records.
+record ObjectState(Decider versions, Rows rows, long timeMillis, List<CatalogRecord> records)
+    implements ObjectRules.State {
+  @Override
+  public Bucket bucket(BucketName name) {
+    return rows.requireBucket(name);
+  }
+
+  @Override
+  public Optional<ObjectVersion> find(Bucket bucket, ObjectKey key, Optional<VersionId> id) {
+    return id.isPresent()
+        ? rows.version(bucket, key, id.get())
+        : rows.current(bucket.id(), key.utf8())
+            .map(row -> rows.version(bucket.name(), key, bucket.id(), row.sequence()));
+  }
+
+  @Override
+  public Bucket create(BucketName name, StoragePolicy policy, BucketSettings settings) {
+    return versions.createBucket(name, policy, settings);
+  }
+
+  @Override
+  public void replace(Bucket bucket) {
+    records.add(new CatalogRecord.BucketChanged(bucket));
+  }
+
+  @Override
+  public void replace(Bucket bucket, StoredVersion version) {
+    records.add(new CatalogRecord.VersionChanged(bucket.id(), version));
+  }
+
+  @Override
+  public StoredVersion add(Bucket bucket, ObjectKey key, VersionId id, Stored stored) {
+    return versions.addVersion(bucket, key, id, timeMillis, stored);
+  }
+
+  @Override
+  public DeleteMarker mark(Bucket bucket, ObjectKey key, VersionId id) {
+    return versions.addDeleteMarker(new CatalogCommand.AddDeleteMarker(bucket.name(), key, id));
+  }
+
+  @Override
+  public void remove(Bucket bucket, ObjectVersion version) {
+    records.add(new CatalogRecord.VersionRemoved(bucket.id(), version));
+  }
+}

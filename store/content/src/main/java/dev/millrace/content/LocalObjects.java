@@ -1,0 +1,290 @@
+package dev.millrace.content;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.Files;
+import dev.millrace.client.MultipartUpload;
+import dev.millrace.client.ObjectStore;
+import dev.millrace.client.OpenObject;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.Content;
+import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.Encryption;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectLock;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionInfo;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.Amendment;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.LocatedVersion;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.ObjectCondition;
+import dev.millrace.model.catalog.ObjectRules;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.VolumeLeases;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/// The [ObjectStore] over a catalog and a content store. It checks no rights.
+record LocalObjects(
+    LocalFiles files,
+    Catalog catalog,
+    ContentStore content,
+    VolumeLeases leases,
+    IdSource ids,
+    VersionCopies copies)
+    implements ObjectStore {
+  private static final int ATTEMPTS = 20;
+
+  @Override
+  public Bucket createBucket(BucketName name, BucketSettings settings) {
+    LocalFiles.refuseReserved(name);
+    return catalog.execute(new ObjectCommand.MakeBucket(name, leases.defaultPolicy(), settings));
+  }
+
+  @Override
+  public Bucket bucket(BucketName name) {
+    return catalog.query(new CatalogQuery.GetBucket(name));
+  }
+
+  @Override
+  public Bucket configure(BucketName name, UnaryOperator<BucketSettings> change) {
+    LocalFiles.refuseReserved(name);
+    for (int attempt = 1; ; attempt++) {
+      BucketSettings before = bucket(name).settings();
+      try {
+        return catalog.execute(new ObjectCommand.Configure(name, before, change.apply(before)));
+      } catch (MillraceException e) {
+        if (e.code() != ErrorCode.PRECONDITION_FAILED || attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  @Override
+  public ObjectInfo put(NewObject object, Body body, ObjectCondition condition) {
+    VersionId id = newId();
+    Stored empty = describe(object);
+    var order = new WriteOrder(object.bucket(), object.key(), id, empty.key(), 0, true, true);
+    return ObjectInfo.of(
+        store(
+            order,
+            empty,
+            body,
+            object.customerKey(),
+            stored ->
+                new ObjectCommand.Put(
+                    object.bucket(), object.key(), id, stored, condition, Optional.empty())));
+  }
+
+  VersionId newId() {
+    return new VersionId(ids.timeOrdered());
+  }
+
+  /// A new version without its bytes. TOO_LARGE for too much metadata.
+  Stored describe(NewObject object) {
+    ObjectDetails details =
+        object
+            .customerKey()
+            .map(key -> object.details().with(Encryption.ofCustomer(key, ids.random64())))
+            .orElse(object.details());
+    return new Stored(
+        0,
+        "",
+        new Content.Chunked(new Manifest(List.of())),
+        content.newDataKey(),
+        object.metadata(),
+        Optional.empty(),
+        FileAttributes.NONE,
+        details);
+  }
+
+  /// Writes a body, and commits it with the metadata and details of `empty`. Its chunks are freed
+  /// when that is refused.
+  StoredVersion store(
+      WriteOrder order,
+      Stored empty,
+      Body body,
+      Optional<Bytes> customerKey,
+      Function<Stored, CatalogCommand<StoredVersion>> commit) {
+    var request =
+        new Files.PutRequest(
+            order.bucket(),
+            order.key(),
+            Map.of(),
+            new Precondition.None(),
+            body.lengthBytes(),
+            body.md5(),
+            _ -> {});
+    ContentWriter writer =
+        customerKey.map(key -> content.write(order, key)).orElseGet(() -> content.write(order));
+    ContentWriter.Written written = LocalFiles.fill(writer, request, body.bytes());
+    Stored stored;
+    try {
+      String md5 = written.md5().orElseThrow();
+      LocalFiles.checkMd5(request, md5, () -> {});
+      stored =
+          new Stored(
+              written.sizeBytes(),
+              customerKey.map(key -> conceal(md5, key)).orElse(md5),
+              written.content(),
+              order.dataKey(),
+              empty.metadata(),
+              Optional.empty(),
+              FileAttributes.NONE,
+              empty.details().withContent(body.checksum().get(), List.of()));
+    } catch (RuntimeException e) {
+      content.discard(written.content());
+      throw e;
+    }
+    try {
+      return catalog.execute(commit.apply(stored));
+    } catch (MillraceException e) {
+      if (!Catalog.inDoubt(e)) {
+        content.discard(written.content());
+      }
+      throw e;
+    }
+  }
+
+  /// A listing shows the ETag, and with a plain MD5 anyone could test a guess of the bytes.
+  private static String conceal(String md5, Bytes customerKey) {
+    String text = "millrace customer etag v1" + md5 + Text.hex(customerKey.toArray());
+    return Sha256.of(text.getBytes(UTF_8)).toString().substring(0, md5.length());
+  }
+
+  @Override
+  public ObjectInfo copy(ObjectRef source, NewObject object, ObjectCondition condition) {
+    StoredVersion from = files.find(source);
+    ObjectDetails before = from.stored().details();
+    before.encryption().require(Optional.empty());
+    Check.that(object.customerKey().isEmpty(), "a copy by reference with a customer's key");
+    VersionId id = newId();
+    Stored shared = copies.share(from.stored(), object.bucket(), object.key(), id);
+    var stored =
+        new Stored(
+            shared.sizeBytes(),
+            shared.etag(),
+            shared.content(),
+            shared.key(),
+            object.metadata(),
+            shared.producer(),
+            shared.file(),
+            object.details().withContent(before.checksum(), before.parts()));
+    return ObjectInfo.of(
+        catalog.execute(
+            new ObjectCommand.Put(
+                object.bucket(),
+                object.key(),
+                id,
+                stored,
+                condition,
+                Optional.of(ObjectRef.of(from)))));
+  }
+
+  @Override
+  public Found find(ObjectRef ref) {
+    LocatedVersion located = files.locate(ref);
+    VersionInfo info =
+        switch (located.version()) {
+          case StoredVersion stored -> ObjectInfo.of(stored);
+          case DeleteMarker marker -> marker;
+        };
+    return new Found() {
+      @Override
+      public VersionInfo info() {
+        return info;
+      }
+
+      @Override
+      public OpenObject open(ByteRange range, Optional<Bytes> customerKey) {
+        StoredVersion version = LocalFiles.requireStored(ref, located.version());
+        return new StoredObject(
+            ObjectInfo.of(version),
+            range.resolve(version.sizeBytes()),
+            reader(version.stored(), customerKey),
+            () -> files.noteRead(version, range));
+      }
+
+      @Override
+      public InputStream stream(ByteRange range, Optional<Bytes> customerKey) {
+        Stored stored = LocalFiles.requireStored(ref, located.version()).stored();
+        return copies.stream(reader(stored, customerKey), range.resolve(stored.sizeBytes()));
+      }
+
+      private ContentReader reader(Stored stored, Optional<Bytes> customerKey) {
+        return customerKey
+            .map(key -> content.open(stored, located.volumes(), key))
+            .orElseGet(() -> content.open(stored, located.volumes()));
+      }
+    };
+  }
+
+  @Override
+  public Deleted delete(ObjectRef ref, ObjectCondition condition, boolean bypassGovernance) {
+    VersionId marker = newId();
+    return new Deleted(
+        catalog.execute(new ObjectCommand.Delete(ref, marker, condition, bypassGovernance)),
+        marker);
+  }
+
+  @Override
+  public ObjectInfo amend(ObjectRef ref, Amendment amendment) {
+    return ObjectInfo.of(catalog.execute(new ObjectCommand.Amend(ref, amendment)));
+  }
+
+  @Override
+  public MultipartUpload begin(NewObject object) {
+    Bucket bucket = bucket(object.bucket());
+    VersionId id = newId();
+    Stored head = describe(object);
+    if (head.details().encryption().equals(Encryption.NONE)) {
+      head = head.with(head.details().with(bucket.settings().encryption()));
+    }
+    if (!head.details().lock().equals(ObjectLock.NONE)) {
+      ObjectRules.requireObjectLock(bucket);
+    }
+    var rows = new MultipartRows(catalog);
+    return new OpenMultipart(
+        this, rows, bucket.name(), rows.begin(bucket.id(), object.key(), id, head));
+  }
+
+  @Override
+  public MultipartUpload upload(BucketName bucket, ObjectKey key, VersionId id) {
+    var rows = new MultipartRows(catalog);
+    return new OpenMultipart(this, rows, bucket, rows.find(bucket(bucket).id(), key, id));
+  }
+
+  @Override
+  public Page<ListedUpload> uploads(
+      BucketName bucket, String prefix, Optional<ListRequest.Cursor> after, int limit) {
+    return new MultipartRows(catalog).list(bucket(bucket).id(), prefix, after, limit);
+  }
+}

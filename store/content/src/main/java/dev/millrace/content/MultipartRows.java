@@ -1,0 +1,303 @@
+package dev.millrace.content;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.ObjectStore;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.catalog.StoredRecord;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.Pages;
+import dev.millrace.wire.catalog.RowCodec;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Gatherers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What the catalog holds of unfinished multipart uploads. Thread-safe.
+///
+/// | what | key | holds |
+/// |---|---|---|
+/// | a general record | `BUCKET-ID/KEY`, NUL, `ID` | the version's details; listings read it |
+/// | the head, a version in `.uploads` | `multipart/ID/00000` | its data key and metadata |
+/// | each part, a version there | `multipart/ID/NUMBER` | its chunks |
+///
+/// Record and head are committed together. A part is committed only while the head exists, so parts
+/// never conflict with each other. The upload ends when its record is deleted.
+public final class MultipartRows {
+  /// With a `/`, the keys in [BucketName#UPLOADS] begin with this.
+  public static final String FOLDER = "multipart";
+
+  private static final Logger LOG = LoggerFactory.getLogger(MultipartRows.class);
+  private static final String KIND = "multipart-upload";
+  private static final int NUMBER_DIGITS = 5;
+
+  /// Calls that are made at the same time, so that they share a write of the log or a round trip.
+  private static final int AT_ONCE = 64;
+
+  private final Catalog catalog;
+
+  public MultipartRows(Catalog catalog) {
+    this.catalog = catalog;
+  }
+
+  /// @param head the version that it becomes, without bytes
+  record Upload(long bucketId, ObjectKey key, VersionId id, Stored head) {}
+
+  Upload begin(long bucketId, ObjectKey key, VersionId id, Stored head) {
+    // The catalog drops a lock in a bucket without object lock, so the record keeps the details.
+    Bytes details = Bytes.copyOf(RowCodec.write(head.details()));
+    var begin =
+        new CatalogCommand.WithRecords<>(
+            List.of(RecordChange.put(KIND, recordKey(bucketId, key.value(), id), details)),
+            new CatalogCommand.CommitVersion(
+                BucketName.UPLOADS,
+                partKey(id, 0),
+                id(id),
+                head.with(ObjectDetails.NONE),
+                new Precondition.None()));
+    try {
+      catalog.execute(begin);
+    } catch (MillraceException missing) {
+      rethrowUnless(missing, ErrorCode.NO_SUCH_BUCKET);
+      try {
+        catalog.execute(new CatalogCommand.CreateBucket(BucketName.UPLOADS, StoragePolicy.AUTO));
+      } catch (MillraceException exists) {
+        rethrowUnless(exists, ErrorCode.BUCKET_EXISTS);
+      }
+      catalog.execute(begin);
+    }
+    return new Upload(bucketId, key, id, head);
+  }
+
+  /// The id of an upload's head. The upload's own id is kept for the version that it becomes.
+  private static VersionId id(VersionId upload) {
+    return new VersionId(new Id128(upload.value().high(), ~upload.value().low()));
+  }
+
+  /// NO_SUCH_RECORD.
+  Upload find(long bucketId, ObjectKey key, VersionId id) {
+    StoredRecord record = record(bucketId, key, id);
+    Stored head = part(id, 0).orElseThrow(MultipartRows::ended).stored();
+    return new Upload(bucketId, key, id, head.with(RowCodec.details(record.value().toArray())));
+  }
+
+  private StoredRecord record(long bucketId, ObjectKey key, VersionId id) {
+    return catalog
+        .query(new CatalogQuery.GetRecord(KIND, recordKey(bucketId, key.value(), id)))
+        .orElseThrow(MultipartRows::ended);
+  }
+
+  static MillraceException ended() {
+    return new MillraceException(
+        ErrorCode.NO_SUCH_RECORD, "upload: it is unknown or has ended: begin a new one");
+  }
+
+  /// The command that commits a part. It fails with INPUT_CHANGED after the upload's end.
+  CatalogCommand<StoredVersion> commit(VersionId upload, int number, VersionId id, Stored part) {
+    return new CatalogCommand.IfCurrent<>(
+        BucketName.UPLOADS,
+        partKey(upload, 0),
+        Optional.of(id(upload)),
+        new CatalogCommand.CommitVersion(
+            BucketName.UPLOADS, partKey(upload, number), id, part, new Precondition.None()));
+  }
+
+  /// Those of the parts that exist, in the order of `numbers`.
+  List<StoredVersion> parts(VersionId upload, List<Integer> numbers) {
+    return numbers.stream()
+        .gather(Gatherers.mapConcurrent(AT_ONCE, number -> part(upload, number)))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private Optional<StoredVersion> part(VersionId upload, int number) {
+    try {
+      var query =
+          new CatalogQuery.GetVersion(
+              ObjectRef.current(BucketName.UPLOADS, partKey(upload, number)));
+      return catalog.query(query) instanceof StoredVersion part
+          ? Optional.of(part)
+          : Optional.empty();
+    } catch (MillraceException e) {
+      rethrowUnless(e, ErrorCode.NO_SUCH_KEY);
+      return Optional.empty();
+    }
+  }
+
+  /// The numbers of the parts after this one.
+  Page<Integer> numbers(VersionId upload, int after, int limit) {
+    var cursor = new ListRequest.Cursor(partKey(upload, after).value(), Optional.empty());
+    ListPage page =
+        catalog.query(
+            new CatalogQuery.ListObjects(
+                ListRequest.all(BucketName.UPLOADS, folder(upload)).from(cursor).limitedTo(limit)));
+    return new Page<>(
+        page.entries().stream().map(part -> number(part.key())).toList(), page.next().isEmpty());
+  }
+
+  static int number(ObjectKey part) {
+    return Integer.parseInt(part.value().substring(part.value().length() - NUMBER_DIGITS));
+  }
+
+  /// Ends an upload together with a command, and frees its parts. NO_SUCH_RECORD.
+  <R> R end(long bucketId, ObjectKey key, VersionId id, CatalogCommand<R> command) {
+    StoredRecord record = record(bucketId, key, id);
+    R result;
+    try {
+      result =
+          catalog.execute(
+              new CatalogCommand.WithRecords<>(
+                  List.of(RecordChange.delete(KIND, record.key()).expecting(record.revision())),
+                  command));
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.PRECONDITION_FAILED) {
+        var _ =
+            record(bucketId, key, id); // Tells an upload that has ended from a failed condition.
+      }
+      throw e;
+    }
+    destroyParts(folder(id));
+    return result;
+  }
+
+  /// Ends an upload without a version. NO_SUCH_RECORD.
+  public void abort(long bucketId, ObjectKey key, VersionId id) {
+    var _ = end(bucketId, key, id, new CatalogCommand.Touch(Optional.empty()));
+  }
+
+  /// As [ObjectStore#uploads].
+  public Page<ObjectStore.ListedUpload> list(
+      long bucketId, String prefix, Optional<ListRequest.Cursor> after, int limit) {
+    String bucket = bucketId + "/";
+    // No id sorts after "~".
+    Optional<String> from =
+        after.map(
+            at -> bucket + at.key() + "\0" + at.version().map(VersionId::toString).orElse("~"));
+    Page<StoredRecord> page =
+        catalog.query(new CatalogQuery.ListRecords(KIND, bucket + prefix, from, limit));
+    return new Page<>(page.entries().stream().map(MultipartRows::listed).toList(), page.last());
+  }
+
+  private static ObjectStore.ListedUpload listed(StoredRecord record) {
+    String name = record.key();
+    int end = name.indexOf('\0');
+    VersionId id = VersionId.parse(name.substring(end + 1));
+    return new ObjectStore.ListedUpload(
+        new ObjectKey(name.substring(name.indexOf('/') + 1, end)),
+        id,
+        IdSource.millis(id.value()),
+        RowCodec.details(record.value().toArray()).acl());
+  }
+
+  /// Removes the uploads of buckets that are gone, and then all parts that have no record.
+  public void sweep() {
+    // In this order of the reads, what is missing in a later one has ended and will not come back.
+    Set<String> folders = new HashSet<>();
+    eachPage(FOLDER + "/", "/", page -> folders.addAll(page.commonPrefixes()));
+    Optional<String> after = Optional.empty();
+    do {
+      Page<StoredRecord> page =
+          catalog.query(new CatalogQuery.ListRecords(KIND, "", after, Limits.PAGE_ENTRIES));
+      List<String> buckets =
+          page.entries().isEmpty()
+              ? List.of()
+              : Pages.all(catalog, CatalogQuery.ListBuckets::new, Bucket::name).stream()
+                  .map(bucket -> bucket.id() + "/")
+                  .toList();
+      for (StoredRecord record : page.entries()) {
+        if (buckets.stream().anyMatch(record.key()::startsWith)) {
+          folders.remove(folder(listed(record).id()));
+        } else {
+          catalog.execute(
+              new CatalogCommand.ChangeRecords(List.of(RecordChange.delete(KIND, record.key()))));
+        }
+      }
+      after = page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key());
+    } while (after.isPresent());
+    folders.forEach(this::destroyParts);
+  }
+
+  /// It does not fail: [#sweep] finds what is left.
+  private void destroyParts(String folder) {
+    try {
+      eachPage(
+          folder,
+          "",
+          page -> {
+            var _ =
+                page.entries().stream()
+                    .gather(
+                        Gatherers.mapConcurrent(
+                            AT_ONCE,
+                            part ->
+                                catalog.execute(
+                                    new CatalogCommand.DestroyVersion(
+                                        BucketName.UPLOADS, part.key(), part.version()))))
+                    .toList();
+          });
+    } catch (MillraceException e) {
+      LOG.debug("event=upload-parts-left upload={} reason=\"{}\"", folder, e.getMessage());
+    }
+  }
+
+  private void eachPage(String prefix, String delimiter, Consumer<ListPage> action) {
+    Optional<ListRequest.Cursor> after = Optional.empty();
+    do {
+      ListPage page;
+      try {
+        page =
+            catalog.query(
+                new CatalogQuery.ListObjects(
+                    new ListRequest(
+                        BucketName.UPLOADS, prefix, delimiter, true, after, Limits.PAGE_ENTRIES)));
+      } catch (MillraceException e) {
+        rethrowUnless(e, ErrorCode.NO_SUCH_BUCKET);
+        return;
+      }
+      action.accept(page);
+      after = page.next();
+    } while (after.isPresent());
+  }
+
+  private static String recordKey(long bucketId, String key, VersionId id) {
+    return bucketId + "/" + key + "\0" + id;
+  }
+
+  private static String folder(VersionId upload) {
+    return FOLDER + "/" + upload + "/";
+  }
+
+  private static ObjectKey partKey(VersionId upload, int number) {
+    return new ObjectKey(folder(upload) + String.format(Locale.ROOT, "%05d", number));
+  }
+
+  private static void rethrowUnless(MillraceException failure, ErrorCode expected) {
+    if (failure.code() != expected) {
+      throw failure;
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package dev.millrace.content;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.MultipartUpload;
+import dev.millrace.client.ObjectStore;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Checksum;
+import dev.millrace.model.Content;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.UploadPart;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.ObjectCondition;
+import dev.millrace.model.catalog.Page;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+
+/// One multipart upload. All its parts are sealed under one data key, so that their manifests can
+/// be joined.
+record OpenMultipart(
+    LocalObjects objects, MultipartRows rows, BucketName bucket, MultipartRows.Upload upload)
+    implements MultipartUpload {
+  /// Of a key, so many characters leave room for the rest of a part's name.
+  private static final int NAME_CHARS = 240;
+
+  @Override
+  public VersionId id() {
+    return upload.id();
+  }
+
+  @Override
+  public ObjectDetails details() {
+    return upload.head().details();
+  }
+
+  @Override
+  public Part put(int number, ObjectStore.Body body, Optional<Bytes> customerKey) {
+    Check.that(number >= 1 && number <= PARTS, "part %d", number);
+    details().encryption().require(customerKey);
+    VersionId id = objects.newId();
+    Stored head = upload.head();
+    var empty =
+        new Stored(0, "", head.content(), head.key(), UploadPart.metadata(bucket), Optional.empty())
+            .with(ObjectDetails.NONE.with(details().encryption()));
+    var order = new WriteOrder(bucket, recoveryName(number), id, head.key(), 0, false, true);
+    try {
+      return part(
+          objects.store(
+              order, empty, body, customerKey, stored -> rows.commit(id(), number, id, stored)));
+    } catch (MillraceException e) {
+      throw e.code() == ErrorCode.INPUT_CHANGED ? MultipartRows.ended() : e;
+    }
+  }
+
+  /// No part knows whether it is the last, or will be used at all. So `catalog rebuild` brings each
+  /// back as a file of its own, and never a file that lacks its end.
+  private ObjectKey recoveryName(int number) {
+    String key = upload.key().value();
+    int end = key.offsetByCodePoints(0, Math.min(NAME_CHARS, key.codePointCount(0, key.length())));
+    return new ObjectKey(
+        String.format(Locale.ROOT, "%s.parts/%s/%05d", key.substring(0, end), id(), number));
+  }
+
+  private static Part part(StoredVersion part) {
+    return new Part(
+        MultipartRows.number(part.key()),
+        part.sizeBytes(),
+        part.etag(),
+        part.stored().details().checksum(),
+        part.createdMillis());
+  }
+
+  @Override
+  public Page<Part> parts(int after, int limit) {
+    Page<Integer> numbers = rows.numbers(id(), Math.min(after, PARTS), limit);
+    List<Part> parts =
+        rows.parts(id(), numbers.entries()).stream().map(OpenMultipart::part).toList();
+    return new Page<>(parts, numbers.last() || parts.isEmpty());
+  }
+
+  @Override
+  public ObjectInfo complete(
+      List<Integer> numbers, Function<List<Part>, Whole> check, ObjectCondition condition) {
+    List<StoredVersion> found = rows.parts(id(), numbers);
+    List<Part> parts = found.stream().map(OpenMultipart::part).toList();
+    Whole whole = check.apply(parts);
+    Check.that(parts.size() == numbers.size(), "%d parts of %d", parts.size(), numbers.size());
+    Manifest all = Manifest.concatenation(found.stream().map(OpenMultipart::manifest).toList());
+    List<ObjectDetails.Part> sizes =
+        parts.stream()
+            .map(part ->
+                new ObjectDetails.Part(
+                    part.number(),
+                    part.sizeBytes(),
+                    part.checksum()
+                        .filter(_ -> whole.checksum().isPresent())
+                        .map(Checksum::value)
+                        .orElse("")))
+            .toList();
+    // The catalog counts these chunks already, so their age does not matter.
+    var stored =
+        new Stored(
+            all.sizeBytes(),
+            whole.etag(),
+            new Content.Chunked(new Manifest(all.extents(), all.shortfall(), OptionalLong.empty())),
+            upload.head().key(),
+            upload.head().metadata(),
+            Optional.empty(),
+            FileAttributes.NONE,
+            details().withContent(whole.checksum(), sizes));
+    var put =
+        new ObjectCommand.Put(bucket, upload.key(), id(), stored, condition, Optional.empty());
+    return ObjectInfo.of(rows.end(upload.bucketId(), upload.key(), id(), put));
+  }
+
+  private static Manifest manifest(StoredVersion part) {
+    if (part.stored().content() instanceof Content.Chunked(Manifest manifest)) {
+      return manifest;
+    }
+    throw MultipartRows.ended(); // An administrator has put another file there.
+  }
+
+  @Override
+  public void abort() {
+    rows.abort(upload.bucketId(), upload.key(), id());
+  }
+}
