@@ -14,6 +14,7 @@ import dev.millrace.node.home.Home;
 import dev.millrace.node.home.HomeTime;
 import dev.millrace.node.recovery.CatalogCopier;
 import dev.millrace.service.retention.Expiry;
+import dev.millrace.service.retention.LifecycleExpiry;
 import dev.millrace.service.uploads.UploadExpiry;
 import dev.millrace.storage.upkeep.GarbageCollector;
 import dev.millrace.storage.upkeep.MemberRepair;
@@ -23,6 +24,8 @@ import dev.millrace.storage.upkeep.SoleWriter;
 import dev.millrace.storage.upkeep.Upkeep;
 import dev.millrace.volumes.Disks;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +38,11 @@ final class NodeUpkeep {
   private static final Duration RETENTION_PAUSE = Duration.ofHours(1);
   private static final Duration EXPIRY_PAUSE = Duration.ofMinutes(1);
   private static final Duration COPY_LOOK = Duration.ofSeconds(1);
+
+  /// The day of lifecycle rules. Only tests set the property.
+  private static final Duration LIFECYCLE_DAY =
+      Duration.ofSeconds(
+          Long.getLong("millrace.test.lifecycle-day-seconds", Duration.ofDays(1).toSeconds()));
 
   /// The parts that need maintenance.
   ///
@@ -97,6 +105,10 @@ final class NodeUpkeep {
     return Registration.of(
         new Periodic("copy", COPY_LOOK, () -> copier.stepWhenDue(config.backupEvery())),
         new Periodic("uploads", RETENTION_PAUSE, () -> new UploadExpiry(catalog, time).step()),
+        new Periodic(
+            "lifecycle",
+            Collections.min(List.of(RETENTION_PAUSE, LIFECYCLE_DAY.dividedBy(4))),
+            new LifecycleExpiry(catalog, time, ids, LIFECYCLE_DAY)::step),
         new Periodic("expiry", EXPIRY_PAUSE, () -> expire(catalog, time, config, ids)),
         new Periodic("retention", RETENTION_PAUSE, () -> retain(catalog, time, config, ids)));
   }

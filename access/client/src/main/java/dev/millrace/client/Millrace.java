@@ -3,6 +3,7 @@ package dev.millrace.client;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.client.s3.BucketRules;
 
 /// Everything a person or a program can ask of Millrace: the same whether the node runs in this
 /// process or is reached over its API. Thread-safe. All failures are `MillraceException`.
@@ -24,6 +25,12 @@ public interface Millrace extends AutoCloseable {
   default Uploads uploads() {
     throw new MillraceException(
         ErrorCode.UNSUPPORTED, "upload: not offered here: use a tus client, or put the file");
+  }
+
+  /// The lifecycle rules and tags of buckets, for the S3 endpoint. UNSUPPORTED elsewhere.
+  default BucketRules bucketRules() {
+    throw new MillraceException(
+        ErrorCode.UNSUPPORTED, "lifecycle: not offered here: use an S3 client");
   }
 
   /// Whether the node is another process, so that its jobs go on after this one has ended.

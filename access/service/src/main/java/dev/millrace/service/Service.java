@@ -12,6 +12,7 @@ import dev.millrace.client.PublicLinks;
 import dev.millrace.client.Uploads;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.client.s3.BucketRules;
 import dev.millrace.client.s3.S3Access;
 import dev.millrace.content.ContentStore;
 import dev.millrace.content.SharedReads;
@@ -33,6 +34,7 @@ import dev.millrace.service.records.Handlers;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.retention.KeepRules;
 import dev.millrace.service.retention.Requests;
+import dev.millrace.service.retention.StoredBucketRules;
 import dev.millrace.service.s3.S3Guard;
 import dev.millrace.service.uploads.ResumableUploads;
 import dev.millrace.service.volunteers.VolunteerAdmin;
@@ -88,6 +90,7 @@ public final class Service implements Access, AutoCloseable {
   private final ResumableUploads uploads;
   private final Accounts accounts;
   private final Guard guard;
+  private final StoredBucketRules bucketRules;
   private final PublicLinks publicLinks;
   private final VolunteerAdmin volunteers;
   private final S3Access s3;
@@ -110,6 +113,7 @@ public final class Service implements Access, AutoCloseable {
     new AuditReader(records, audit).addTo(handlers, exports);
     this.guard = new Guard(engine, audit, parts.ids());
     guard.addTo(handlers);
+    this.bucketRules = new StoredBucketRules(parts.catalog(), audit, parts.clock());
     this.uploads =
         new ResumableUploads(
             parts.catalog(), parts.content(), parts.keys(), parts.ids(), parts.clock(), audit);
@@ -227,6 +231,11 @@ public final class Service implements Access, AutoCloseable {
     @Override
     public Uploads uploads() {
       return uploads.of(caller);
+    }
+
+    @Override
+    public BucketRules bucketRules() {
+      return bucketRules.of(caller);
     }
 
     @Override

@@ -94,6 +94,11 @@ public final class S3Call {
     return request.parameter(name);
   }
 
+  /// Whether a secret may come with the request: it came by HTTPS, or from this machine.
+  public boolean confidential() {
+    return exchange.confidential();
+  }
+
   public Payload body() {
     return body;
   }

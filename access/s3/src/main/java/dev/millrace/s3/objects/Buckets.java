@@ -1,25 +1,46 @@
 package dev.millrace.s3.objects;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ListRequest;
 import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.XmlElement;
 import dev.millrace.s3.protocol.XmlWriter;
 import java.util.List;
 import java.util.Optional;
 
-/// Makes, lists and removes buckets.
+/// Makes, lists, configures and removes buckets.
 public final class Buckets {
   private Buckets() {}
 
   public static void list(S3Call call) {
-    List<Bucket> buckets = call.access().buckets(call.caller());
-    var xml = new XmlWriter("ListAllMyBucketsResult");
+    String prefix = call.parameter("prefix").orElse("");
+    String after = call.parameter("continuation-token").orElse("");
+    List<Bucket> rest =
+        call.access().buckets(call.caller()).stream()
+            .filter(bucket ->
+                bucket.name().value().startsWith(prefix)
+                    && bucket.name().value().compareTo(after) > 0)
+            .toList();
+    long most =
+        call.parameter("max-buckets")
+            .map(text -> Math.max(1, Parameters.number("max-buckets", text)))
+            .orElse(Long.MAX_VALUE);
+    List<Bucket> page = rest.stream().limit(most).toList();
+    var xml = new XmlWriter("ListAllMyBucketsResult").add("Prefix", call.parameter("prefix"));
     xml.open("Owner")
         .add("ID", call.caller().name())
         .add("DisplayName", call.caller().name())
         .close();
+    if (page.size() < rest.size()) {
+      xml.add("ContinuationToken", page.getLast().name().value());
+    }
     xml.open("Buckets");
-    for (Bucket bucket : buckets) {
+    for (Bucket bucket : page) {
       xml.open("Bucket")
           .add("Name", bucket.name().value())
           .add("CreationDate", XmlWriter.time(bucket.createdMillis()))
@@ -28,20 +49,97 @@ public final class Buckets {
     call.answer(xml);
   }
 
+  /// As in the first region of AWS, making one's own bucket again succeeds and changes nothing.
   public static void create(S3Call call) {
-    call.access().own(call.caller(), call.files().createBucket(call.bucket(), Optional.empty()));
+    if (call.bucket().value().matches("(\\d+\\.){3}\\d+")) {
+      throw S3Error.INVALID_BUCKET_NAME.exception("The name of a bucket can't be an IP address");
+    }
+    byte[] body = call.body().bytes(Limits.FRAME_BYTES);
+    if (body.length > 0
+        && !XmlElement.parse(body, "CreateBucketConfiguration").children().stream()
+            .allMatch(it -> it.name().equals("LocationConstraint"))) {
+      throw S3Error.NOT_IMPLEMENTED.exception(
+          "CreateBucketConfiguration can have only LocationConstraint");
+    }
+    var _ = ObjectAcls.of(call);
+    boolean lock =
+        call.header("x-amz-bucket-object-lock-enabled").orElse("").equalsIgnoreCase("true");
+    try {
+      call.access()
+          .own(
+              call.caller(),
+              call.files()
+                  .objects()
+                  .createBucket(
+                      call.bucket(),
+                      lock
+                          ? BucketSettings.VERSIONED.locking(Optional.empty())
+                          : BucketSettings.UNVERSIONED));
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.BUCKET_EXISTS
+          || !call.access().owns(call.caller(), call.bucket())) {
+        throw e;
+      }
+      if (lock) {
+        throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.exception();
+      }
+    }
     call.answerHeader("Location", "/" + call.bucket());
     call.answer(200);
   }
 
   public static void head(S3Call call) {
     var _ = call.files().list(ListRequest.all(call.bucket(), "").limitedTo(1));
+    call.answerHeader("x-amz-bucket-region", "us-east-1");
     call.answer(200);
+  }
+
+  /// There are no regions. An empty answer means `us-east-1`.
+  public static void location(S3Call call) {
+    var _ = call.files().objects().bucket(call.bucket());
+    call.answer(new XmlWriter("LocationConstraint"));
   }
 
   public static void delete(S3Call call) {
     call.files().deleteBucket(call.bucket());
     call.access().changed();
     call.answer(204);
+  }
+
+  public static void getVersioning(S3Call call) {
+    var xml = new XmlWriter("VersioningConfiguration");
+    call.answer(
+        switch (call.files().objects().bucket(call.bucket()).settings().versioning()) {
+          case ENABLED -> xml.add("Status", "Enabled");
+          case SUSPENDED -> xml.add("Status", "Suspended");
+          case OFF -> xml;
+        });
+  }
+
+  public static void putVersioning(S3Call call) {
+    XmlElement xml = call.xml("VersioningConfiguration").only("Status", "MfaDelete", "MFADelete");
+    if (xml.children().stream()
+        .anyMatch(it -> !it.name().equals("Status") && it.text().equals("Enabled"))) {
+      throw S3Error.NOT_IMPLEMENTED.exception("MFA delete is not implemented");
+    }
+    BucketSettings.Versioning next =
+        switch (xml.required("Status").text()) {
+          case "Enabled" -> BucketSettings.Versioning.ENABLED;
+          case "Suspended" -> BucketSettings.Versioning.SUSPENDED;
+          default -> throw S3Error.MALFORMED_XML.exception("Status must be Enabled or Suspended");
+        };
+    var _ =
+        call.files()
+            .objects()
+            .configure(
+                call.bucket(),
+                settings -> {
+                  if (settings.objectLock() && next != BucketSettings.Versioning.ENABLED) {
+                    throw S3Error.INVALID_BUCKET_STATE.exception(
+                        "A bucket with object lock keeps its versioning");
+                  }
+                  return settings.with(next);
+                });
+    call.answer(200);
   }
 }

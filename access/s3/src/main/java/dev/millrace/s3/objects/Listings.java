@@ -1,50 +1,237 @@
 package dev.millrace.s3.objects;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.base.Limits;
+import dev.millrace.client.ObjectStore;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.S3Error;
 import dev.millrace.s3.protocol.UriCoding;
 import dev.millrace.s3.protocol.XmlWriter;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 
-/// Lists the objects of a bucket.
+/// Lists the objects, versions and uploads of a bucket. One instance answers one request.
 public final class Listings {
-  private Listings() {}
+  /// No key has a later character.
+  private static final String LAST = Character.toString(Character.MAX_CODE_POINT);
 
-  public static void objectsV2(S3Call call) {
-    String prefix = call.parameter("prefix").orElse("");
-    Optional<ListRequest.Cursor> after =
-        call.parameter("continuation-token")
-            .map(UriCoding::decode)
-            .or(() -> call.parameter("start-after"))
-            .map(key -> new ListRequest.Cursor(key, Optional.empty()));
+  private final S3Call call;
+  private final String prefix;
+  private final String delimiter;
+  private final boolean encoded;
+  private final int most;
+  private final XmlWriter xml;
+
+  private Listings(S3Call call, String root, String sizeParameter) {
+    this.call = call;
+    this.prefix = call.parameter("prefix").orElse("");
+    this.delimiter = call.parameter("delimiter").orElse("");
+    this.encoded = call.parameter("encoding-type").isPresent();
+    if (!call.parameter("encoding-type").orElse("url").equals("url")) {
+      throw S3Error.INVALID_ARGUMENT.exception("encoding-type must be url");
+    }
+    this.most = Parameters.pageSize(sizeParameter, call.parameter(sizeParameter));
+    this.xml =
+        new XmlWriter(root)
+            .add("EncodingType", call.parameter("encoding-type"))
+            .add("Delimiter", given("delimiter").map(this::shown));
+  }
+
+  private Optional<String> given(String parameter) {
+    return call.parameter(parameter).filter(value -> !value.isEmpty());
+  }
+
+  private String shown(String key) {
+    return encoded ? UriCoding.encodePath(key) : key;
+  }
+
+  private ListPage page(boolean versions, Optional<String> key, Optional<VersionId> version) {
     ListPage page =
         call.files()
             .list(
                 new ListRequest(
                     call.bucket(),
                     prefix,
-                    call.parameter("delimiter").orElse(""),
-                    false,
-                    after,
-                    Limits.PAGE_ENTRIES));
-    var xml =
-        new XmlWriter("ListBucketResult").add("Name", call.bucket().value()).add("Prefix", prefix);
-    xml.add("KeyCount", page.entries().size() + page.commonPrefixes().size());
-    xml.add("IsTruncated", page.next().isPresent());
-    xml.add("NextContinuationToken", page.next().map(next -> UriCoding.encode(next.key())));
-    for (Listed entry : page.entries()) {
-      xml.open("Contents")
-          .add("Key", entry.key().value())
-          .add("LastModified", XmlWriter.time(entry.createdMillis()))
-          .add("ETag", '"' + entry.etag() + '"')
-          .add("Size", entry.sizeBytes())
-          .close();
+                    delimiter,
+                    versions,
+                    key.map(it -> new ListRequest.Cursor(it, version)),
+                    Math.max(1, most)));
+    ListPage shown = most == 0 ? new ListPage(List.of(), List.of(), Optional.empty()) : page;
+    xml.add("Name", call.bucket().value())
+        .add("MaxKeys", most)
+        .add("IsTruncated", shown.next().isPresent());
+    return shown;
+  }
+
+  public static void objects(S3Call call) {
+    var listing = new Listings(call, "ListBucketResult", "max-keys");
+    ListPage page = listing.page(false, listing.given("marker"), Optional.empty());
+    // Clients do not decode the prefix of this first form of the listing, so AWS does not encode
+    // it.
+    listing
+        .xml
+        .add("Prefix", listing.prefix)
+        .add("Marker", listing.shown(call.parameter("marker").orElse("")))
+        .add("NextMarker", page.next().map(next -> listing.shown(next.key())));
+    listing.answer(page, false, true);
+  }
+
+  public static void objectsV2(S3Call call) {
+    var listing = new Listings(call, "ListBucketResult", "max-keys");
+    ListPage page =
+        listing.page(
+            false,
+            listing
+                .given("continuation-token")
+                .map(Listings::keyOfToken)
+                .or(() -> listing.given("start-after")),
+            Optional.empty());
+    listing
+        .xml
+        .add("Prefix", listing.shown(listing.prefix))
+        .add("KeyCount", (long) page.entries().size() + page.commonPrefixes().size())
+        .add("ContinuationToken", call.parameter("continuation-token"))
+        .add("StartAfter", listing.given("start-after").map(listing::shown))
+        .add(
+            "NextContinuationToken",
+            page.next()
+                .map(next ->
+                    Base64.getUrlEncoder()
+                        .withoutPadding()
+                        .encodeToString(next.key().getBytes(UTF_8))));
+    listing.answer(page, false, call.parameter("fetch-owner").orElse("").equalsIgnoreCase("true"));
+  }
+
+  private static String keyOfToken(String token) {
+    try {
+      return new String(Base64.getUrlDecoder().decode(token), UTF_8);
+    } catch (IllegalArgumentException _) {
+      throw S3Error.INVALID_ARGUMENT.exception("The continuation token is not one of this server");
     }
-    page.commonPrefixes()
-        .forEach(common -> xml.open("CommonPrefixes").add("Prefix", common).close());
+  }
+
+  public static void versions(S3Call call) {
+    var listing = new Listings(call, "ListVersionsResult", "max-keys");
+    Optional<String> version = listing.given("version-id-marker");
+    if (version.isPresent() && listing.given("key-marker").isEmpty()) {
+      throw S3Error.INVALID_ARGUMENT.exception("version-id-marker needs key-marker");
+    }
+    ListPage page = listing.page(true, listing.given("key-marker"), version.map(Versions::parse));
+    listing
+        .xml
+        .add("Prefix", listing.shown(listing.prefix))
+        .add("KeyMarker", listing.shown(call.parameter("key-marker").orElse("")))
+        .add("VersionIdMarker", version.orElse(""))
+        .add("NextKeyMarker", page.next().map(next -> listing.shown(next.key())))
+        .add("NextVersionIdMarker", page.next().flatMap(ListRequest.Cursor::version));
+    listing.answer(page, true, true);
+  }
+
+  private void answer(ListPage page, boolean versions, boolean owner) {
+    for (Listed entry : page.entries()) {
+      xml.open(!versions ? "Contents" : entry.deleteMarker() ? "DeleteMarker" : "Version")
+          .add("Key", shown(entry.key().value()))
+          .add("LastModified", XmlWriter.time(entry.createdMillis()));
+      if (versions) {
+        xml.add("VersionId", Versions.text(entry.version(), entry.nullVersion()))
+            .add("IsLatest", entry.current());
+      }
+      if (!entry.deleteMarker()) {
+        xml.add("ETag", Versions.quoted(entry.etag()))
+            .add("Size", entry.sizeBytes())
+            .add("StorageClass", "STANDARD");
+      }
+      if (owner) {
+        ObjectAcls.owner(call, xml, "Owner", "");
+      }
+      xml.close();
+    }
+    page.commonPrefixes().forEach(this::addFolder);
     call.answer(xml);
+  }
+
+  private void addFolder(String folder) {
+    xml.open("CommonPrefixes").add("Prefix", shown(folder)).close();
+  }
+
+  public static void uploads(S3Call call) {
+    new Listings(call, "ListMultipartUploadsResult", "max-uploads").listUploads();
+  }
+
+  private void listUploads() {
+    Optional<ListRequest.Cursor> last =
+        given("key-marker")
+            .map(key ->
+                new ListRequest.Cursor(key, given("upload-id-marker").map(VersionId::parse)));
+    xml.add("Bucket", call.bucket().value())
+        .add("Prefix", shown(prefix))
+        .add("MaxUploads", most)
+        .add("KeyMarker", shown(given("key-marker").orElse("")))
+        .add("UploadIdMarker", given("upload-id-marker").orElse(""));
+    List<String> folders = new ArrayList<>();
+    int count = 0;
+    boolean more = true;
+    while (more && count < most) {
+      Page<ObjectStore.ListedUpload> page =
+          call.files()
+              .objects()
+              .uploads(call.bucket(), prefix, last.map(this::pastFolder), most - count);
+      more = !page.last();
+      for (ObjectStore.ListedUpload upload : page.entries()) {
+        Optional<String> folder = folder(upload.key().value());
+        var next =
+            new ListRequest.Cursor(
+                folder.orElse(upload.key().value()),
+                Optional.of(upload.id()).filter(_ -> folder.isEmpty()));
+        if (!last.equals(Optional.of(next))) {
+          folder.ifPresentOrElse(folders::add, () -> add(upload));
+          last = Optional.of(next);
+          count++;
+        }
+      }
+    }
+    folders.forEach(this::addFolder);
+    last.ifPresent(
+        at -> xml.add("NextKeyMarker", shown(at.key())).add("NextUploadIdMarker", at.version()));
+    call.answer(xml.add("IsTruncated", more && most > 0));
+  }
+
+  private Optional<String> folder(String key) {
+    int at =
+        delimiter.isEmpty() || !key.startsWith(prefix)
+            ? -1
+            : key.indexOf(delimiter, prefix.length());
+    return at < 0 ? Optional.empty() : Optional.of(key.substring(0, at + delimiter.length()));
+  }
+
+  /// For a cursor at a common prefix, one after the longest key that can begin with it.
+  private ListRequest.Cursor pastFolder(ListRequest.Cursor cursor) {
+    return folder(cursor.key())
+        .map(folder ->
+            new ListRequest.Cursor(
+                folder
+                    + LAST.repeat(
+                        Math.max(0, Limits.KEY_BYTES - folder.getBytes(UTF_8).length) / 4 + 1),
+                Optional.<VersionId>empty()))
+        .orElse(cursor);
+  }
+
+  private void add(ObjectStore.ListedUpload upload) {
+    xml.open("Upload")
+        .add("Key", shown(upload.key().value()))
+        .add("UploadId", upload.id().toString())
+        .add("StorageClass", "STANDARD")
+        .add("Initiated", XmlWriter.time(upload.createdMillis()));
+    ObjectAcls.owner(call, xml, "Initiator", upload.acl());
+    ObjectAcls.owner(call, xml, "Owner", upload.acl());
+    xml.close();
   }
 }

@@ -1,32 +1,67 @@
 package dev.millrace.s3.objects;
 
+import dev.millrace.base.Bytes;
+import dev.millrace.client.ObjectStore;
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.serve.HttpDate;
 import dev.millrace.client.serve.RangeHeader;
 import dev.millrace.model.ByteRange;
+import dev.millrace.model.Checksum;
+import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectInfo;
-import dev.millrace.model.ObjectRef;
 import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.HeaderText;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.UriCoding;
+import dev.millrace.s3.protocol.XmlWriter;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /// Reads objects.
 public final class ObjectReads {
   private ObjectReads() {}
 
+  /// What is sent of a version.
+  ///
+  /// @param checksum of these bytes
+  private record Selection(Optional<ByteRange> range, Optional<Checksum> checksum) {}
+
+  /// GetObject and HeadObject.
   public static void get(S3Call call) {
-    Optional<ByteRange> range = call.header("range").flatMap(RangeHeader::parse);
-    try (OpenObject object =
-        call.files()
-            .open(ObjectRef.current(call.bucket(), call.key()), range.orElse(ByteRange.whole()))) {
-      ObjectInfo info = object.info();
+    if (call.header(Encryptions.HEADER).isPresent()) {
+      throw S3Error.INVALID_ARGUMENT.exception("A read takes no " + Encryptions.HEADER);
+    }
+    ObjectStore.Found found = Versions.find(call);
+    var info = (ObjectInfo) found.info();
+    Optional<Bytes> key =
+        Encryptions.keyFor(call, Encryptions.CUSTOMER, info.details().encryption());
+    Map<String, String> headers = describe(call, info);
+    if (!Conditions.wanted(call, "", info)) {
+      headers.keySet().retainAll(Set.of("ETag", "Last-Modified", "cache-control", "expires"));
+      headers.forEach(call::answerHeader);
+      call.answer(304);
+      return;
+    }
+    Selection selection =
+        call.parameter("partNumber").isPresent() ? part(call, info, headers) : range(call, info);
+    if (call.header("x-amz-checksum-mode").orElse("").equalsIgnoreCase("ENABLED")) {
+      selection
+          .checksum()
+          .ifPresent(checksum -> {
+            headers.put(Checksums.algorithm(checksum).header(), checksum.value());
+            headers.put(Checksums.TYPE, Checksums.type(info.details().checksum().orElseThrow()));
+          });
+    }
+    try (OpenObject object = found.open(selection.range().orElse(ByteRange.whole()), key)) {
       ByteRange.Resolved part = object.part();
-      Map<String, String> headers = new HashMap<>();
-      headers.put("Content-Type", "binary/octet-stream");
-      headers.put("ETag", '"' + info.etag() + '"');
-      headers.put("Last-Modified", HttpDate.format(info.createdMillis()));
-      if (range.isPresent()) {
+      if (selection.range().isPresent()) {
+        if (part.length() == 0) {
+          throw S3Error.INVALID_RANGE.exception();
+        }
         headers.put(
             "Content-Range",
             "bytes "
@@ -36,7 +71,131 @@ public final class ObjectReads {
                 + "/"
                 + info.sizeBytes());
       }
-      call.answer(range.isPresent() ? 206 : 200, headers, part.length(), object::writeTo);
+      Encryptions.announce(call, info.details().encryption());
+      if (call.parameter("versionId").isEmpty()) {
+        Lifecycles.announce(call, info);
+      }
+      call.answer(
+          selection.range().isPresent() ? 206 : 200, headers, part.length(), object::writeTo);
     }
+  }
+
+  private static Selection range(S3Call call, ObjectInfo info) {
+    boolean same = call.header("if-range").map(Versions.quoted(info.etag())::equals).orElse(true);
+    Optional<ByteRange> range = call.header("range").filter(_ -> same).flatMap(RangeHeader::parse);
+    return new Selection(range, info.details().checksum().filter(_ -> range.isEmpty()));
+  }
+
+  private static Selection part(S3Call call, ObjectInfo info, Map<String, String> headers) {
+    if (call.header("range").isPresent()) {
+      throw S3Error.INVALID_REQUEST.exception("A request can't have both Range and partNumber");
+    }
+    int number = Parameters.partNumber(call.parameter("partNumber").orElseThrow());
+    List<ObjectDetails.Part> parts = info.details().parts();
+    if (number > Math.max(1, parts.size())) {
+      throw S3Error.INVALID_PART.exception("The object has no part " + number);
+    }
+    if (parts.isEmpty()) {
+      return new Selection(
+          Optional.<ByteRange>of(ByteRange.whole()).filter(_ -> info.sizeBytes() > 0),
+          info.details().checksum());
+    }
+    headers.put("x-amz-mp-parts-count", Integer.toString(parts.size()));
+    long offset = parts.stream().limit(number - 1L).mapToLong(ObjectDetails.Part::sizeBytes).sum();
+    ObjectDetails.Part part = parts.get(number - 1);
+    Optional<ByteRange> range =
+        info.sizeBytes() == 0
+            ? Optional.empty()
+            : Optional.of(
+                new ByteRange.Between(offset, offset + Math.max(0, part.sizeBytes() - 1)));
+    return new Selection(range, checksum(info, part));
+  }
+
+  private static Optional<Checksum> checksum(ObjectInfo info, ObjectDetails.Part part) {
+    return info.details().checksum().map(whole -> new Checksum(whole.algorithm(), part.checksum()));
+  }
+
+  private static Map<String, String> describe(S3Call call, ObjectInfo info) {
+    ObjectDetails details = info.details();
+    Map<String, String> headers = new HashMap<>(details.headers());
+    headers.putIfAbsent("content-type", "binary/octet-stream");
+    for (String name : NewObjects.CONTENT_HEADERS) {
+      call.parameter("response-" + name)
+          .ifPresent(value -> {
+            if (!call.caller().signedIn() || !HeaderText.valid(name, value)) {
+              throw S3Error.INVALID_REQUEST.exception(
+                  "response-" + name + " needs a signed request, and no control characters");
+            }
+            headers.put(name, UriCoding.bytesOf(value));
+          });
+    }
+    info.metadata()
+        .forEach((name, value) -> {
+          if (HeaderText.valid(NewObjects.METADATA + name, value)) {
+            headers.put(NewObjects.METADATA + name, UriCoding.bytesOf(value));
+          } else {
+            headers.merge(
+                "x-amz-missing-meta",
+                "1",
+                (count, _) -> Integer.toString(Integer.parseInt(count) + 1));
+          }
+        });
+    headers.put("ETag", Versions.quoted(info.etag()));
+    headers.put("Last-Modified", HttpDate.format(info.createdMillis()));
+    headers.put("Accept-Ranges", "bytes");
+    if (!details.tags().isEmpty()) {
+      headers.put("x-amz-tagging-count", Integer.toString(details.tags().size()));
+    }
+    Locks.describe(call, details.lock(), headers);
+    return headers;
+  }
+
+  public static void attributes(S3Call call) {
+    List<String> wanted =
+        Stream.of(call.header("x-amz-object-attributes").orElse("").split(",", -1))
+            .map(String::strip)
+            .toList();
+    if (!List.of("ETag", "Checksum", "ObjectParts", "StorageClass", "ObjectSize")
+        .containsAll(wanted)) {
+      throw S3Error.INVALID_ARGUMENT.exception(
+          "x-amz-object-attributes names an unknown attribute, or none");
+    }
+    ObjectInfo info = Versions.stat(call);
+    var _ = Encryptions.keyFor(call, Encryptions.CUSTOMER, info.details().encryption());
+    var xml = new XmlWriter("GetObjectAttributesResponse");
+    xml.add("ETag", Optional.of(info.etag()).filter(_ -> wanted.contains("ETag")));
+    Optional<Checksum> checksum = info.details().checksum();
+    if (wanted.contains("Checksum") && checksum.isPresent()) {
+      Checksums.add(xml.open("Checksum"), checksum);
+      xml.add("ChecksumType", Checksums.type(checksum.get())).close();
+    }
+    if (wanted.contains("ObjectParts") && !info.details().parts().isEmpty()) {
+      parts(call, info, xml);
+    }
+    xml.add("StorageClass", Optional.of("STANDARD").filter(_ -> wanted.contains("StorageClass")));
+    xml.add("ObjectSize", Optional.of(info.sizeBytes()).filter(_ -> wanted.contains("ObjectSize")));
+    call.answerHeader("Last-Modified", HttpDate.format(info.createdMillis()));
+    call.answer(xml);
+  }
+
+  private static void parts(S3Call call, ObjectInfo info, XmlWriter xml) {
+    int most = Parameters.pageSize("x-amz-max-parts", call.header("x-amz-max-parts"));
+    int marker = Parameters.partMarker(call.header("x-amz-part-number-marker"));
+    List<ObjectDetails.Part> rest =
+        info.details().parts().stream().filter(part -> part.number() > marker).toList();
+    List<ObjectDetails.Part> page = rest.subList(0, Math.min(most, rest.size()));
+    xml.open("ObjectParts")
+        .add("PartsCount", info.details().parts().size())
+        .add("PartNumberMarker", marker)
+        .add("NextPartNumberMarker", page.isEmpty() ? marker : page.getLast().number())
+        .add("MaxParts", most)
+        .add("IsTruncated", page.size() < rest.size());
+    for (ObjectDetails.Part part : page) {
+      Checksums.add(
+          xml.open("Part").add("PartNumber", part.number()).add("Size", part.sizeBytes()),
+          checksum(info, part));
+      xml.close();
+    }
+    xml.close();
   }
 }

@@ -1,40 +1,98 @@
 package dev.millrace.s3.objects;
 
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
-import dev.millrace.client.Files;
-import dev.millrace.model.catalog.Precondition;
-import dev.millrace.s3.auth.Payload;
+import dev.millrace.client.ObjectStore;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.Encryption;
+import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.s3.call.S3Call;
-import java.util.Map;
+import dev.millrace.s3.protocol.ChecksumAlgorithm;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.XmlWriter;
+import java.util.List;
+import java.util.Optional;
 
-/// Stores and deletes objects.
+/// Stores and copies objects.
 public final class ObjectWrites {
   private ObjectWrites() {}
 
   public static void put(S3Call call) {
-    Payload body = call.body();
-    var request =
-        new Files.PutRequest(
-            call.bucket(),
-            call.key(),
-            Map.of(),
-            new Precondition.None(),
-            body.length().stream().boxed().findFirst(),
-            body.takeMd5(),
-            _ -> {});
-    call.answerHeader("ETag", '"' + call.files().put(request, body).etag() + '"');
+    ObjectInfo stored =
+        call.files()
+            .objects()
+            .put(NewObjects.of(call), NewObjects.body(call), Conditions.ofWrite(call));
+    NewObjects.announce(call, stored);
+    stored
+        .details()
+        .checksum()
+        .ifPresent(checksum -> Checksums.announce(checksum, call::answerHeader));
+    call.answerHeader("ETag", Versions.quoted(stored.etag()));
     call.answer(200);
   }
 
-  public static void delete(S3Call call) {
-    try {
-      var _ = call.files().delete(call.bucket(), call.key());
-    } catch (MillraceException e) {
-      if (e.code() != ErrorCode.NO_SUCH_KEY) {
-        throw e;
-      }
+  /// By reference, unless a customer's key or another checksum needs the bytes.
+  public static void copy(S3Call call) {
+    Source source = Source.of(call);
+    ObjectStore.NewObject object = copyOf(call, source.info());
+    Optional<ChecksumAlgorithm> had = source.info().details().checksum().map(Checksums::algorithm);
+    Optional<ChecksumAlgorithm> wanted =
+        call.header(Checksums.ALGORITHM).map(ChecksumAlgorithm::named).or(() -> had);
+    ObjectStore objects = call.files().objects();
+    ObjectCondition condition = Conditions.ofWrite(call);
+    ObjectInfo stored =
+        source.key().isEmpty() && object.customerKey().isEmpty() && wanted.equals(had)
+            ? objects.copy(source.info().ref(), object, condition)
+            : source.read(ByteRange.whole(), wanted, body -> objects.put(object, body, condition));
+    NewObjects.announce(call, stored);
+    XmlWriter xml =
+        new XmlWriter("CopyObjectResult")
+            .add("ETag", Versions.quoted(stored.etag()))
+            .add("LastModified", XmlWriter.time(stored.createdMillis()));
+    Checksums.add(xml, stored.details().checksum());
+    call.answer(xml.add("ChecksumType", stored.details().checksum().map(Checksums::type)));
+  }
+
+  private static ObjectStore.NewObject copyOf(S3Call call, ObjectInfo source) {
+    ObjectStore.NewObject asked = NewObjects.of(call);
+    ObjectDetails details = asked.details();
+    boolean newMetadata = replaces(call, "x-amz-metadata-directive");
+    boolean newTags = replaces(call, "x-amz-tagging-directive");
+    boolean changes =
+        newMetadata
+            || newTags
+            || asked.customerKey().isPresent()
+            || source.details().encryption().byCustomer()
+            || !details.encryption().equals(Encryption.NONE)
+            || call.header("x-amz-storage-class").isPresent()
+            || call.header(Checksums.ALGORITHM).isPresent();
+    if (!changes
+        && source.bucket().equals(asked.bucket())
+        && source.key().equals(asked.key())
+        && call.copySource().version().isEmpty()) {
+      throw S3Error.INVALID_REQUEST.exception(
+          "A copy of an object onto itself must change its metadata or its encryption");
     }
-    call.answer(204);
+    return new ObjectStore.NewObject(
+        asked.bucket(),
+        asked.key(),
+        newMetadata ? asked.metadata() : source.metadata(),
+        new ObjectDetails(
+            (newMetadata ? details : source.details()).headers(),
+            (newTags ? details : source.details()).tags(),
+            Optional.empty(),
+            List.of(),
+            details.encryption(),
+            details.lock(),
+            details.acl()),
+        asked.customerKey());
+  }
+
+  private static boolean replaces(S3Call call, String directive) {
+    return switch (call.header(directive).orElse("COPY")) {
+      case "COPY" -> false;
+      case "REPLACE" -> true;
+      default -> throw S3Error.INVALID_ARGUMENT.exception(directive + " must be COPY or REPLACE");
+    };
   }
 }

@@ -37,6 +37,8 @@ public enum S3Error {
   INVALID_POLICY_DOCUMENT(400, "InvalidPolicyDocument", "The policy of the form is not valid"),
   INVALID_RANGE(416, "InvalidRange", "The range is outside of the object"),
   INVALID_REQUEST(400, "InvalidRequest", "The request is not valid"),
+  INVALID_RETENTION_PERIOD(
+      400, "InvalidRetentionPeriod", "The retention must last 1 day to 100 years"),
   INVALID_TAG(400, "InvalidTag", "A tag is not valid"),
   INVALID_TOKEN(400, "InvalidToken", "Session tokens are not supported: use an access key alone"),
   INVALID_URI(400, "InvalidURI", "Couldn't parse the specified URI."),
@@ -60,6 +62,15 @@ public enum S3Error {
       404,
       "NoSuchPublicAccessBlockConfiguration",
       "The public access block configuration was not found"),
+  NO_SUCH_ENCRYPTION(
+      404,
+      "ServerSideEncryptionConfigurationNotFoundError",
+      "The bucket has no default encryption"),
+  NO_SUCH_LIFECYCLE(404, "NoSuchLifecycleConfiguration", "The bucket has no lifecycle rules"),
+  NO_SUCH_LOCK_CONFIGURATION(
+      404, "ObjectLockConfigurationNotFoundError", "The bucket has no object lock"),
+  NO_SUCH_RETENTION(404, "NoSuchObjectLockConfiguration", "The object has no retention"),
+  NO_SUCH_TAG_SET(404, "NoSuchTagSet", "The bucket has no tags"),
   NO_SUCH_UPLOAD(404, "NoSuchUpload", "The multipart upload does not exist"),
   NO_SUCH_VERSION(404, "NoSuchVersion", "The specified version does not exist"),
   PRECONDITION_FAILED(412, "PreconditionFailed", "A condition of the request does not hold"),
@@ -114,7 +125,7 @@ public enum S3Error {
   public static S3Error of(ErrorCode code) {
     return switch (code) {
       case INVALID_ARGUMENT, INVALID_KEY, BAD_INPUT -> INVALID_ARGUMENT;
-      case ACCESS_DENIED, LINK_ENDED -> ACCESS_DENIED;
+      case ACCESS_DENIED, LINK_ENDED, OBJECT_LOCKED -> ACCESS_DENIED;
       case UNAUTHENTICATED -> INVALID_ACCESS_KEY_ID;
       case PRECONDITION_FAILED -> PRECONDITION_FAILED;
       case NO_SUCH_BUCKET -> NO_SUCH_BUCKET;

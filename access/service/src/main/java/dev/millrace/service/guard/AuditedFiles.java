@@ -1,6 +1,7 @@
 package dev.millrace.service.guard;
 
 import dev.millrace.client.Files;
+import dev.millrace.client.ObjectStore;
 import dev.millrace.client.OpenObject;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
@@ -47,6 +48,11 @@ final class AuditedFiles implements Files {
   @Override
   public List<Bucket> buckets() {
     return files.buckets();
+  }
+
+  @Override
+  public ObjectStore objects() {
+    return new AuditedObjects(files.objects(), trail);
   }
 
   @Override

@@ -1,0 +1,21 @@
+package dev.millrace.client.s3;
+
+import dev.millrace.model.BucketName;
+import java.util.List;
+
+/// The lifecycle rules and the tags of buckets. An empty list means none. NO_SUCH_BUCKET.
+/// Thread-safe.
+public interface BucketRules {
+  record Tag(String key, String value) {}
+
+  List<LifecycleRule> lifecycle(BucketName bucket);
+
+  /// As [#lifecycle], but up to a second old, and so mostly without a query.
+  List<LifecycleRule> recentLifecycle(BucketName bucket);
+
+  void setLifecycle(BucketName bucket, List<LifecycleRule> rules);
+
+  List<Tag> tags(BucketName bucket);
+
+  void setTags(BucketName bucket, List<Tag> tags);
+}

@@ -1,0 +1,67 @@
+package dev.millrace.client.s3;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// One lifecycle rule of a bucket, as in S3. It is stored with these names.
+///
+/// @param uploadDays after which an unfinished upload is aborted
+public record LifecycleRule(
+    String id,
+    boolean enabled,
+    Filter filter,
+    Optional<Expiration> expiration,
+    Optional<Noncurrent> noncurrent,
+    Optional<Long> uploadDays) {
+  public static final long DAY_MILLIS = 86_400_000L;
+
+  /// The versions to which a rule applies.
+  ///
+  /// @param plain whether it was written in the old form, as a prefix without a filter
+  public record Filter(
+      Optional<String> prefix,
+      List<BucketRules.Tag> tags,
+      Optional<Long> largerThan,
+      Optional<Long> smallerThan,
+      boolean plain) {
+    public boolean hasTags(Map<String, String> ofVersion) {
+      return tags.stream().allMatch(tag -> tag.value().equals(ofVersion.get(tag.key())));
+    }
+
+    public boolean byPrefixAlone() {
+      return tags.isEmpty() && largerThan.isEmpty() && smallerThan.isEmpty();
+    }
+  }
+
+  /// When a current version is deleted.
+  ///
+  /// @param markers whether a delete marker is removed as soon as no version is below it
+  public record Expiration(
+      Optional<Long> days, Optional<Long> dateMillis, Optional<Boolean> markers) {}
+
+  /// When a replaced version is removed.
+  ///
+  /// @param keep so many of the newest stay
+  public record Noncurrent(long days, Optional<Long> keep) {}
+
+  /// Whether it applies to a version, if that has the tags of the filter.
+  public boolean covers(String key, long sizeBytes) {
+    return enabled
+        && key.startsWith(filter.prefix().orElse(""))
+        && sizeBytes > filter.largerThan().orElse(-1L)
+        && sizeBytes < filter.smallerThan().orElse(Long.MAX_VALUE);
+  }
+
+  /// When a current version expires.
+  public Optional<Long> expiresMillis(long createdMillis, long dayMillis) {
+    return expiration.flatMap(
+        it -> it.days().map(days -> after(createdMillis, days, dayMillis)).or(it::dateMillis));
+  }
+
+  /// So many days later, at the next midnight UTC. The short days of tests have no midnight.
+  public static long after(long millis, long days, long dayMillis) {
+    long later = millis + days * dayMillis;
+    return dayMillis == DAY_MILLIS ? Math.ceilDiv(later, DAY_MILLIS) * DAY_MILLIS : later;
+  }
+}

@@ -1,0 +1,163 @@
+package dev.millrace.s3.objects;
+
+import dev.millrace.base.BlockInput;
+import dev.millrace.client.MultipartUpload;
+import dev.millrace.client.ObjectStore;
+import dev.millrace.model.Checksum;
+import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.ChecksumAlgorithm;
+import dev.millrace.s3.protocol.Hasher;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.XmlWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/// The checksums of versions, and how those of parts combine.
+final class Checksums {
+  static final String ALGORITHM = "x-amz-checksum-algorithm";
+  static final String TYPE = "x-amz-checksum-type";
+
+  private static final String COMPOSITE = "COMPOSITE";
+  private static final String FULL = "FULL_OBJECT";
+
+  /// The reflected polynomials of the algorithms whose values can be joined.
+  private static final Map<ChecksumAlgorithm, Long> POLYNOMIALS =
+      Map.of(
+          ChecksumAlgorithm.CRC32,
+          0xedb88320L,
+          ChecksumAlgorithm.CRC32C,
+          0x82f63b78L,
+          ChecksumAlgorithm.CRC64NVME,
+          0x9a6c9329ac4bc9b5L);
+
+  private Checksums() {}
+
+  static ChecksumAlgorithm algorithm(Checksum checksum) {
+    return ChecksumAlgorithm.named(checksum.algorithm());
+  }
+
+  static String type(Checksum checksum) {
+    return checksum.composite() ? COMPOSITE : FULL;
+  }
+
+  static void announce(Checksum checksum, BiConsumer<String, String> headers) {
+    headers.accept(algorithm(checksum).header(), checksum.value());
+    headers.accept(TYPE, type(checksum));
+  }
+
+  static void add(XmlWriter xml, Optional<Checksum> checksum) {
+    checksum.ifPresent(it -> xml.add("Checksum" + it.algorithm(), it.value()));
+  }
+
+  /// The kind of checksum that a new upload asks for, as one without digits.
+  static Optional<Checksum> ofUpload(S3Call call) {
+    Optional<ChecksumAlgorithm> named = call.header(ALGORITHM).map(ChecksumAlgorithm::named);
+    if (named.isEmpty() && call.header(TYPE).isPresent()) {
+      throw S3Error.INVALID_REQUEST.exception(TYPE + " needs " + ALGORITHM);
+    }
+    return named.map(algorithm -> kind(algorithm, call.header(TYPE)));
+  }
+
+  static Checksum kind(ChecksumAlgorithm algorithm, Optional<String> asked) {
+    boolean onlyFull = algorithm == ChecksumAlgorithm.CRC64NVME;
+    String type = asked.orElse(onlyFull ? FULL : COMPOSITE);
+    if (type.equals(FULL)
+        ? !POLYNOMIALS.containsKey(algorithm)
+        : onlyFull || !type.equals(COMPOSITE)) {
+      throw S3Error.INVALID_REQUEST.exception(
+          "This type of checksum does not go with " + algorithm);
+    }
+    return new Checksum(algorithm.name(), type.equals(FULL) ? "" : "-");
+  }
+
+  /// The checksum of a whole upload, from those of its parts.
+  static Checksum join(Checksum kind, List<MultipartUpload.Part> parts) {
+    ChecksumAlgorithm algorithm = algorithm(kind);
+    Hasher hasher = algorithm.hasher();
+    long crc = 0;
+    for (MultipartUpload.Part part : parts) {
+      byte[] value =
+          Base64.getDecoder()
+              .decode(
+                  part.checksum()
+                      .filter(it -> it.algorithm().equals(kind.algorithm()))
+                      .orElseThrow(() ->
+                          S3Error.INVALID_REQUEST.exception(
+                              "A part has no checksum by " + algorithm))
+                      .value());
+      if (kind.composite()) {
+        hasher.update(value, 0, value.length);
+      } else {
+        crc = shift(algorithm, crc, part.sizeBytes()) ^ new BigInteger(1, value).longValue();
+      }
+    }
+    byte[] whole =
+        kind.composite()
+            ? hasher.finish()
+            : Arrays.copyOfRange(
+                ByteBuffer.allocate(Long.BYTES).putLong(crc).array(),
+                Long.BYTES - algorithm.sizeBytes(),
+                Long.BYTES);
+    return new Checksum(
+        kind.algorithm(),
+        Base64.getEncoder().encodeToString(whole) + (kind.composite() ? "-" + parts.size() : ""));
+  }
+
+  /// Multiplies a CRC by x to the power of the bits that follow it, by repeated squaring.
+  private static long shift(ChecksumAlgorithm algorithm, long crc, long followingBytes) {
+    long polynomial = Objects.requireNonNull(POLYNOMIALS.get(algorithm));
+    long one = 1L << (Byte.SIZE * algorithm.sizeBytes() - 1);
+    long power = one >>> Byte.SIZE;
+    long result = crc;
+    for (long rest = followingBytes; rest > 0; rest >>>= 1) {
+      if ((rest & 1) != 0) {
+        result = multiply(result, power, one, polynomial);
+      }
+      power = multiply(power, power, one, polynomial);
+    }
+    return result;
+  }
+
+  private static long multiply(long left, long right, long one, long polynomial) {
+    long product = 0;
+    long term = right;
+    for (long bit = one; bit != 0; bit >>>= 1) {
+      product ^= (left & bit) == 0 ? 0 : term;
+      term = (term >>> 1) ^ (-(term & 1) & polynomial);
+    }
+    return product;
+  }
+
+  /// A body from stored bytes, whose checksum is computed on the way.
+  static ObjectStore.Body body(
+      InputStream bytes, long lengthBytes, Optional<ChecksumAlgorithm> algorithm) {
+    Optional<Hasher> hasher = algorithm.map(ChecksumAlgorithm::hasher);
+    InputStream watched =
+        new BlockInput() {
+          @Override
+          public int read(byte[] target, int offset, int length) throws IOException {
+            int count = bytes.read(target, offset, length);
+            hasher.ifPresent(it -> it.update(target, offset, Math.max(0, count)));
+            return count;
+          }
+        };
+    return new ObjectStore.Body(
+        watched,
+        Optional.of(lengthBytes),
+        Optional.empty(),
+        () ->
+            hasher.map(it ->
+                new Checksum(
+                    algorithm.orElseThrow().name(),
+                    Base64.getEncoder().encodeToString(it.finish()))));
+  }
+}

@@ -1,0 +1,90 @@
+package dev.millrace.s3.objects;
+
+import dev.millrace.client.s3.S3Action;
+import dev.millrace.client.serve.HttpDate;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.catalog.ObjectCondition;
+import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.XmlElement;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The conditions of requests (RFC 9110 section 13). Those of changes go to the catalog.
+final class Conditions {
+  private Conditions() {}
+
+  /// A condition with an ETag tells what is stored, so the caller must be allowed to read that.
+  static ObjectCondition ofWrite(S3Call call) {
+    if (call.header("if-match").isPresent()
+        || !call.header("if-none-match").orElse(ObjectCondition.ANY).equals(ObjectCondition.ANY)) {
+      NewObjects.permit(call, S3Action.GET_OBJECT);
+    }
+    return new ObjectCondition(
+        call.header("if-match").map(Conditions::single),
+        call.header("if-none-match").map(Conditions::single),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  static ObjectCondition ofDelete(S3Call call) {
+    return new ObjectCondition(
+        call.header("if-match").map(Conditions::single),
+        call.header("if-none-match").map(Conditions::single),
+        call.header("x-amz-if-match-size")
+            .map(text -> Parameters.number("x-amz-if-match-size", text)),
+        call.header("x-amz-if-match-last-modified-time").map(Conditions::seconds));
+  }
+
+  /// Of one `Object` of DeleteObjects.
+  static ObjectCondition of(XmlElement object) {
+    return new ObjectCondition(
+        object.text("ETag").map(Conditions::single),
+        Optional.empty(),
+        object.optional("Size").map(XmlElement::number),
+        object.text("LastModifiedTime").map(Conditions::seconds));
+  }
+
+  private static long seconds(String time) {
+    return HttpDate.parseSeconds(time)
+        .orElseGet(() -> Parameters.millis(time, S3Error.INVALID_ARGUMENT) / 1000);
+  }
+
+  private static String single(String etag) {
+    if (etag.contains(",") || etag.startsWith("W/")) {
+      throw S3Error.NOT_IMPLEMENTED.exception(
+          "A change takes only one strong ETag as its condition");
+    }
+    return Versions.unquoted(etag);
+  }
+
+  /// Checks the conditions of a read.
+  ///
+  /// @param prefix of the names of their headers
+  /// @return false when the client has this version
+  static boolean wanted(S3Call call, String prefix, ObjectInfo version) {
+    boolean failed =
+        call.header(prefix + "if-match")
+            .map(tags -> !names(tags, version))
+            .or(() -> modifiedAfter(call.header(prefix + "if-unmodified-since"), version))
+            .orElse(false);
+    if (failed) {
+      throw S3Error.PRECONDITION_FAILED.exception();
+    }
+    return call.header(prefix + "if-none-match")
+        .map(tags -> !names(tags.replace("W/", ""), version))
+        .or(() -> modifiedAfter(call.header(prefix + "if-modified-since"), version))
+        .orElse(true);
+  }
+
+  private static boolean names(String tags, ObjectInfo version) {
+    return Stream.of(tags.split(",", -1))
+        .map(Versions::unquoted)
+        .anyMatch(tag -> tag.equals(ObjectCondition.ANY) || tag.equals(version.etag()));
+  }
+
+  private static Optional<Boolean> modifiedAfter(Optional<String> date, ObjectInfo version) {
+    return date.flatMap(HttpDate::parseSeconds)
+        .map(seconds -> version.createdMillis() / 1000 > seconds);
+  }
+}

@@ -1,0 +1,126 @@
+package dev.millrace.s3.objects;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.ObjectStore;
+import dev.millrace.client.s3.S3Action;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.catalog.ObjectCondition;
+import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.S3Exception;
+import dev.millrace.s3.protocol.S3Request;
+import dev.millrace.s3.protocol.XmlElement;
+import dev.millrace.s3.protocol.XmlWriter;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+
+/// Deletes objects and versions.
+public final class Deletes {
+  private static final int MOST_KEYS = 1000;
+
+  /// The catalog commits so many deletes in one batch.
+  private static final int AT_ONCE = 64;
+
+  private Deletes() {}
+
+  public static void one(S3Call call) {
+    ObjectStore.Deleted deleted =
+        call.files()
+            .objects()
+            .delete(
+                Versions.ref(call),
+                Conditions.ofDelete(call),
+                Locks.bypasses(call, call.key().value()));
+    Optional<String> named = call.parameter("versionId");
+    Optional<String> marker = marker(deleted, named);
+    marker.ifPresent(_ -> call.answerHeader("x-amz-delete-marker", "true"));
+    marker.or(() -> named).ifPresent(id -> call.answerHeader("x-amz-version-id", id));
+    call.answer(204);
+  }
+
+  /// The id of the delete marker that was added or removed.
+  private static Optional<String> marker(ObjectStore.Deleted deleted, Optional<String> named) {
+    return switch (deleted.what()) {
+      case NOTHING, VERSION_REMOVED -> Optional.empty();
+      case MARKER_REMOVED -> named;
+      case MARKER_ADDED -> Optional.of(Versions.text(deleted.marker(), false));
+      case NULL_MARKER_ADDED -> Optional.of(Versions.text(deleted.marker(), true));
+    };
+  }
+
+  /// What became of one entry of DeleteObjects.
+  private record Outcome(Optional<String> marker, Optional<S3Exception> failure) {}
+
+  /// The guard decides for each key.
+  public static void many(S3Call call) {
+    XmlElement request = call.xml("Delete").only("Object", "Quiet");
+    List<XmlElement> objects = request.all("Object");
+    if (objects.isEmpty() || objects.size() > MOST_KEYS) {
+      throw S3Error.MALFORMED_XML.exception("Delete needs 1 to " + MOST_KEYS + " objects");
+    }
+    boolean quiet = request.optional("Quiet").map(XmlElement::flag).orElse(false);
+    List<Supplier<Outcome>> steps = objects.stream().map(object -> prepare(call, object)).toList();
+    List<Outcome> outcomes =
+        steps.stream().gather(Gatherers.mapConcurrent(AT_ONCE, Supplier::get)).toList();
+    var xml = new XmlWriter("DeleteResult");
+    for (int i = 0; i < objects.size(); i++) {
+      Outcome outcome = outcomes.get(i);
+      if (outcome.failure().isPresent() || !quiet) {
+        xml.open(outcome.failure().isPresent() ? "Error" : "Deleted")
+            .add("Key", objects.get(i).text("Key"))
+            .add("VersionId", version(objects.get(i)));
+        outcome
+            .marker()
+            .ifPresent(id -> xml.add("DeleteMarker", true).add("DeleteMarkerVersionId", id));
+        outcome
+            .failure()
+            .ifPresent(e ->
+                xml.add("Code", e.error().code()).add("Message", String.valueOf(e.getMessage())));
+        xml.close();
+      }
+    }
+    call.answer(xml);
+  }
+
+  private static Optional<String> version(XmlElement object) {
+    return object.text("VersionId").filter(id -> !id.isEmpty());
+  }
+
+  /// Does all that needs the call, which belongs to this thread.
+  private static Supplier<Outcome> prepare(S3Call call, XmlElement object) {
+    String name =
+        object.only("Key", "VersionId", "ETag", "Size", "LastModifiedTime").required("Key").text();
+    Optional<String> version = version(object);
+    ObjectCondition condition = Conditions.of(object);
+    try {
+      var ref =
+          new ObjectRef(call.bucket(), S3Request.objectKey(name), version.map(Versions::parse));
+      ObjectStore objects =
+          call.permit(S3Action.DELETE_OBJECT, ref.bucket(), name, version).files().objects();
+      boolean bypass = Locks.bypasses(call, name);
+      return () -> {
+        try {
+          return new Outcome(
+              marker(objects.delete(ref, condition, bypass), version), Optional.empty());
+        } catch (MillraceException e) {
+          return failed(e);
+        }
+      };
+    } catch (MillraceException e) {
+      Outcome outcome = failed(e);
+      return () -> outcome;
+    } catch (S3Exception e) {
+      return () -> new Outcome(Optional.empty(), Optional.of(e));
+    }
+  }
+
+  private static Outcome failed(MillraceException failure) {
+    if (failure.code() == ErrorCode.NO_SUCH_BUCKET) {
+      throw failure;
+    }
+    return new Outcome(Optional.empty(), Optional.of(S3Exception.of(failure)));
+  }
+}

@@ -1,0 +1,147 @@
+package dev.millrace.s3.objects;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.model.Encryption;
+import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.Hasher;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.XmlElement;
+import dev.millrace.s3.protocol.XmlWriter;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// The encryption headers, and the default encryption of buckets.
+public final class Encryptions {
+  static final String HEADER = "x-amz-server-side-encryption";
+  static final String KEY_NAME = HEADER + "-aws-kms-key-id";
+  static final String BUCKET_KEY = HEADER + "-bucket-key-enabled";
+
+  /// The three headers with a customer's key begin with this.
+  public static final String CUSTOMER = HEADER + "-customer-";
+
+  static final String SOURCE_CUSTOMER = "x-amz-copy-source-server-side-encryption-customer-";
+
+  private static final String AES = "AES256";
+  private static final String KMS = "aws:kms";
+  private static final int KEY_BYTES = 32;
+  private static final Pattern NAME = Pattern.compile("[!-~]{0,2048}");
+
+  private Encryptions() {}
+
+  /// What a request that stores a version asks for, apart from a customer's key.
+  static Encryption of(S3Call call) {
+    Optional<String> algorithm = call.header(HEADER);
+    if (algorithm.isPresent() && call.header(CUSTOMER + "algorithm").isPresent()) {
+      throw S3Error.INVALID_ARGUMENT.exception("A customer's key excludes " + HEADER);
+    }
+    return algorithm.isEmpty() && call.header(KEY_NAME).isEmpty()
+        ? Encryption.NONE
+        : named(algorithm.orElse(""), call.header(KEY_NAME));
+  }
+
+  private static Encryption named(String algorithm, Optional<String> keyName) {
+    if (algorithm.equals(KMS) && NAME.matcher(keyName.orElse("")).matches()) {
+      return new Encryption(Encryption.Kind.NAMED, keyName.orElse(""));
+    }
+    if (algorithm.equals(AES) && keyName.isEmpty()) {
+      return Encryption.MANAGED;
+    }
+    throw S3Error.INVALID_ARGUMENT.exception(
+        "The encryption must be AES256, or aws:kms with or without a key id");
+  }
+
+  /// The key in the three headers with this prefix.
+  static Optional<Bytes> customerKey(S3Call call, String prefix) {
+    Optional<String> algorithm = call.header(prefix + "algorithm");
+    Optional<String> text = call.header(prefix + "key");
+    Optional<String> md5 = call.header(prefix + "key-md5");
+    if (algorithm.isEmpty() && text.isEmpty() && md5.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!call.confidential()) {
+      throw S3Error.INVALID_REQUEST.exception("A customer's key needs HTTPS");
+    }
+    byte[] key;
+    try {
+      key = Base64.getDecoder().decode(text.orElse(""));
+    } catch (IllegalArgumentException _) {
+      key = new byte[0];
+    }
+    Hasher digest = Hasher.digest("MD5");
+    digest.update(key, 0, key.length);
+    if (!algorithm.orElse("").equals(AES)
+        || key.length != KEY_BYTES
+        || !md5.orElse("").equals(Base64.getEncoder().encodeToString(digest.finish()))) {
+      throw S3Error.INVALID_ARGUMENT.exception(
+          "A customer's key needs the algorithm AES256, 32 bytes, and their MD5");
+    }
+    return Optional.of(Bytes.copyOf(key));
+  }
+
+  /// The same, for stored bytes. It fails unless they open with it.
+  static Optional<Bytes> keyFor(S3Call call, String prefix, Encryption stored) {
+    Optional<Bytes> key = customerKey(call, prefix);
+    if (!stored.opensWith(key)) {
+      throw S3Error.INVALID_REQUEST.exception(
+          stored.byCustomer()
+              ? "The object needs the customer's key with which it was stored"
+              : "The object was not stored with a customer's key");
+    }
+    return key;
+  }
+
+  static void announce(S3Call call, Encryption encryption) {
+    switch (encryption.kind()) {
+      case NONE -> {}
+      case MANAGED -> call.answerHeader(HEADER, AES);
+      case NAMED -> {
+        call.answerHeader(HEADER, KMS);
+        if (!encryption.key().isEmpty()) {
+          call.answerHeader(KEY_NAME, encryption.key());
+        }
+      }
+      case CUSTOMER -> {
+        call.answerHeader(CUSTOMER + "algorithm", AES);
+        call.header(CUSTOMER + "key-md5")
+            .ifPresent(md5 -> call.answerHeader(CUSTOMER + "key-MD5", md5));
+      }
+    }
+  }
+
+  public static void get(S3Call call) {
+    Encryption encryption = call.files().objects().bucket(call.bucket()).settings().encryption();
+    if (encryption.equals(Encryption.NONE)) {
+      throw S3Error.NO_SUCH_ENCRYPTION.exception();
+    }
+    call.answer(
+        new XmlWriter("ServerSideEncryptionConfiguration")
+            .open("Rule")
+            .open("ApplyServerSideEncryptionByDefault")
+            .add("SSEAlgorithm", encryption.equals(Encryption.MANAGED) ? AES : KMS)
+            .add("KMSMasterKeyID", Optional.of(encryption.key()).filter(name -> !name.isEmpty())));
+  }
+
+  public static void put(S3Call call) {
+    XmlElement rule =
+        call.xml("ServerSideEncryptionConfiguration")
+            .required("Rule")
+            .only("ApplyServerSideEncryptionByDefault", "BucketKeyEnabled");
+    XmlElement chosen = rule.required("ApplyServerSideEncryptionByDefault");
+    set(
+        call,
+        named(
+            chosen.required("SSEAlgorithm").text(),
+            chosen.text("KMSMasterKeyID").filter(name -> !name.isEmpty())));
+    call.answer(200);
+  }
+
+  public static void delete(S3Call call) {
+    set(call, Encryption.NONE);
+    call.answer(204);
+  }
+
+  private static void set(S3Call call, Encryption encryption) {
+    var _ = call.files().objects().configure(call.bucket(), settings -> settings.with(encryption));
+  }
+}

@@ -1,0 +1,210 @@
+package dev.millrace.s3.objects;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.s3.S3Action;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.ObjectLock;
+import dev.millrace.model.catalog.Amendment;
+import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.XmlElement;
+import dev.millrace.s3.protocol.XmlWriter;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Object lock. The catalog decides what a lock allows.
+public final class Locks {
+  public static final String BYPASS = "x-amz-bypass-governance-retention";
+
+  private static final String MODE = "x-amz-object-lock-mode";
+  private static final String UNTIL = "x-amz-object-lock-retain-until-date";
+  private static final String HOLD = "x-amz-object-lock-legal-hold";
+  private static final int MOST_YEARS = 100;
+  private static final int MOST_DAYS = 36_500;
+
+  private Locks() {}
+
+  /// The lock of the version that a request stores.
+  static ObjectLock of(S3Call call) {
+    if (call.header(MODE).isPresent() != call.header(UNTIL).isPresent()) {
+      throw S3Error.INVALID_ARGUMENT.exception(MODE + " and " + UNTIL + " need each other");
+    }
+    var lock =
+        new ObjectLock(
+            call.header(MODE)
+                .map(mode ->
+                    retention(mode, call.header(UNTIL).orElseThrow(), S3Error.INVALID_ARGUMENT)),
+            call.header(HOLD).map(status -> on(status, S3Error.INVALID_ARGUMENT)).orElse(false));
+    if (lock.retention().isPresent()) {
+      NewObjects.permit(call, S3Action.PUT_OBJECT_RETENTION);
+    }
+    if (lock.legalHold()) {
+      NewObjects.permit(call, S3Action.PUT_OBJECT_LEGAL_HOLD);
+    }
+    if (!lock.equals(ObjectLock.NONE)) {
+      requireEnabled(call);
+    }
+    return lock;
+  }
+
+  private static ObjectLock.Retention retention(String mode, String until, S3Error error) {
+    var retention = new ObjectLock.Retention(mode(mode, error), Parameters.millis(until, error));
+    if (retention.untilMillis() <= Clock.system().currentMillis()) {
+      throw S3Error.INVALID_ARGUMENT.exception("The retention must end in the future");
+    }
+    return retention;
+  }
+
+  private static ObjectLock.Mode mode(String text, S3Error error) {
+    return Stream.of(ObjectLock.Mode.values())
+        .filter(mode -> mode.name().equals(text))
+        .findFirst()
+        .orElseThrow(() -> error.exception("The mode must be GOVERNANCE or COMPLIANCE"));
+  }
+
+  private static boolean on(String status, S3Error error) {
+    if (!status.equals("ON") && !status.equals("OFF")) {
+      throw error.exception("A legal hold must be ON or OFF");
+    }
+    return status.equals("ON");
+  }
+
+  private static void requireEnabled(S3Call call) {
+    if (!call.files().objects().bucket(call.bucket()).settings().objectLock()) {
+      throw S3Error.INVALID_REQUEST.exception("Bucket is missing Object Lock Configuration");
+    }
+  }
+
+  /// Whether the request asks to bypass governance for a key, and the caller may do so.
+  static boolean bypasses(S3Call call, String key) {
+    return call.header(BYPASS).orElse("").equalsIgnoreCase("true")
+        && may(call, S3Action.BYPASS_GOVERNANCE_RETENTION, key);
+  }
+
+  private static boolean may(S3Call call, S3Action action, String key) {
+    try {
+      var _ = call.permit(action, call.bucket(), key, Optional.empty());
+      return true;
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.ACCESS_DENIED) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /// Adds the headers of a lock, as far as the caller may know it.
+  static void describe(S3Call call, ObjectLock lock, Map<String, String> headers) {
+    if (lock.retention().isPresent()
+        && may(call, S3Action.GET_OBJECT_RETENTION, call.key().value())) {
+      headers.put(MODE, lock.retention().get().mode().name());
+      headers.put(UNTIL, XmlWriter.time(lock.retention().get().untilMillis()));
+    }
+    if (lock.legalHold() && may(call, S3Action.GET_OBJECT_LEGAL_HOLD, call.key().value())) {
+      headers.put(HOLD, "ON");
+    }
+  }
+
+  public static void getConfiguration(S3Call call) {
+    BucketSettings settings = call.files().objects().bucket(call.bucket()).settings();
+    if (!settings.objectLock()) {
+      throw S3Error.NO_SUCH_LOCK_CONFIGURATION.exception();
+    }
+    var xml = new XmlWriter("ObjectLockConfiguration").add("ObjectLockEnabled", "Enabled");
+    settings
+        .defaultRetention()
+        .ifPresent(it ->
+            xml.open("Rule")
+                .open("DefaultRetention")
+                .add("Mode", it.mode().name())
+                .add(it.years() ? "Years" : "Days", it.count()));
+    call.answer(xml);
+  }
+
+  public static void putConfiguration(S3Call call) {
+    XmlElement xml = call.xml("ObjectLockConfiguration").only("ObjectLockEnabled", "Rule");
+    if (!xml.required("ObjectLockEnabled").text().equals("Enabled")) {
+      throw S3Error.MALFORMED_XML.exception("ObjectLockEnabled must be Enabled");
+    }
+    Optional<BucketSettings.DefaultRetention> retention =
+        xml.optional("Rule").map(rule -> defaultRetention(rule.required("DefaultRetention")));
+    var _ =
+        call.files()
+            .objects()
+            .configure(
+                call.bucket(),
+                settings -> {
+                  if (settings.replaces()) {
+                    throw S3Error.INVALID_BUCKET_STATE.exception(
+                        "Object lock needs versioning to be enabled");
+                  }
+                  return settings.locking(retention);
+                });
+    call.answer(200);
+  }
+
+  private static BucketSettings.DefaultRetention defaultRetention(XmlElement xml) {
+    ObjectLock.Mode mode =
+        mode(xml.only("Mode", "Days", "Years").required("Mode").text(), S3Error.MALFORMED_XML);
+    boolean years = xml.optional("Years").isPresent();
+    if (years == xml.optional("Days").isPresent()) {
+      throw S3Error.MALFORMED_XML.exception("DefaultRetention needs either Days or Years");
+    }
+    long count = xml.required(years ? "Years" : "Days").number();
+    if (count < 1 || count > (years ? MOST_YEARS : MOST_DAYS)) {
+      throw S3Error.INVALID_RETENTION_PERIOD.exception();
+    }
+    return new BucketSettings.DefaultRetention(mode, (int) count, years);
+  }
+
+  public static void getRetention(S3Call call) {
+    requireEnabled(call);
+    ObjectLock.Retention retention =
+        Versions.stat(call)
+            .details()
+            .lock()
+            .retention()
+            .orElseThrow(S3Error.NO_SUCH_RETENTION::exception);
+    call.answer(
+        new XmlWriter("Retention")
+            .add("Mode", retention.mode().name())
+            .add("RetainUntilDate", XmlWriter.time(retention.untilMillis())));
+  }
+
+  public static void putRetention(S3Call call) {
+    requireEnabled(call);
+    XmlElement xml = call.xml("Retention").only("Mode", "RetainUntilDate");
+    Optional<ObjectLock.Retention> retention =
+        xml.children().isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                retention(
+                    xml.required("Mode").text(),
+                    xml.required("RetainUntilDate").text(),
+                    S3Error.MALFORMED_XML));
+    amend(call, new Amendment.Retain(retention, bypasses(call, call.key().value())));
+  }
+
+  public static void getLegalHold(S3Call call) {
+    requireEnabled(call);
+    call.answer(
+        new XmlWriter("LegalHold")
+            .add("Status", Versions.stat(call).details().lock().legalHold() ? "ON" : "OFF"));
+  }
+
+  public static void putLegalHold(S3Call call) {
+    requireEnabled(call);
+    amend(
+        call,
+        new Amendment.LegalHold(
+            on(call.xml("LegalHold").required("Status").text(), S3Error.MALFORMED_XML)));
+  }
+
+  private static void amend(S3Call call, Amendment amendment) {
+    Versions.announce(call, call.files().objects().amend(Versions.ref(call), amendment));
+    call.answer(200);
+  }
+}

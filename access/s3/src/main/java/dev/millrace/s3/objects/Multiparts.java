@@ -1,0 +1,351 @@
+package dev.millrace.s3.objects;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.MultipartUpload;
+import dev.millrace.client.ObjectStore;
+import dev.millrace.client.Uploads;
+import dev.millrace.client.serve.RangeHeader;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.Checksum;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionInfo;
+import dev.millrace.model.catalog.ObjectCondition;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.ChecksumAlgorithm;
+import dev.millrace.s3.protocol.Hasher;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.XmlElement;
+import dev.millrace.s3.protocol.XmlWriter;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Multipart uploads.
+public final class Multiparts {
+  /// Of each part but the last.
+  private static final long LEAST_PART_BYTES = 5 * ByteUnits.MIB;
+
+  private Multiparts() {}
+
+  public static void create(S3Call call) {
+    ObjectStore.NewObject asked = NewObjects.of(call);
+    Optional<Checksum> kind = Checksums.ofUpload(call);
+    MultipartUpload upload =
+        call.files()
+            .objects()
+            .begin(
+                new ObjectStore.NewObject(
+                    asked.bucket(),
+                    asked.key(),
+                    asked.metadata(),
+                    asked.details().withContent(kind, List.of()),
+                    asked.customerKey()));
+    Encryptions.announce(call, upload.details().encryption());
+    kind.ifPresent(it -> {
+      call.answerHeader(Checksums.ALGORITHM, it.algorithm());
+      call.answerHeader(Checksums.TYPE, Checksums.type(it));
+    });
+    call.answer(
+        named(call, "InitiateMultipartUploadResult").add("UploadId", upload.id().toString()));
+  }
+
+  private static XmlWriter named(S3Call call, String root) {
+    return new XmlWriter(root).add("Bucket", call.bucket().value()).add("Key", call.key().value());
+  }
+
+  private static VersionId id(S3Call call) {
+    return call.parameter("uploadId")
+        .filter(id -> id.matches("[0-9a-f]{32}"))
+        .map(VersionId::parse)
+        .orElseThrow(S3Error.NO_SUCH_UPLOAD::exception);
+  }
+
+  /// Works on the upload that a request names. It can end at any time.
+  private static <T> T with(
+      S3Call call, Function<MultipartUpload, T> work, Supplier<Optional<T>> ended) {
+    try {
+      return work.apply(call.files().objects().upload(call.bucket(), call.key(), id(call)));
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_RECORD) {
+        throw e;
+      }
+      return ended.get().orElseThrow(S3Error.NO_SUCH_UPLOAD::exception);
+    }
+  }
+
+  private static <T> T with(S3Call call, Function<MultipartUpload, T> work) {
+    return with(call, work, Optional::empty);
+  }
+
+  private static Optional<Bytes> key(S3Call call, MultipartUpload upload) {
+    Optional<Bytes> key =
+        Encryptions.keyFor(call, Encryptions.CUSTOMER, upload.details().encryption());
+    Encryptions.announce(call, upload.details().encryption());
+    return key;
+  }
+
+  public static void putPart(S3Call call) {
+    int number = Parameters.partNumber(call.parameter("partNumber").orElse(""));
+    MultipartUpload.Part part =
+        with(
+            call,
+            upload -> {
+              upload
+                  .details()
+                  .checksum()
+                  .map(Checksums::algorithm)
+                  .ifPresent(algorithm -> {
+                    if (call.body().checksumAlgorithm().orElse(algorithm) != algorithm) {
+                      throw S3Error.INVALID_REQUEST.exception(
+                          "The checksums of this upload are " + algorithm);
+                    }
+                    call.body().computeChecksum(algorithm);
+                  });
+              return upload.put(number, NewObjects.body(call), key(call, upload));
+            });
+    part.checksum()
+        .ifPresent(it -> call.answerHeader(Checksums.algorithm(it).header(), it.value()));
+    call.answerHeader("ETag", Versions.quoted(part.etag()));
+    call.answer(200);
+  }
+
+  /// The bytes are written again, because an upload has a data key of its own.
+  public static void copyPart(S3Call call) {
+    int number = Parameters.partNumber(call.parameter("partNumber").orElse(""));
+    Source source = Source.of(call);
+    ByteRange range =
+        call.header("x-amz-copy-source-range")
+            .map(text -> range(text, source.info()))
+            .orElse(ByteRange.whole());
+    MultipartUpload.Part part =
+        with(
+            call,
+            upload -> {
+              Optional<Bytes> key = key(call, upload);
+              return source.read(
+                  range,
+                  upload.details().checksum().map(Checksums::algorithm),
+                  body -> upload.put(number, body, key));
+            });
+    XmlWriter xml =
+        new XmlWriter("CopyPartResult")
+            .add("ETag", Versions.quoted(part.etag()))
+            .add("LastModified", XmlWriter.time(part.createdMillis()));
+    Checksums.add(xml, part.checksum());
+    call.answer(xml);
+  }
+
+  private static ByteRange range(String text, ObjectInfo source) {
+    if (!(RangeHeader.parse(text).orElse(null) instanceof ByteRange.Between range)) {
+      throw S3Error.INVALID_ARGUMENT.exception("x-amz-copy-source-range must be bytes=FIRST-LAST");
+    }
+    if (range.last() >= source.sizeBytes()) {
+      throw S3Error.INVALID_RANGE.exception();
+    }
+    return range;
+  }
+
+  public static void complete(S3Call call) {
+    NavigableMap<Integer, XmlElement> listed = listed(call.xml("CompleteMultipartUpload"));
+    ObjectCondition condition = Conditions.ofWrite(call);
+    ObjectInfo stored =
+        with(
+            call,
+            upload -> {
+              var _ = key(call, upload);
+              return upload.complete(
+                  List.copyOf(listed.keySet()),
+                  parts -> check(call, upload, listed, parts),
+                  condition);
+            },
+            () -> completed(call, listed));
+    NewObjects.announce(call, stored);
+    XmlWriter xml =
+        named(call, "CompleteMultipartUploadResult")
+            .add("Location", call.request().rawPath())
+            .add("ETag", Versions.quoted(stored.etag()));
+    Checksums.add(xml, stored.details().checksum());
+    call.answer(xml.add("ChecksumType", stored.details().checksum().map(Checksums::type)));
+  }
+
+  /// The parts that the client names, by number. Of two entries for one number the later counts.
+  private static NavigableMap<Integer, XmlElement> listed(XmlElement request) {
+    NavigableMap<Integer, XmlElement> listed = new TreeMap<>();
+    for (XmlElement part : request.only("Part").all("Part")) {
+      int number = Parameters.partNumber(part.required("PartNumber").text());
+      if (listed.higherKey(number) != null) {
+        throw S3Error.INVALID_PART_ORDER.exception();
+      }
+      listed.put(number, part);
+    }
+    if (listed.isEmpty()) {
+      throw S3Error.MALFORMED_XML.exception("An upload needs at least one part");
+    }
+    return listed;
+  }
+
+  /// The version that the same request has made before, for a client that has lost the answer.
+  private static Optional<ObjectInfo> completed(
+      S3Call call, NavigableMap<Integer, XmlElement> listed) {
+    try {
+      VersionInfo found =
+          call.files()
+              .objects()
+              .find(new ObjectRef(call.bucket(), call.key(), Optional.of(id(call))))
+              .info();
+      if (found instanceof ObjectInfo info && info.etag().equals(etag(listed))) {
+        var _ = Encryptions.keyFor(call, Encryptions.CUSTOMER, info.details().encryption());
+        return Optional.of(info);
+      }
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_VERSION && e.code() != ErrorCode.NO_SUCH_KEY) {
+        throw e;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static String etag(XmlElement part) {
+    String etag = Versions.unquoted(part.required("ETag").text());
+    if (!etag.matches("[0-9a-f]{32}")) {
+      throw S3Error.INVALID_PART.exception();
+    }
+    return etag;
+  }
+
+  private static String etag(NavigableMap<Integer, XmlElement> listed) {
+    Hasher md5 = Hasher.digest("MD5");
+    for (XmlElement part : listed.values()) {
+      byte[] digest = HexFormat.of().parseHex(etag(part));
+      md5.update(digest, 0, digest.length);
+    }
+    return Text.hex(md5.finish()) + "-" + listed.size();
+  }
+
+  private static MultipartUpload.Whole check(
+      S3Call call,
+      MultipartUpload upload,
+      NavigableMap<Integer, XmlElement> listed,
+      List<MultipartUpload.Part> parts) {
+    if (parts.size() != listed.size()
+        || !parts.stream()
+            .allMatch(part -> matches(part, Objects.requireNonNull(listed.get(part.number()))))) {
+      throw S3Error.INVALID_PART.exception();
+    }
+    if (parts.stream()
+        .limit(parts.size() - 1L)
+        .anyMatch(part -> part.sizeBytes() < LEAST_PART_BYTES)) {
+      throw S3Error.ENTITY_TOO_SMALL.exception("Each part but the last must have at least 5 MiB");
+    }
+    long sizeBytes = parts.stream().mapToLong(MultipartUpload.Part::sizeBytes).sum();
+    if (sizeBytes > Uploads.MAX_BYTES) {
+      throw S3Error.ENTITY_TOO_LARGE.exception("An object can have at most 5 TiB");
+    }
+    if (call.header("x-amz-mp-object-size")
+        .filter(size -> Parameters.number("x-amz-mp-object-size", size) != sizeBytes)
+        .isPresent()) {
+      throw S3Error.INVALID_REQUEST.exception(
+          "The parts have " + sizeBytes + " bytes, and not x-amz-mp-object-size");
+    }
+    return new MultipartUpload.Whole(etag(listed), checksum(call, upload, parts));
+  }
+
+  private static boolean matches(MultipartUpload.Part part, XmlElement listed) {
+    return part.etag().equals(etag(listed))
+        && listed.children().stream()
+            .filter(it -> it.name().startsWith("Checksum") && !it.text().isEmpty())
+            .allMatch(it ->
+                part.checksum()
+                    .equals(
+                        Optional.of(
+                            new Checksum(it.name().substring("Checksum".length()), it.text()))));
+  }
+
+  private static Optional<Checksum> checksum(
+      S3Call call, MultipartUpload upload, List<MultipartUpload.Part> parts) {
+    List<ChecksumAlgorithm> sent =
+        Stream.of(ChecksumAlgorithm.values())
+            .filter(it -> call.header(it.header()).isPresent())
+            .toList();
+    Optional<Checksum> whole =
+        upload
+            .details()
+            .checksum()
+            .or(() ->
+                sent.stream()
+                    .findFirst()
+                    .map(algorithm -> Checksums.kind(algorithm, call.header(Checksums.TYPE))))
+            .map(kind -> Checksums.join(kind, parts));
+    whole.ifPresent(it -> {
+      // Clients send a composite checksum with or without the number of parts.
+      List<String> forms = List.of(it.value(), it.value().replaceFirst("-.*", ""));
+      if (!call.header(Checksums.TYPE).orElse(Checksums.type(it)).equals(Checksums.type(it))
+          || !sent.stream()
+              .allMatch(each ->
+                  each == Checksums.algorithm(it)
+                      && forms.contains(call.header(each.header()).orElseThrow()))) {
+        throw S3Error.BAD_DIGEST.exception("The parts do not have the checksum that was sent");
+      }
+    });
+    return whole;
+  }
+
+  public static void abort(S3Call call) {
+    var _ =
+        with(
+            call,
+            upload -> {
+              upload.abort();
+              return upload;
+            });
+    call.answer(204);
+  }
+
+  public static void listParts(S3Call call) {
+    int most = Parameters.pageSize("max-parts", call.parameter("max-parts"));
+    int marker = Parameters.partMarker(call.parameter("part-number-marker"));
+    MultipartUpload upload = with(call, found -> found);
+    Page<MultipartUpload.Part> page =
+        most == 0 ? new Page<>(List.of(), true) : upload.parts(marker, most);
+    XmlWriter xml =
+        named(call, "ListPartsResult")
+            .add("UploadId", upload.id().toString())
+            .add("StorageClass", "STANDARD")
+            .add("PartNumberMarker", marker)
+            .add(
+                "NextPartNumberMarker",
+                page.entries().isEmpty() ? marker : page.entries().getLast().number())
+            .add("MaxParts", most)
+            .add("IsTruncated", !page.last());
+    ObjectAcls.owner(call, xml, "Initiator", upload.details().acl());
+    ObjectAcls.owner(call, xml, "Owner", upload.details().acl());
+    upload
+        .details()
+        .checksum()
+        .ifPresent(it ->
+            xml.add("ChecksumAlgorithm", it.algorithm()).add("ChecksumType", Checksums.type(it)));
+    for (MultipartUpload.Part part : page.entries()) {
+      xml.open("Part")
+          .add("PartNumber", part.number())
+          .add("LastModified", XmlWriter.time(part.createdMillis()))
+          .add("ETag", Versions.quoted(part.etag()))
+          .add("Size", part.sizeBytes());
+      Checksums.add(xml, part.checksum());
+      xml.close();
+    }
+    call.answer(xml);
+  }
+}

@@ -1,0 +1,147 @@
+package dev.millrace.s3.objects;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Limits;
+import dev.millrace.client.ObjectStore;
+import dev.millrace.client.s3.S3Action;
+import dev.millrace.model.Checksum;
+import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.s3.auth.Payload;
+import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.UriCoding;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Reads what a request says about the version that it stores.
+public final class NewObjects {
+  /// The headers that are stored with a version, and come back with it.
+  static final List<String> CONTENT_HEADERS =
+      List.of(
+          "cache-control",
+          "content-disposition",
+          "content-encoding",
+          "content-language",
+          "content-type",
+          "expires");
+
+  static final String METADATA = "x-amz-meta-";
+
+  private NewObjects() {}
+
+  /// The `x-amz-` headers that [#of] obeys, and further ones.
+  public static String[] headers(String... further) {
+    return Stream.concat(
+            Stream.of(
+                METADATA + "*",
+                "x-amz-acl",
+                "x-amz-tagging",
+                "x-amz-storage-class",
+                "x-amz-object-lock-mode",
+                "x-amz-object-lock-retain-until-date",
+                "x-amz-object-lock-legal-hold",
+                Encryptions.HEADER,
+                Encryptions.KEY_NAME,
+                Encryptions.BUCKET_KEY,
+                Encryptions.CUSTOMER + "*"),
+            Stream.of(further))
+        .toArray(String[]::new);
+  }
+
+  /// Asks the guard for tags and locks, which are actions of their own.
+  public static ObjectStore.NewObject of(S3Call call) {
+    if (!call.header("x-amz-storage-class").orElse("STANDARD").equals("STANDARD")) {
+      throw S3Error.NOT_IMPLEMENTED.exception("The only storage class is STANDARD");
+    }
+    Map<String, String> tags = call.header("x-amz-tagging").map(Tags::ofHeader).orElse(Map.of());
+    if (!tags.isEmpty()) {
+      permit(call, S3Action.PUT_OBJECT_TAGGING);
+    }
+    var details =
+        new ObjectDetails(
+            contentHeaders(call),
+            tags,
+            Optional.empty(),
+            List.of(),
+            Encryptions.of(call),
+            Locks.of(call),
+            ObjectAcls.of(call));
+    return new ObjectStore.NewObject(
+        call.bucket(),
+        call.key(),
+        metadata(call),
+        details,
+        Encryptions.customerKey(call, Encryptions.CUSTOMER));
+  }
+
+  static void permit(S3Call call, S3Action action) {
+    var _ = call.permit(action, call.bucket(), call.key().value(), Optional.empty());
+  }
+
+  private static Map<String, String> contentHeaders(S3Call call) {
+    Map<String, String> headers = new HashMap<>();
+    CONTENT_HEADERS.forEach(name ->
+        call.header(name).filter(it -> !it.isEmpty()).ifPresent(value -> headers.put(name, value)));
+    headers.computeIfPresent(
+        "content-encoding",
+        (_, codings) -> {
+          // It describes this request's body, and not the object.
+          String rest =
+              Stream.of(codings.split(",", -1))
+                  .filter(coding -> !coding.strip().equalsIgnoreCase("aws-chunked"))
+                  .collect(Collectors.joining(","))
+                  .strip();
+          return rest.isEmpty() ? null : rest;
+        });
+    return headers;
+  }
+
+  private static Map<String, String> metadata(S3Call call) {
+    Map<String, String> metadata = new HashMap<>();
+    int sizeBytes = 0;
+    for (Map.Entry<String, String> header : call.request().headers().entrySet()) {
+      if (header.getKey().startsWith(METADATA)) {
+        String name = header.getKey().substring(METADATA.length());
+        metadata.put(name, text(header.getValue()));
+        sizeBytes += name.length() + header.getValue().length();
+      }
+    }
+    if (sizeBytes > Limits.METADATA_BYTES) {
+      throw S3Error.METADATA_TOO_LARGE.exception();
+    }
+    return metadata;
+  }
+
+  /// The text of a header: UTF-8 where it is valid, otherwise Latin-1.
+  static String text(String header) {
+    String text = new String(header.getBytes(ISO_8859_1), UTF_8);
+    return UriCoding.bytesOf(text).equals(header) ? text : header;
+  }
+
+  /// The body of a request, with the checksum that comes with it.
+  static ObjectStore.Body body(S3Call call) {
+    Payload body = call.body();
+    return new ObjectStore.Body(
+        body,
+        body.length().stream().boxed().findFirst(),
+        body.takeMd5(),
+        () ->
+            body.checksumAlgorithm()
+                .flatMap(algorithm ->
+                    body.checksum().map(value -> new Checksum(algorithm.name(), value))));
+  }
+
+  /// Adds the headers that describe a version which was just stored.
+  public static void announce(S3Call call, ObjectInfo stored) {
+    Versions.announce(call, stored);
+    Encryptions.announce(call, stored.details().encryption());
+    Lifecycles.announce(call, stored);
+  }
+}

@@ -1,0 +1,60 @@
+package dev.millrace.s3.objects;
+
+import dev.millrace.base.Limits;
+import dev.millrace.client.MultipartUpload;
+import dev.millrace.s3.protocol.S3Error;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Reads numbers and times of requests.
+final class Parameters {
+  private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
+  private static final int LAST_YEAR = 9999;
+
+  private Parameters() {}
+
+  static long number(String name, String text) {
+    if (!NUMBER.matcher(text).matches()) {
+      throw S3Error.INVALID_ARGUMENT.exception(name + " must be a whole number, and not negative");
+    }
+    return Long.parseLong(text);
+  }
+
+  /// The size of a page that a client asks for, up to the limit.
+  static int pageSize(String name, Optional<String> text) {
+    return Math.clamp(
+        text.map(it -> number(name, it)).orElse(Long.MAX_VALUE), 0, Limits.PAGE_ENTRIES);
+  }
+
+  /// The number of the part after which a page begins.
+  static int partMarker(Optional<String> text) {
+    return Math.clamp(
+        text.filter(it -> !it.isEmpty()).map(it -> number("The marker", it)).orElse(0L),
+        0,
+        MultipartUpload.PARTS);
+  }
+
+  static int partNumber(String text) {
+    long number = number("The part number", text.strip());
+    if (number < 1 || number > MultipartUpload.PARTS) {
+      throw S3Error.INVALID_ARGUMENT.exception(
+          "The part number must be 1 to " + MultipartUpload.PARTS);
+    }
+    return (int) number;
+  }
+
+  /// A time of ISO 8601 with its zone.
+  static long millis(String text, S3Error error) {
+    try {
+      OffsetDateTime time = OffsetDateTime.parse(text.strip());
+      if (time.getYear() >= 0 && time.getYear() <= LAST_YEAR) {
+        return time.toInstant().toEpochMilli();
+      }
+    } catch (DateTimeParseException _) {
+      // Refused below.
+    }
+    throw error.exception("A time must have the form 2030-01-31T00:00:00Z");
+  }
+}

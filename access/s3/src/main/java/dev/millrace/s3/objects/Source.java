@@ -1,0 +1,55 @@
+package dev.millrace.s3.objects;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.ObjectStore;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.ChecksumAlgorithm;
+import dev.millrace.s3.protocol.S3Error;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// The version that a copy reads. The guard has allowed that, and its conditions hold.
+///
+/// @param key the customer's key that opens it
+record Source(ObjectStore.Found found, ObjectInfo info, Optional<Bytes> key) {
+  static Source of(S3Call call) {
+    S3Call.CopySource named = call.copySource();
+    ObjectStore.Found found =
+        call.files()
+            .objects()
+            .find(new ObjectRef(named.bucket(), named.key(), named.version().map(Versions::parse)));
+    if (!(found.info() instanceof ObjectInfo info)) {
+      throw named.version().isPresent()
+          ? S3Error.INVALID_REQUEST.exception("The source of a copy can't be a delete marker")
+          : S3Error.NO_SUCH_KEY.exception();
+    }
+    Optional<Bytes> key =
+        Encryptions.keyFor(call, Encryptions.SOURCE_CUSTOMER, info.details().encryption());
+    if (!Conditions.wanted(call, "x-amz-copy-source-", info)) {
+      throw S3Error.PRECONDITION_FAILED.exception();
+    }
+    if (!info.nullVersion()) {
+      call.answerHeader("x-amz-copy-source-version-id", info.id().toString());
+    }
+    return new Source(found, info, key);
+  }
+
+  /// Gives a range of its bytes to a writer.
+  <T> T read(
+      ByteRange range, Optional<ChecksumAlgorithm> checksum, Function<ObjectStore.Body, T> writer) {
+    try (InputStream bytes = found.stream(range, key)) {
+      return writer.apply(
+          Checksums.body(bytes, range.resolve(info.sizeBytes()).length(), checksum));
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR, "copy: its source could not be closed: try again", e);
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package dev.millrace.s3.objects;
+
+import dev.millrace.client.s3.BucketRules;
+import dev.millrace.model.catalog.Amendment;
+import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.S3Request;
+import dev.millrace.s3.protocol.XmlElement;
+import dev.millrace.s3.protocol.XmlWriter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The tags of objects and buckets.
+public final class Tags {
+  private static final int OF_OBJECT = 10;
+  private static final int OF_BUCKET = 50;
+  private static final int KEY_CHARS = 128;
+  private static final int VALUE_CHARS = 256;
+
+  private Tags() {}
+
+  /// Reads `x-amz-tagging`.
+  public static Map<String, String> ofHeader(String header) {
+    return check(
+        S3Request.parameters(NewObjects.text(header)).entrySet().stream()
+            .map(tag -> new BucketRules.Tag(tag.getKey(), tag.getValue()))
+            .toList(),
+        OF_OBJECT);
+  }
+
+  static List<BucketRules.Tag> read(XmlElement parent) {
+    return parent.all("Tag").stream()
+        .map(tag -> new BucketRules.Tag(tag.required("Key").text(), tag.required("Value").text()))
+        .toList();
+  }
+
+  static void write(XmlWriter xml, List<BucketRules.Tag> tags) {
+    tags.forEach(tag -> xml.open("Tag").add("Key", tag.key()).add("Value", tag.value()).close());
+  }
+
+  static Map<String, String> check(List<BucketRules.Tag> tags, int most) {
+    Map<String, String> map = new HashMap<>();
+    for (BucketRules.Tag tag : tags) {
+      if (tag.key().isEmpty()
+          || tag.key().length() > KEY_CHARS
+          || tag.value().length() > VALUE_CHARS
+          || map.put(tag.key(), tag.value()) != null
+          || map.size() > most) {
+        throw S3Error.INVALID_TAG.exception(
+            "At most "
+                + most
+                + " tags are allowed, with different keys of 1 to 128 characters, and values of up to 256");
+      }
+    }
+    return map;
+  }
+
+  private static List<BucketRules.Tag> body(S3Call call) {
+    return read(call.xml("Tagging").required("TagSet").only("Tag"));
+  }
+
+  private static void answer(S3Call call, List<BucketRules.Tag> tags) {
+    XmlWriter xml = new XmlWriter("Tagging").open("TagSet");
+    write(xml, tags);
+    call.answer(xml);
+  }
+
+  public static void get(S3Call call) {
+    answer(
+        call,
+        new TreeMap<>(Versions.stat(call).details().tags())
+            .entrySet().stream()
+                .map(tag -> new BucketRules.Tag(tag.getKey(), tag.getValue()))
+                .toList());
+  }
+
+  public static void put(S3Call call) {
+    set(call, check(body(call), OF_OBJECT));
+    call.answer(200);
+  }
+
+  public static void delete(S3Call call) {
+    set(call, Map.of());
+    call.answer(204);
+  }
+
+  private static void set(S3Call call, Map<String, String> tags) {
+    Versions.announce(
+        call, call.files().objects().amend(Versions.ref(call), new Amendment.Tags(tags)));
+  }
+
+  public static void getOfBucket(S3Call call) {
+    List<BucketRules.Tag> tags = call.millrace().bucketRules().tags(call.bucket());
+    if (tags.isEmpty()) {
+      throw S3Error.NO_SUCH_TAG_SET.exception();
+    }
+    answer(call, tags);
+  }
+
+  public static void putOfBucket(S3Call call) {
+    List<BucketRules.Tag> tags = body(call);
+    var _ = check(tags, OF_BUCKET);
+    call.millrace().bucketRules().setTags(call.bucket(), tags);
+    call.answer(204);
+  }
+
+  public static void deleteOfBucket(S3Call call) {
+    call.millrace().bucketRules().setTags(call.bucket(), List.of());
+    call.answer(204);
+  }
+}

@@ -1,0 +1,74 @@
+package dev.millrace.s3.objects;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.ObjectStore;
+import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionInfo;
+import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.S3Error;
+
+/// Version ids and ETags as S3 writes them.
+public final class Versions {
+  private static final String NULL = "null";
+
+  private Versions() {}
+
+  /// The object that a request names, with its parameter `versionId`.
+  public static ObjectRef ref(S3Call call) {
+    return new ObjectRef(
+        call.bucket(), call.key(), call.parameter("versionId").map(Versions::parse));
+  }
+
+  static VersionId parse(String text) {
+    return text.equals(NULL) ? VersionId.NULL : VersionId.parse(text);
+  }
+
+  static String text(VersionId id, boolean nullVersion) {
+    return nullVersion ? NULL : id.toString();
+  }
+
+  /// Names the version in the answer. A null version is named only when the request names it.
+  public static void announce(S3Call call, VersionInfo version) {
+    if (!version.nullVersion() || call.parameter("versionId").isPresent()) {
+      call.answerHeader("x-amz-version-id", text(version.id(), version.nullVersion()));
+    }
+  }
+
+  /// Finds the version with bytes that a request names.
+  public static ObjectStore.Found find(S3Call call) {
+    ObjectRef ref = ref(call);
+    ObjectStore.Found found;
+    try {
+      found = call.files().objects().find(ref);
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.NO_SUCH_KEY) {
+        call.answerHeader("x-amz-delete-marker", "false");
+      }
+      throw e;
+    }
+    announce(call, found.info());
+    if (found.info() instanceof DeleteMarker) {
+      call.answerHeader("x-amz-delete-marker", "true");
+      throw (ref.version().isPresent() ? S3Error.METHOD_NOT_ALLOWED : S3Error.NO_SUCH_KEY)
+          .exception();
+    }
+    return found;
+  }
+
+  /// The same, for a request that reads no bytes.
+  public static ObjectInfo stat(S3Call call) {
+    return (ObjectInfo) find(call).info();
+  }
+
+  static String quoted(String etag) {
+    return '"' + etag + '"';
+  }
+
+  static String unquoted(String etag) {
+    return etag.strip().replace("\"", "");
+  }
+}

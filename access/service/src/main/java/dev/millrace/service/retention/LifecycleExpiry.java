@@ -1,0 +1,258 @@
+package dev.millrace.service.retention;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.ObjectStore;
+import dev.millrace.client.s3.LifecycleRule;
+import dev.millrace.content.MultipartRows;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.ObjectCondition;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.net.Catalog;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Gatherers;
+
+/// Applies the lifecycle rules of all buckets. A step reads the versions under the prefixes of the
+/// rules. Each delete holds only while the key's current version is the one that was read, and the
+/// catalog keeps what is locked. One process of a cluster runs it. It stays correct when two do.
+public final class LifecycleExpiry {
+  /// The catalog commits so many deletes in one batch.
+  private static final int AT_ONCE = 64;
+
+  private final Catalog catalog;
+  private final Records records;
+  private final Clock clock;
+  private final IdSource ids;
+  private final long dayMillis;
+
+  /// Makes one that has not run yet.
+  ///
+  /// @param clock must not follow a clock that is ahead for a short time
+  /// @param day shorter than a real one only in tests
+  public LifecycleExpiry(Catalog catalog, Clock clock, IdSource ids, Duration day) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.clock = clock;
+    this.ids = ids;
+    this.dayMillis = day.toMillis();
+  }
+
+  /// Does all that is due.
+  public void step() {
+    for (Row<StoredBucketRules.Lifecycle> row : records.all(StoredBucketRules.LIFECYCLES, "")) {
+      passingRefusals(() -> {
+        var pass = new Pass(row);
+        if (pass.bucketExists()) {
+          pass.run();
+        } else {
+          records.change(StoredBucketRules.LIFECYCLES.delete(row));
+        }
+      });
+    }
+  }
+
+  /// What is locked, or has changed meanwhile, is looked at again in the next step.
+  private static boolean passingRefusals(Runnable action) {
+    try {
+      action.run();
+      return true;
+    } catch (MillraceException e) {
+      if (e.code().kind() != ErrorCode.Kind.USER) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  /// One look at one bucket.
+  private final class Pass {
+    private final Row<StoredBucketRules.Lifecycle> row;
+    private final BucketName bucket;
+    private final List<LifecycleRule> rules;
+    private final long nowMillis = clock.currentMillis();
+    private final List<Runnable> waiting = new ArrayList<>();
+    private Optional<Listed> current = Optional.empty();
+    private long noncurrentSeen;
+
+    Pass(Row<StoredBucketRules.Lifecycle> row) {
+      this.row = row;
+      this.bucket = new BucketName(row.key());
+      this.rules = row.value().rules().stream().filter(LifecycleRule::enabled).toList();
+    }
+
+    boolean bucketExists() {
+      try {
+        return catalog.query(new CatalogQuery.GetBucket(bucket)).id() == row.value().bucketId();
+      } catch (MillraceException e) {
+        if (e.code() != ErrorCode.NO_SUCH_BUCKET) {
+          throw e;
+        }
+        return false;
+      }
+    }
+
+    void run() {
+      List<String> prefixes =
+          rules.stream()
+              .filter(rule -> rule.expiration().isPresent() || rule.noncurrent().isPresent())
+              .map(rule -> rule.filter().prefix().orElse(""))
+              .distinct()
+              .toList();
+      for (String prefix : prefixes) {
+        if (prefixes.stream()
+            .noneMatch(other -> !other.equals(prefix) && prefix.startsWith(other))) {
+          History.visit(catalog, bucket, prefix, this::look);
+          endKey();
+        }
+      }
+      rules.forEach(rule -> rule.uploadDays().ifPresent(days -> abortUploads(rule, days)));
+      flush();
+    }
+
+    private boolean look(ExpiryPlan.Entry entry) {
+      Listed listed = entry.listed();
+      if (listed.current()) {
+        endKey();
+        current = Optional.of(listed);
+        if (!listed.deleteMarker() && applies(listed, rule -> expired(rule, listed))) {
+          delete(listed, Optional.empty());
+        }
+      } else {
+        long newer = noncurrentSeen++;
+        long replacedMillis = entry.replacedMillis().orElse(nowMillis);
+        if (applies(
+            listed,
+            rule ->
+                rule.noncurrent()
+                    .filter(it -> newer >= it.keep().orElse(0L) && due(replacedMillis, it.days()))
+                    .isPresent())) {
+          delete(listed, Optional.of(listed.version()));
+        }
+      }
+      return !Thread.currentThread().isInterrupted();
+    }
+
+    /// Removes a delete marker that is all that is left of its key.
+    private void endKey() {
+      current
+          .filter(listed ->
+              listed.deleteMarker()
+                  && noncurrentSeen == 0
+                  && !Thread.currentThread().isInterrupted())
+          .filter(marker ->
+              applies(
+                  marker,
+                  rule ->
+                      rule.filter().byPrefixAlone()
+                          && (expired(rule, marker)
+                              || rule.expiration()
+                                  .flatMap(LifecycleRule.Expiration::markers)
+                                  .orElse(false))))
+          .ifPresent(marker -> delete(marker, Optional.of(marker.version())));
+      current = Optional.empty();
+      noncurrentSeen = 0;
+    }
+
+    private boolean expired(LifecycleRule rule, Listed listed) {
+      return rule.expiresMillis(listed.createdMillis(), dayMillis)
+          .filter(at -> at <= nowMillis)
+          .isPresent();
+    }
+
+    private boolean due(long sinceMillis, long days) {
+      return LifecycleRule.after(sinceMillis, days, dayMillis) <= nowMillis;
+    }
+
+    private boolean applies(Listed listed, Predicate<LifecycleRule> due) {
+      return rules.stream()
+          .filter(rule -> rule.covers(listed.key().value(), listed.sizeBytes()))
+          .filter(due)
+          .anyMatch(rule -> rule.filter().tags().isEmpty() || rule.filter().hasTags(tags(listed)));
+    }
+
+    private Map<String, String> tags(Listed listed) {
+      Map<String, String> tags = new HashMap<>();
+      passingRefusals(() -> {
+        if (catalog.query(
+                new CatalogQuery.GetVersion(
+                    new ObjectRef(bucket, listed.key(), Optional.of(listed.version()))))
+            instanceof StoredVersion version) {
+          tags.putAll(version.stored().details().tags());
+        }
+      });
+      return tags;
+    }
+
+    private void delete(Listed listed, Optional<VersionId> version) {
+      var delete =
+          new ObjectCommand.Delete(
+              new ObjectRef(bucket, listed.key(), version),
+              new VersionId(ids.timeOrdered()),
+              ObjectCondition.NONE,
+              false);
+      var command =
+          new CatalogCommand.IfCurrent<>(
+              bucket, listed.key(), current.map(Listed::version), delete);
+      later(() -> catalog.execute(command));
+    }
+
+    private void abortUploads(LifecycleRule rule, long days) {
+      var uploads = new MultipartRows(catalog);
+      long bucketId = row.value().bucketId();
+      Optional<ListRequest.Cursor> after = Optional.empty();
+      Page<ObjectStore.ListedUpload> page;
+      do {
+        page =
+            uploads.list(bucketId, rule.filter().prefix().orElse(""), after, Limits.PAGE_ENTRIES);
+        for (ObjectStore.ListedUpload upload : page.entries()) {
+          after =
+              Optional.of(new ListRequest.Cursor(upload.key().value(), Optional.of(upload.id())));
+          if (due(upload.createdMillis(), days)) {
+            later(() -> uploads.abort(bucketId, upload.key(), upload.id()));
+          }
+        }
+      } while (!page.last());
+    }
+
+    private void later(Runnable change) {
+      waiting.add(change);
+      if (waiting.size() == AT_ONCE) {
+        flush();
+      }
+    }
+
+    /// Ends the pass when its rules are not in force any more.
+    private void flush() {
+      if (!waiting.isEmpty()
+          && !(bucketExists()
+              && records.get(StoredBucketRules.LIFECYCLES, row.key()).equals(Optional.of(row)))) {
+        throw new MillraceException(
+            ErrorCode.INPUT_CHANGED, "lifecycle: its rules have changed: read them again");
+      }
+      var _ =
+          waiting.stream()
+              .gather(Gatherers.mapConcurrent(AT_ONCE, LifecycleExpiry::passingRefusals))
+              .toList();
+      waiting.clear();
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package dev.millrace.service.retention;
+
+import dev.millrace.base.Clock;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Permission;
+import dev.millrace.client.s3.BucketRules;
+import dev.millrace.client.s3.LifecycleRule;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import dev.millrace.service.audit.Audit;
+import dev.millrace.service.records.FreshCache;
+import dev.millrace.service.records.Kind;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+
+/// Keeps the lifecycle rules and the tags of buckets as general records. Thread-safe.
+public final class StoredBucketRules {
+  /// Neither applies to a later bucket of the same name.
+  record Lifecycle(long bucketId, List<LifecycleRule> rules) {}
+
+  record Tags(long bucketId, List<BucketRules.Tag> tags) {}
+
+  /// By the name of the bucket.
+  static final Kind<Lifecycle> LIFECYCLES = new Kind<>("lifecycle", Lifecycle.class);
+
+  private static final Kind<Tags> TAGS = new Kind<>("bucket-tags", Tags.class);
+
+  private final Catalog catalog;
+  private final Records records;
+  private final Audit audit;
+  private final FreshCache<BucketName, List<LifecycleRule>> recent;
+
+  public StoredBucketRules(Catalog catalog, Audit audit, Clock clock) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.audit = audit;
+    this.recent = new FreshCache<>(clock);
+  }
+
+  /// ACCESS_DENIED for a user. The S3 endpoint acts as an administrator once its guard agrees.
+  public BucketRules of(Caller caller) {
+    Permission.ADMINISTRATOR.check(caller, "lifecycle");
+    return new OfCaller(caller);
+  }
+
+  private long id(BucketName bucket) {
+    return catalog.query(new CatalogQuery.GetBucket(bucket)).id();
+  }
+
+  private final class OfCaller implements BucketRules {
+    private final Caller caller;
+
+    OfCaller(Caller caller) {
+      this.caller = caller;
+    }
+
+    @Override
+    public List<LifecycleRule> lifecycle(BucketName bucket) {
+      long id = id(bucket);
+      return records
+          .get(LIFECYCLES, bucket.value())
+          .map(Row::value)
+          .filter(it -> it.bucketId() == id)
+          .map(Lifecycle::rules)
+          .orElse(List.of());
+    }
+
+    @Override
+    public List<LifecycleRule> recentLifecycle(BucketName bucket) {
+      return recent.get(bucket, this::lifecycle);
+    }
+
+    @Override
+    public void setLifecycle(BucketName bucket, List<LifecycleRule> rules) {
+      var value = new Lifecycle(id(bucket), rules);
+      records.change(
+          rules.isEmpty()
+              ? LIFECYCLES.delete(bucket.value())
+              : LIFECYCLES.put(bucket.value(), value),
+          audit.entry(caller, "set-lifecycle", bucket + " rules=" + rules.size()));
+      recent.clear();
+    }
+
+    @Override
+    public List<Tag> tags(BucketName bucket) {
+      long id = id(bucket);
+      return records
+          .get(TAGS, bucket.value())
+          .map(Row::value)
+          .filter(it -> it.bucketId() == id)
+          .map(Tags::tags)
+          .orElse(List.of());
+    }
+
+    @Override
+    public void setTags(BucketName bucket, List<Tag> tags) {
+      var value = new Tags(id(bucket), tags);
+      records.change(
+          tags.isEmpty() ? TAGS.delete(bucket.value()) : TAGS.put(bucket.value(), value),
+          audit.entry(caller, "tag-bucket", bucket.value()));
+    }
+  }
+}
