@@ -569,8 +569,9 @@ final class JobRun {
             ? job.with(VolunteerWork.of(stages.getFirst().finishedResults().stream()))
             : job;
     JobProgress progress = meter.progress(seen, revision, shown, goesOn, now, usableSlots);
-    return ended() && job.spec().program() instanceof Program.Executable
-        ? progress.withNotes(InputKind.notes(stages.getFirst().finishedResults()))
+    return ended() && job.spec().program() instanceof Program.Executable command
+        ? progress.withNotes(
+            InputKind.notes(stages.getFirst().finishedResults(), command.cut().headerLines() > 0))
         : progress;
   }
 }

@@ -63,7 +63,8 @@ final class AutoCutTest {
 
     assertThat(ended.notes())
         .containsExactly(
-            "1 input: a table, cut between the rows of CSV", "2 inputs: binary, not cut");
+            "1 input: a table, cut between the rows of CSV; --header 1 gives each piece the first row",
+            "2 inputs: binary, not cut");
     assertThat(output(ended)).startsWith("3000000\n").endsWith("\n3000000\n");
   }
 

@@ -45,14 +45,17 @@ public enum InputKind {
   }
 
   /// One sentence for each kind that these tasks have counted.
-  public static List<String> notes(List<TaskResult> pieces) {
+  ///
+  /// @param headed whether each piece began with the header of its input
+  public static List<String> notes(List<TaskResult> pieces, boolean headed) {
     List<String> notes = new ArrayList<>();
     for (InputKind kind : values()) {
       String counter = kind.counter();
       long count =
           pieces.stream().mapToLong(piece -> piece.counters().getOrDefault(counter, 0L)).sum();
       if (count > 0) {
-        notes.add(count + (count == 1 ? " input: " : " inputs: ") + kind.words);
+        String hint = kind == CSV && !headed ? "; --header 1 gives each piece the first row" : "";
+        notes.add(count + (count == 1 ? " input: " : " inputs: ") + kind.words + hint);
       }
     }
     return notes;

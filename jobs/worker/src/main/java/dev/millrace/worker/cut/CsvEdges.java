@@ -61,7 +61,7 @@ final class CsvEdges {
     }
     for (long window = FIRST_WINDOW_BYTES; window < line; window *= GROWTH) {
       long from = line - window;
-      while (input.at(from) == '"') {
+      while (input.at(from) == '"' || input.at(from) == ' ') {
         from++;
       }
       CsvScanner inside = CsvScanner.within(true);

@@ -4,7 +4,8 @@ package dev.millrace.worker.cut;
 ///
 /// Cells are separated by commas, semicolons, tabs or `|`. Valid CSV has an opening quote only
 /// after its own separator, so it need not be known which one that is. A quote in the middle of a
-/// cell is an ordinary character, as in Python's `csv`. Not thread-safe.
+/// cell is an ordinary character, as in Python's `csv`. Spaces may stand before an opening quote,
+/// as with its `skipinitialspace`. Not thread-safe.
 final class CsvScanner {
   private static final byte[] BYTE_ORDER_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
 
@@ -35,7 +36,7 @@ final class CsvScanner {
     return scanner;
   }
 
-  /// Before a byte that is not a quote.
+  /// Before a byte that is neither a quote nor a space.
   static CsvScanner within(boolean quoted) {
     return new CsvScanner(quoted ? State.QUOTED : State.PLAIN);
   }
@@ -61,9 +62,13 @@ final class CsvScanner {
     }
     while (at < length) {
       int quote = ByteSearch.indexOf(bytes, at, length, '"');
-      if (quote > at) { // Between two quotes, only the first and the last byte count.
+      if (quote > at) { // Between two quotes, only the first byte and the last visible one count.
+        int last = quote - 1;
+        while (last > at && bytes[last] == ' ') {
+          last--;
+        }
         step(bytes[at]);
-        step(bytes[quote - 1]);
+        step(bytes[last]);
       }
       if (quote < length) {
         step(bytes[quote]);
@@ -98,7 +103,8 @@ final class CsvScanner {
         next == ',' || next == '\n' || next == ';' || next == '\t' || next == '|' || next == '\r';
     malformed |= state == State.CLOSED && !separates;
     wasOutside = true;
-    state = separates ? State.CELL_START : State.PLAIN;
+    state =
+        separates || (next == ' ' && state == State.CELL_START) ? State.CELL_START : State.PLAIN;
     return next == '\n';
   }
 }

@@ -23,9 +23,10 @@ public record RandomRecords(SplittableRandom random) {
     return records;
   }
 
-  /// Valid CSV. In most styles, the bytes near a cut don't tell whether it is within quotes.
+  /// CSV, also with spaces after its separators. In most styles, the bytes near a cut don't tell
+  /// whether it is within quotes.
   public List<String> csv(int bytes) {
-    String separator = List.of(",", ";", "\t", "|").get(random.nextInt(4));
+    String separator = List.of(",", ";", "\t", "|", ", ", ";  ").get(random.nextInt(6));
     String end = random.nextBoolean() ? "\n" : "\r\n";
     int style = random.nextInt(6);
     return until(bytes, row -> row + separator + cell(style) + separator + cell(style) + end);
