@@ -100,15 +100,28 @@ final class ExtendedProgramTest {
 
   @Test
   void aClusterAcceptsItOnlyAfterItsUpgradeIsFinished() {
-    RandomNouns nouns = new RandomNouns(new SplittableRandom(1), 1);
     for (Program program : EXTENDED) {
-      JobSpec spec = new JobSpec(program, List.of(), List.of(), nouns.bucketName(), nouns.key());
-      var accept =
-          new CatalogCommand.AcceptJob(
-              nouns.jobId(), spec, nouns.wrappedKey(), Optional.empty(), Optional.empty());
-
-      assertThat(EntryCodec.formatOf(accept)).isEqualTo(FeatureFormat.RECORDS);
+      assertThat(formatOf(program)).isEqualTo(FeatureFormat.RECORDS);
     }
+    assertThat(formatOf(command(Program.Cut.AUTO))).isEqualTo(FeatureFormat.RECORDS);
+    assertThat(formatOf(COMMAND)).isEqualTo(FeatureFormat.IDS);
+  }
+
+  private static int formatOf(Program program) {
+    RandomNouns nouns = new RandomNouns(new SplittableRandom(1), 1);
+    JobSpec spec = new JobSpec(program, List.of(), List.of(), nouns.bucketName(), nouns.key());
+    return EntryCodec.formatOf(
+        new CatalogCommand.AcceptJob(
+            nouns.jobId(), spec, nouns.wrappedKey(), Optional.empty(), Optional.empty()));
+  }
+
+  @Test
+  void aShippedFolderIsNewToo() {
+    ObjectRef archive = ObjectRef.current(Lab.LAB, new ObjectKey("kit"));
+    Program program =
+        ((Program.Executable) COMMAND).withShipped(List.of(new Program.Shipped("kit/", archive)));
+    assertThat(JobJson.of(request(program)).has("needsRelease0.2")).isTrue();
+    assertThat(formatOf(program)).isEqualTo(FeatureFormat.RECORDS);
   }
 
   @Test
