@@ -22,6 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -196,6 +197,29 @@ final class ManyFilesTest {
 
   private JobInfo lastJob() {
     return lab.node().jobs().list().getFirst().job();
+  }
+
+  /// Long names reach the limit of a job with fewer files than short ones do.
+  @Test
+  @Tag("full")
+  @Timeout(600)
+  void inputsThatAreTooManyForOneJobGetSeveral() throws IOException {
+    String deep = ("d".repeat(199) + "/").repeat(4) + "e".repeat(49) + "/";
+    IntStream.range(0, 5000).parallel().forEach(n -> put("raw/" + deep + n, "text " + n + "\n"));
+    put("raw/left-out", "b\na\n");
+    String each = "run --each sort -c --exclude left-out mr://lab/raw/ -o ";
+    put("raw/" + deep + "0", "b\na\n");
+
+    assertThat(run(1, each + "checked/")).contains("so they get 3", "1 of 3 jobs failed");
+    try (Stream<Path> outputs = Files.list(folder.resolve("checked/" + deep))) {
+      assertThat(outputs.map(file -> file.getFileName().toString()))
+          .hasSize(4999)
+          .doesNotContain("0");
+    }
+
+    put("raw/" + deep + "0", "a\nb\n");
+    assertThat(run(0, each + "checked/")).contains("4999 outputs are up to date");
+    assertThat(computed()).containsExactly(deep + "0");
   }
 
   private List<String> computed() {

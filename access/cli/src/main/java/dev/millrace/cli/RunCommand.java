@@ -7,15 +7,10 @@ import dev.millrace.base.Text;
 import dev.millrace.cli.help.PageText;
 import dev.millrace.cli.help.ProgramPage;
 import dev.millrace.cli.show.JsonOut;
-import dev.millrace.cli.show.Progress;
-import dev.millrace.cli.show.Shapes;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.model.InstructionInfo;
-import dev.millrace.model.JobId;
-import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobOptions;
-import dev.millrace.model.JobProgress;
 import dev.millrace.model.KeyFilter;
 import dev.millrace.model.KeyPattern;
 import dev.millrace.model.KeySelection;
@@ -24,7 +19,6 @@ import dev.millrace.model.Priority;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramSettings;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -222,7 +216,6 @@ final class RunCommand implements Command {
       RunOutput.folder(running.output());
     }
     check(running, session);
-    Jobs jobs = session.millrace().jobs();
     RunInputs inputs = new RunInputs(session, Clock.system(), running.filter(), running.each());
     inputs.check(words.inputs(), running.choices());
     Optional<Program> early = localFolder.map(_ -> program.get()); // its outputs are found by it
@@ -243,24 +236,8 @@ final class RunCommand implements Command {
               options,
               running.reuse(),
               inputs.prefixes());
-      session.stop().check();
-      JobProgress begun = jobs.submit(request);
-      RunNotices.atStart(ready, begun.job(), session);
-      if (running.each()) {
-        begun.notes().forEach(session::remark);
-      }
-      if (!running.detach()) {
-        follow(jobs, begun.job(), sink, words, session, running.json());
-        if (options.volunteers().wanted()) {
-          jobs.progress(begun.job().id())
-              .volunteers()
-              .ifPresent(work -> session.remark(work.describe()));
-        }
-      } else if (running.json()) {
-        JsonOut.object(session.out(), Shapes.job(begun));
-      } else {
-        session.out().line(begun.job().id().toString());
-      }
+      boolean progress = words.flags().contains("--progress");
+      new RunSubmission(session, running.detach(), running.json(), progress).run(request, sink);
     }
   }
 
@@ -362,58 +339,6 @@ final class RunCommand implements Command {
       return true;
     } catch (MillraceException e) {
       return false;
-    }
-  }
-
-  /// Only a person can answer. And a job in this process can't go on, because the terminal sends
-  /// Ctrl-C to its programs, too.
-  private static Terminal.Registration askBeforeCancelling(JobId id, Session session) {
-    if (!session.terminal().surroundings().errIsTerminal() || !session.millrace().remote()) {
-      return () -> {};
-    }
-    return session
-        .terminal()
-        .interrupts()
-        .insteadOfNext(() -> session.interject("cancel job " + id + "? Press Ctrl-C again"));
-  }
-
-  private static void follow(
-      Jobs jobs, JobInfo job, RunOutput sink, RunWords words, Session session, boolean json) {
-    JobId id = job.id();
-    try (Terminal.Registration _ =
-            session.terminal().interrupts().on(() -> JobWatch.cancel(jobs, id, session));
-        Terminal.Registration _ = askBeforeCancelling(id, session)) {
-      if (session.stop().requested()) {
-        jobs.cancel(id);
-      }
-      Progress progress = session.progress("run", words.flags().contains("--progress"));
-      RunOutput target =
-          sink instanceof RunOutput.Standard(OutputStream out)
-                  && session.terminal().surroundings().errIsTerminal()
-                  && session.terminal().surroundings().outIsTerminal().getAsBoolean()
-              ? new RunOutput.Standard(progress.endingBefore(out))
-              : sink;
-      try (JobWatch _ = new JobWatch(jobs, id, progress)) {
-        target.receive(jobs, id, session);
-      } catch (RuntimeException e) {
-        if (session.millrace().remote()
-            && e instanceof MillraceException failure
-            && failure.code().isOutage()) {
-          // The job outlasts what has stopped this command.
-          session.remark("job " + id + ": it was not cancelled: see 'millrace job " + id + "'");
-        } else {
-          // No one waits for the answer any more. This has no effect on a job that has ended.
-          JobWatch.cancel(jobs, id, session);
-        }
-        throw e;
-      }
-    }
-    if (json || job.spec().program() instanceof Program.Executable) {
-      JobProgress ended = jobs.progress(id);
-      RunNotices.atEnd(ended, session);
-      if (json) {
-        JsonOut.object(session.out(), Shapes.job(ended));
-      }
     }
   }
 }

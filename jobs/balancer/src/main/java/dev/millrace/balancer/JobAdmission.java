@@ -180,7 +180,7 @@ final class JobAdmission {
             asked.options(),
             asked.owner());
     checkMost(spec.inputs().size(), spec.program(), asked.call());
-    checkInputs(spec.inputs(), spec.labels());
+    checkInputs(spec.inputs(), spec.labels(), spec.program());
     return admitted(spec, asked.call(), asked.digest(), asked.found());
   }
 
@@ -294,20 +294,19 @@ final class JobAdmission {
       from = prefix.before();
       checkLabel(prefix.labelHead() + prefix.prefix());
     }
-    checkInputs(request.inputs(), request.labels());
+    checkInputs(request.inputs(), request.labels(), request.program());
   }
 
   private static void checkMost(int inputs, Program program, Call call) {
     if (inputs > call.mostInputs()) {
-      throw invalid(
-          "inputs",
+      throw tooMany(
+          program,
           inputs
               + " are more than the "
               + call.mostInputs()
               + " that '"
               + Text.printable(program.displayName())
-              + "' takes",
-          "split the inputs among several jobs");
+              + "' takes");
     }
   }
 
@@ -324,27 +323,32 @@ final class JobAdmission {
     return length;
   }
 
-  private static void checkInputs(List<ObjectRef> inputs, List<String> labels) {
+  private static void checkInputs(List<ObjectRef> inputs, List<String> labels, Program program) {
     if (inputs.size() > INPUTS) {
-      throw invalid(
-          "inputs",
-          inputs.size() + " are more than the " + INPUTS + " a job may have",
-          "split the inputs among several jobs");
+      throw tooMany(program, inputs.size() + " are more than the " + INPUTS + " a job may have");
     }
     long textBytes = 0;
     for (int i = 0; i < labels.size(); i++) {
       textBytes += checkLabel(labels.get(i)) + inputs.get(i).key().utf8().length;
     }
     if (textBytes > TEXT_BYTES) {
-      throw invalid(
-          "inputs",
+      throw tooMany(
+          program,
           "their names have "
               + textBytes
               + " bytes, more than the "
               + TEXT_BYTES
-              + " a job may have",
-          "split the inputs among several jobs");
+              + " a job may have");
     }
+  }
+
+  /// With `--each` the inputs are independent, so a client that gets TOO_LARGE can divide them.
+  private static MillraceException tooMany(Program program, String why) {
+    return program.settings().each()
+        ? new MillraceException(
+            ErrorCode.TOO_LARGE,
+            "job: inputs: " + why + ": use 'millrace run --each', which makes several jobs of them")
+        : invalid("inputs", why, "split the inputs among several jobs");
   }
 
   private static MillraceException invalid(String what, String why, String remedy) {

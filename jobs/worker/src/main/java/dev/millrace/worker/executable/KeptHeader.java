@@ -128,7 +128,9 @@ final class KeptHeader extends OutputStream {
   }
 
   private static String shown(Bytes state) {
-    String text = new String(state.toArray(), SHOWN_FROM, state.length() - SHOWN_FROM, UTF_8).replace("\uFEFF", "<byte order mark>");
+    String text =
+        new String(state.toArray(), SHOWN_FROM, state.length() - SHOWN_FROM, UTF_8)
+            .replace("\uFEFF", "<byte order mark>");
     return Text.printable(text.endsWith("\n") ? text.substring(0, text.length() - 1) : text);
   }
 
