@@ -7,6 +7,7 @@ import dev.millrace.net.ChunkService;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.storage.ChunkRoutes;
 import dev.millrace.net.storage.ClusterStorageNodes;
+import dev.millrace.net.storage.DiskShares;
 import dev.millrace.net.storage.OwnChunks;
 import dev.millrace.node.home.Home;
 import dev.millrace.node.recovery.RestoreSource;
@@ -45,18 +46,18 @@ record StorageRole(
             basis.config().cluster().cachePercent(),
             disks,
             basis.clock());
-    ChunkService own = cache.with(StorageNode.inCluster(home.node(), disks));
-    var pool = ChunkRoutes.defaultPool();
+    ChunkService own = cache.with(new StorageNode(home.node(), disks));
+    var shares = new DiskShares(ChunkRoutes.defaultPool(), disks::diskFor);
     ClusterStorageNodes nodes =
         closing.add(
             new ClusterStorageNodes(
                 view,
                 network.peers(),
                 network.links(),
-                Optional.of(new OwnChunks(own, pool)),
+                Optional.of(new OwnChunks(own, shares)),
                 basis.dataTls()));
     ChunkRoutes routes =
-        closing.add(new ChunkRoutes(own, view, network.peers(), basis.dataTls(), pool));
+        closing.add(new ChunkRoutes(own, view, network.peers(), basis.dataTls(), shares));
     network.port().serveChunks(routes);
     closing.add(cache.start(nodes, network.procedures()));
     closing.add(new RestoreSource(view, disks, home.catalog()).serve(network.procedures()));

@@ -43,6 +43,7 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.storage.ChunkRoutes;
+import dev.millrace.net.storage.DiskShares;
 import dev.millrace.service.Service;
 import dev.millrace.storage.cache.CachingChunks;
 import dev.millrace.storage.cache.PartCache;
@@ -123,7 +124,9 @@ final class PopularFilesTest {
       var chunks = new CachingChunks(store.chunks(), cache);
       node.port()
           .serveChunks(
-              closing.add(new ChunkRoutes(chunks, node.view(), node.peers(), false, store.pool())));
+              closing.add(
+                  new ChunkRoutes(
+                      chunks, node.view(), node.peers(), false, new DiskShares(store.pool()))));
     }
     closing.add(popular.serve(cluster.master.procedures()));
     var parts =

@@ -213,6 +213,11 @@ public final class BufferPool {
     }
   }
 
+  /// A buffer of this size is lent only while all that is lent stays within these bytes.
+  public long ceilingBytes(Size size) {
+    return size.ceiling(budgetBytes);
+  }
+
   /// Whether less than half of the budget is lent. Buffers that only add speed are taken then.
   public boolean hasPlenty() {
     return lentBytes() < budgetBytes / 2;

@@ -21,6 +21,7 @@ import dev.millrace.net.Term;
 import dev.millrace.net.VolumeService;
 import dev.millrace.net.storage.ChunkRoutes;
 import dev.millrace.net.storage.ClusterStorageNodes;
+import dev.millrace.net.storage.DiskShares;
 import dev.millrace.net.storage.LeaseDuty;
 import dev.millrace.net.storage.RemoteLeases;
 import dev.millrace.net.storage.TokenSecret;
@@ -84,7 +85,8 @@ public final class ChunkCluster implements AutoCloseable {
       MemoryChunks chunks = new MemoryChunks(node.id(), nodes, 1);
       BufferPool pool = new BufferPool(BufferPool.MIN_BUDGET_BYTES);
       ChunkRoutes routes =
-          new ChunkRoutes(chunks, new LaterView(node.view()), node.peers(), tls, pool);
+          new ChunkRoutes(
+              chunks, new LaterView(node.view()), node.peers(), tls, new DiskShares(pool));
       node.port().serveChunks(routes);
       stores.add(new Store(node, chunks, routes, pool));
     }

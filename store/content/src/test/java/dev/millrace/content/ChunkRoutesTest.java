@@ -25,6 +25,7 @@ import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
 import dev.millrace.net.storage.ChunkRoutes;
 import dev.millrace.net.storage.ClusterStorageNodes;
+import dev.millrace.net.storage.DiskShares;
 import dev.millrace.net.storage.Grants;
 import dev.millrace.net.storage.RemoteChunks;
 import dev.millrace.testkit.SampleChunks;
@@ -262,7 +263,8 @@ final class ChunkRoutesTest {
   }
 
   private ChunkRoutes routes(BufferPool pool) {
-    return new ChunkRoutes(store.chunks(), store.node().view(), store.node().peers(), false, pool);
+    return new ChunkRoutes(
+        store.chunks(), store.node().view(), store.node().peers(), false, new DiskShares(pool));
   }
 
   @Test

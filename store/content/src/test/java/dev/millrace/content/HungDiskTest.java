@@ -4,9 +4,18 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.Id128;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.DiskId;
 import dev.millrace.model.VolumeId;
+import dev.millrace.net.BufferPool;
 import dev.millrace.net.ChunkService;
+import dev.millrace.net.storage.ChunkRoutes;
+import dev.millrace.net.storage.DiskShares;
+import dev.millrace.net.storage.OwnChunks;
 import dev.millrace.testkit.SampleChunks;
 import dev.millrace.wire.SealedChunk;
 import java.io.IOException;
@@ -14,6 +23,9 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
@@ -60,6 +72,54 @@ final class HungDiskTest {
       }
       assertThat(store.chunks().all()).hasSize(PUTS);
     }
+  }
+
+  @Test
+  void callsThatHangLeaveMemoryForTheOtherDisks() throws Exception {
+    CountDownLatch hang = new CountDownLatch(1);
+    Semaphore settled = new Semaphore(0);
+    DiskShares shares =
+        new DiskShares(
+            new BufferPool(BufferPool.MIN_BUDGET_BYTES),
+            (volume, _) -> Optional.of(new DiskId(new Id128(0, volume.value()))));
+    try (ChunkCluster cluster = new ChunkCluster(1, false);
+        ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
+      ChunkCluster.Store store = cluster.stores.getFirst();
+      var node = store.node();
+      try (var routes = new ChunkRoutes(store.chunks(), node.view(), node.peers(), false, shares)) {
+        node.port().serveChunks(routes);
+        ChunkService remote = cluster.nodes.chunks(store.id());
+        ChunkService own = new OwnChunks(store.chunks(), shares);
+        store.chunks().open(new VolumeId(1), 1);
+        store.chunks().open(new VolumeId(2), 1);
+        store
+            .chunks()
+            .beforePut(_ -> {
+              settled.release();
+              Waits.uninterrupted(hang::await);
+            });
+        for (ChunkService caller : List.of(own, remote)) {
+          callers.execute(() -> {
+            try {
+              caller.put(SampleChunks.context(1), largeChunk(1, caller.equals(own) ? 1 : 2));
+            } catch (MillraceException _) {
+              settled.release();
+            }
+          });
+        }
+        assertThat(settled.tryAcquire(2, 1, TimeUnit.MINUTES)).isTrue();
+        store.chunks().beforePut(_ -> {});
+        own.put(SampleChunks.context(1), largeChunk(2, 1));
+        remote.put(SampleChunks.context(1), largeChunk(2, 2));
+        assertThat(store.chunks().all()).hasSize(2);
+      } finally {
+        hang.countDown();
+      }
+    }
+  }
+
+  private static SealedChunk largeChunk(int volume, int local) {
+    return SampleChunks.of(new ChunkId(volume, local), Limits.CHUNK_BYTES);
   }
 
   private static void readAByte(Path fifo) {

@@ -3,7 +3,9 @@ package dev.millrace.storage;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.model.DiskId;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.Registration;
@@ -20,9 +22,13 @@ import dev.millrace.wire.volume.VolumeCalls.Ordered;
 import dev.millrace.wire.volume.VolumeCalls.Subject;
 import dev.millrace.wire.volume.VolumePart;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// Carries out the leading master's orders on this node's disks, and refuses those of a master that
 /// was replaced. Thread-safe.
@@ -31,7 +37,11 @@ final class VolumeOrders implements Registration {
   /// that wait for a hung disk leave room for the leader's other messages.
   private static final int MOST_ORDERS = 48;
 
+  /// One of several disks gets no more, so that it can't take all places when it hangs.
+  private static final int MOST_ORDERS_OF_A_DISK = 32;
+
   private final Semaphore places = new Semaphore(MOST_ORDERS);
+  private final Map<DiskId, Semaphore> placesOfDisks = new ConcurrentHashMap<>();
   private final Disks disks;
   private final ClusterView view;
   private final Procedures procedures;
@@ -53,13 +63,21 @@ final class VolumeOrders implements Registration {
             obey(VolumeCalls.DROP, order -> volumes.drop(order.volume(), order.epoch())),
             obey(VolumeCalls.FREE, order -> volumes.free(order.volume(), order.chunks())),
             answer(VolumeCalls.INVENTORY, _ -> volumes.inventory()),
-            answer(VolumeCalls.PULL, pull -> pull(volumes, pull.subject(), pull.source())),
-            answer(VolumeCalls.REBUILD, it -> rebuild(volumes, it.subject(), it.sources())),
+            answer(
+                VolumeCalls.PULL,
+                pull ->
+                    atDisk(
+                        pull.subject().volume(),
+                        () -> pull(volumes, pull.subject(), pull.source()))),
+            answer(
+                VolumeCalls.REBUILD,
+                it ->
+                    atDisk(
+                        it.subject().volume(), () -> rebuild(volumes, it.subject(), it.sources()))),
             answer(
                 VolumeCalls.CENSUS,
                 asked ->
-                    volumes
-                        .census(asked.volume(), ChunkSet.EMPTY)
+                    atDisk(asked.volume(), () -> volumes.census(asked.volume(), ChunkSet.EMPTY))
                         .differenceFrom(
                             asked.hashes(), asked.firstBucket(), VolumeCalls.CENSUS_PAGE_CHUNKS)));
   }
@@ -77,28 +95,47 @@ final class VolumeOrders implements Registration {
   private Registration obey(Procedure<Ordered<Subject>, Done> procedure, Consumer<Subject> action) {
     return answer(
         procedure,
-        order -> {
-          action.accept(order);
-          return Done.DONE;
-        });
+        order ->
+            atDisk(
+                order.volume(),
+                () -> {
+                  action.accept(order);
+                  return Done.DONE;
+                }));
   }
 
   private <B, A> Registration answer(Procedure<Ordered<B>, A> procedure, Function<B, A> action) {
     return procedures.serve(
         procedure,
-        (_, order) -> {
-          if (!places.tryAcquire()) {
-            throw new MillraceException(
-                ErrorCode.BUSY,
-                "node " + view.self().brief() + ": too many orders wait for its disks: try again");
-          }
-          try {
-            checkMandate(order.mandate());
-            return action.apply(order.body());
-          } finally {
-            places.release();
-          }
-        });
+        (_, order) ->
+            inPlace(
+                places,
+                () -> {
+                  checkMandate(order.mandate());
+                  return action.apply(order.body());
+                }));
+  }
+
+  private <A> A atDisk(VolumeId volume, Supplier<A> work) {
+    Optional<Semaphore> own =
+        disks
+            .diskOf(volume)
+            .map(disk ->
+                placesOfDisks.computeIfAbsent(disk, _ -> new Semaphore(MOST_ORDERS_OF_A_DISK)));
+    return own.isPresent() ? inPlace(own.get(), work) : work.get();
+  }
+
+  private <A> A inPlace(Semaphore free, Supplier<A> work) {
+    if (!free.tryAcquire()) {
+      throw new MillraceException(
+          ErrorCode.BUSY,
+          "node " + view.self().brief() + ": too many orders wait for its disks: try again");
+    }
+    try {
+      return work.get();
+    } finally {
+      free.release();
+    }
   }
 
   private void checkMandate(Mandate mandate) {

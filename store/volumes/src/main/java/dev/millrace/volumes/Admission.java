@@ -88,7 +88,8 @@ final class Admission {
         if (next.number() < epoch.number()) {
           throw stale(volume.id, "is " + epoch + ", too late to be " + next);
         }
-        DiskFolder.replace(volume.context.io(), volume.folder, NAME, next.encode());
+        volume.changeFiles(
+            () -> DiskFolder.replace(volume.context.io(), volume.folder, NAME, next.encode()));
         epoch = next;
       } catch (IOException e) {
         if (IoFailure.of(e) != IoFailure.FULL) {

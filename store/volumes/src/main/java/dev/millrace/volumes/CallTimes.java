@@ -8,6 +8,9 @@ import java.util.function.Supplier;
 
 /// How long the calls of one kind to a disk take. Thread-safe; never waits for the disk.
 final class CallTimes {
+  /// A disk is slow when a call takes longer.
+  static final Duration SLOW = Duration.ofSeconds(10);
+
   /// A finished call says nothing about the disk after this time.
   private static final Duration RECENT = Duration.ofMinutes(1);
 
@@ -52,6 +55,15 @@ final class CallTimes {
   Duration oldest() {
     return Duration.ofNanos(
         running.stream().mapToLong(one -> clock.nanoTime() - one.startNanos).max().orElse(0));
+  }
+
+  static boolean isSlow(Duration delay) {
+    return delay.compareTo(SLOW) > 0;
+  }
+
+  /// Whether an unfinished call is slow.
+  boolean hangs() {
+    return isSlow(oldest());
   }
 
   /// The longer of [#oldest] and the duration of the last call.

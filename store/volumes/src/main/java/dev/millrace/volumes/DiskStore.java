@@ -154,14 +154,16 @@ public final class DiskStore implements ChunkStore {
   }
 
   /// Notes that the disk belongs to a cluster, and the mandate of a leader, durably. A disk that
-  /// can't be written keeps it in memory: its chunks must still be counted and copied.
+  /// can't be written, or hangs, keeps it in memory: its chunks must still be counted and copied.
   ///
   /// @return the newer of this mandate and the one that the disk had
   /// @throws MillraceException ACCESS_DENIED when it belongs to another cluster
   public synchronized Mandate obey(ClusterId cluster, Mandate offered) {
     Mandate known = mandate != null ? mandate : folder.mandate(cluster).orElse(null);
     if (known == null || known.isOlderThan(offered)) {
-      folder.keep(cluster, offered);
+      if (!writes.hangs()) {
+        folder.keep(cluster, offered);
+      }
       known = offered;
     }
     mandate = known;
@@ -210,11 +212,9 @@ public final class DiskStore implements ChunkStore {
     if (!volume.maintenance.tryLock()) {
       return true; // A compaction deletes files on purpose.
     }
-    volume.lock.lock();
     try {
-      return volume.segments.all().stream().allMatch(segment -> context.io().exists(segment.path));
+      return volume.figures().files().stream().allMatch(context.io()::exists);
     } finally {
-      volume.lock.unlock();
       volume.maintenance.unlock();
     }
   }
@@ -251,7 +251,7 @@ public final class DiskStore implements ChunkStore {
       volume.delete(copy.id());
     }
     // The members of a full volume differ in their orphans, so a copy of all may be larger.
-    volume.append(copy, epoch, Long.MAX_VALUE);
+    writes.run(() -> volume.append(copy, epoch, Long.MAX_VALUE));
     volume.reader().checkSame(copy);
   }
 
@@ -364,7 +364,7 @@ public final class DiskStore implements ChunkStore {
     checkOpen();
     DiskVolume volume = volumeOf(id);
     if (volume != null) {
-      volume.delete(id);
+      writes.run(() -> volume.delete(id));
     }
   }
 
@@ -449,13 +449,14 @@ public final class DiskStore implements ChunkStore {
     long appends = 0;
     long syncCount = 0;
     for (DiskVolume volume : volumes.values()) {
-      VolumeUsage usage = volume.usage();
+      DiskVolume.Figures figures = volume.figures();
+      VolumeUsage usage = figures.usage();
       chunks += usage.chunks();
       live += usage.liveBytes();
       garbage += usage.garbageBytes();
       damagedChunks += usage.damagedChunks();
       appends += volume.appends();
-      syncCount += volume.syncs();
+      syncCount += figures.syncs();
     }
     return new StoreUsage(
         List.of(info()), volumes.size(), chunks, live, garbage, damagedChunks, appends, syncCount);

@@ -4,6 +4,7 @@ import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.DiskId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.ChunkInfo;
@@ -18,8 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +31,12 @@ import org.jspecify.annotations.Nullable;
 /// a new one goes to the writable disk with room for most volumes. What goes wrong with one disk
 /// stays with its volumes.
 public final class Disks implements ChunkStore {
-  /// A disk is slow when a call takes longer.
-  private static final Duration SLOW = Duration.ofSeconds(10);
-
   private final CopyOnWriteArrayList<DiskStore> disks = new CopyOnWriteArrayList<>();
-  private final ReentrantLock placing = new ReentrantLock();
+  private final ReentrantLock adding = new ReentrantLock();
+
+  /// The volumes that are being made, each with the end of that.
+  private final Map<VolumeId, CompletableFuture<Boolean>> placing = new ConcurrentHashMap<>();
+
   private final Set<VolumeId> suspect = ConcurrentHashMap.newKeySet();
 
   /// Takes over `first`, in this order. Closes them when it is closed.
@@ -43,10 +47,17 @@ public final class Disks implements ChunkStore {
   /// Puts a disk into use.
   ///
   /// @throws MillraceException PRECONDITION_FAILED when the disk is in use already, or a volume of
-  ///   it that holds chunks on both: one of them is a copy
+  ///   it that holds chunks on both: one of them is a copy. BUSY when such a volume is being made
   public void add(DiskStore disk) {
-    placing.lock();
+    adding.lock();
     try {
+      if (placing.keySet().stream().anyMatch(disk::holds)) {
+        throw new MillraceException(
+            ErrorCode.BUSY,
+            "disk "
+                + disk.path()
+                + ": one of its volumes is being made on another disk: try again");
+      }
       for (DiskStore other : disks) {
         if (other.id().equals(disk.id())) {
           throw copy(disk, other, "disk " + disk.id());
@@ -60,7 +71,7 @@ public final class Disks implements ChunkStore {
       }
       disks.add(disk);
     } finally {
-      placing.unlock();
+      adding.unlock();
     }
   }
 
@@ -86,35 +97,33 @@ public final class Disks implements ChunkStore {
     Map<String, Duration> slow = new HashMap<>();
     for (DiskStore disk : disks) {
       Stream.of(disk.reads.delay(), disk.writes.delay())
-          .filter(Disks::isSlow)
+          .filter(CallTimes::isSlow)
           .max(Comparator.naturalOrder())
           .ifPresent(delay -> slow.put(disk.path().toString(), delay));
     }
     return slow;
   }
 
-  private static boolean isSlow(Duration delay) {
-    return delay.compareTo(SLOW) > 0;
+  /// The disk that has a volume. Empty when there is no such disk, or no other. Does not block.
+  public Optional<DiskId> diskOf(VolumeId volume) {
+    return Optional.ofNullable(disks.size() > 1 ? holding(volume) : null).map(DiskStore::id);
   }
 
-  /// Refuses a call that would only join others that hang. Does not block.
+  /// As [#diskOf], but refuses a call that would only join others that hang.
   ///
   /// @throws MillraceException UNAVAILABLE
-  public void requireAnswering(VolumeId volume, boolean write) {
+  public Optional<DiskId> diskFor(VolumeId volume, boolean write) {
     DiskStore disk = holding(volume);
-    if (disk == null) {
-      return;
-    }
-    Duration waited = (write ? disk.writes : disk.reads).oldest();
-    if (isSlow(waited)) {
+    if (disk != null && (write ? disk.writes : disk.reads).hangs()) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
           "disk "
               + disk.path()
               + ": a call has waited for it for "
-              + waited.toSeconds()
+              + (write ? disk.writes : disk.reads).oldest().toSeconds()
               + " s: check the disk");
     }
+    return diskOf(volume);
   }
 
   private @Nullable DiskStore holding(VolumeId volume) {
@@ -136,36 +145,63 @@ public final class Disks implements ChunkStore {
     }
   }
 
-  /// Makes a volume on the best disk that takes it.
+  /// Makes a volume, unless another call has made it meanwhile. Holds no lock while it waits for a
+  /// disk, so that other volumes can be made on the others.
   private void place(VolumeId volume, VolumeEpoch epoch) {
-    placing.lock();
+    CompletableFuture<Boolean> own = new CompletableFuture<>();
+    for (var other = claim(volume, own); other != null; other = claim(volume, own)) {
+      if (!other
+          .copy()
+          .completeOnTimeout(false, CallTimes.SLOW.toSeconds(), TimeUnit.SECONDS)
+          .join()) {
+        throw new MillraceException(
+            ErrorCode.UNAVAILABLE,
+            "volume " + volume + ": the disk that makes it does not answer: check the disk");
+      }
+    }
     try {
       DiskStore there = holding(volume);
-      List<DiskStore> failed = new ArrayList<>();
-      MillraceException failure = null;
-      while (there == null) {
-        DiskStore best = bestDisk(failed);
-        if (best == null) {
-          throw failure != null
-              ? failure
-              : new MillraceException(
-                  ErrorCode.READ_ONLY, "disks: none is writable: check the disks, or add one");
-        }
-        try {
-          best.enter(volume, epoch);
-          return;
-        } catch (MillraceException e) {
-          if (!best.abandon(volume)) {
-            throw e;
-          }
-          failure = e;
-          failed.add(best);
-        }
+      if (there == null) {
+        create(volume, epoch);
+      } else {
+        there.enter(volume, epoch);
       }
-      there.enter(volume, epoch);
     } finally {
-      placing.unlock();
+      placing.remove(volume);
+      own.complete(true);
     }
+  }
+
+  /// Returns the earlier claim, if there is one.
+  private @Nullable CompletableFuture<Boolean> claim(
+      VolumeId volume, CompletableFuture<Boolean> end) {
+    adding.lock();
+    try {
+      return placing.putIfAbsent(volume, end);
+    } finally {
+      adding.unlock();
+    }
+  }
+
+  /// Makes a volume on the best disk that takes it.
+  private void create(VolumeId volume, VolumeEpoch epoch) {
+    List<DiskStore> failed = new ArrayList<>();
+    MillraceException failure =
+        new MillraceException(
+            ErrorCode.READ_ONLY, "disks: none is writable: check the disks, or add one");
+    for (DiskStore best = bestDisk(failed); best != null; best = bestDisk(failed)) {
+      try {
+        best.enter(volume, epoch);
+        return;
+      } catch (MillraceException e) {
+        if (!best.abandon(volume)) {
+          throw e;
+        }
+        failure = e;
+        failed.add(best);
+      }
+    }
+    throw failure;
   }
 
   @Override
@@ -215,7 +251,9 @@ public final class Disks implements ChunkStore {
   @Override
   public void drop(VolumeId volume, long epoch) {
     for (DiskStore disk : disks) {
-      disk.drop(volume, epoch);
+      if (disk.holds(volume) || !disk.writes.hangs()) {
+        disk.drop(volume, epoch);
+      }
     }
   }
 
@@ -223,7 +261,7 @@ public final class Disks implements ChunkStore {
     return disks.stream()
         .filter(disk -> !but.contains(disk) && disk.info().writable())
         .max(
-            Comparator.comparing((DiskStore disk) -> !isSlow(disk.writes.delay()))
+            Comparator.comparing((DiskStore disk) -> !CallTimes.isSlow(disk.writes.delay()))
                 .thenComparingLong(Disks::furtherVolumes)
                 .thenComparing(disk -> disk.volumes().size(), Comparator.reverseOrder()))
         .orElse(null);

@@ -92,9 +92,11 @@ final class SegmentSet {
             volume.id.value(), number, volume.context.ids().random64(), volume.context.disk());
     Path unnamed = path.resolveSibling(path.getFileName() + Segment.NEW_SUFFIX);
     try {
-      writeHeader(unnamed, header);
-      io.move(unnamed, path);
-      io.syncFolder(volume.folder);
+      volume.changeFiles(() -> {
+        writeHeader(unnamed, header);
+        io.move(unnamed, path);
+        io.syncFolder(volume.folder);
+      });
       return new Segment(header, path, io.open(path), volume.lock, volume.context.syncs());
     } catch (IOException e) {
       if (IoFailure.of(e) != IoFailure.FULL) {
@@ -120,8 +122,10 @@ final class SegmentSet {
   /// Unlinks a segment that nothing needs any more.
   void drop(Segment segment) throws IOException {
     seal(segment);
-    volume.context.io().delete(segment.path);
-    volume.context.io().syncFolder(volume.folder);
+    volume.changeFiles(() -> {
+      volume.context.io().delete(segment.path);
+      volume.context.io().syncFolder(volume.folder);
+    });
     segments.remove(segment.number());
     syncsOfGone += segment.syncs();
     for (Segment other : segments.values()) {

@@ -8,6 +8,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.volume.VolumeEpoch;
@@ -17,11 +18,15 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What happens when the disk fails, fills up or loses its power.
 final class DiskFaultsTest {
@@ -78,6 +83,38 @@ final class DiskFaultsTest {
     DiskStore again = reopen();
     assertThat(again.damageAtOpen()).isEmpty();
     assertHolds(again, chunk);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"epoch", ".seg"})
+  @Timeout(60)
+  void aDiskThatHangsStopsNeitherReportsNorNewVolumesOnAnother(String file) throws Exception {
+    SimulatedDisk second = new SimulatedDisk();
+    DiskStore other =
+        DiskStore.open(second, FOLDER, Chunks.NODE, OPTIONS, Chunks.ids(2), Clock.system(), true);
+    CountDownLatch hangs = new CountDownLatch(1);
+    CountDownLatch cure = new CountDownLatch(1);
+    disk.failing((_, path) -> {
+      while (path.toString().contains(file) && cure.getCount() > 0) {
+        hangs.countDown();
+        Waits.uninterrupted(() -> disk.wait(10)); // frees the disk's monitor
+      }
+      return null;
+    });
+    try (Disks disks = new Disks(List.of(open()));
+        ExecutorService caller = Executors.newSingleThreadExecutor()) {
+      try {
+        caller.execute(() -> Chunks.append(disks, Chunks.of(1, 1, 5000)));
+        hangs.await();
+        disks.add(other);
+        Chunks.append(disks, Chunks.of(2, 1, 5000));
+        assertThat(other.holds(new VolumeId(2))).isTrue();
+        assertThat(disks.usage().chunks()).isOne();
+        assertThat(disks.disks().getFirst().forgetVanished(new VolumeId(1))).isFalse();
+      } finally {
+        cure.countDown();
+      }
+    }
   }
 
   @Test

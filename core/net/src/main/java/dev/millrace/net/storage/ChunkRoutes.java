@@ -23,7 +23,6 @@ import dev.millrace.wire.access.ChunkToken;
 import dev.millrace.wire.message.Failure;
 import dev.millrace.wire.volume.RecordShape;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -44,9 +43,6 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
   private static final double HEAP_SHARE = 0.2;
   private static final long MAX_BUDGET_BYTES = 256 * ByteUnits.MIB;
 
-  /// Less than the shortest deadline of a caller, who then knows that the node is alive.
-  static final Duration MEMORY_PATIENCE = Duration.ofMillis(1500);
-
   private static final Pattern PLAIN = Pattern.compile(ChunkHttp.PLAIN + "([1-9]\\d{0,6})");
   private static final Pattern FRAMES = Pattern.compile(ChunkHttp.FRAMES + "(\\d{1,2}),(\\d{1,2})");
   private static final byte[] NOTHING = {};
@@ -56,7 +52,7 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
   private final boolean tls;
   private final FetchedKeys keys;
   private final ChunkGuard guard;
-  private final BufferPool pool;
+  private final DiskShares shares;
   private final Semaphore places = new Semaphore(MOST_REQUESTS);
   private final SeenRequests seen;
 
@@ -71,13 +67,12 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
 
   /// @param chunks of this node
   /// @param tls whether callers must also show the certificate of a member
-  /// @param pool holds the bytes of all requests
   public ChunkRoutes(
-      ChunkService chunks, ClusterView view, Peers peers, boolean tls, BufferPool pool) {
+      ChunkService chunks, ClusterView view, Peers peers, boolean tls, DiskShares shares) {
     this.chunks = DiskThreads.around(chunks);
     this.view = view;
     this.tls = tls;
-    this.pool = pool;
+    this.shares = shares;
     this.keys = new FetchedKeys(view, peers);
     this.guard = new ChunkGuard(keys, view::leaderMillis);
     this.seen = new SeenRequests(view::leaderMillis, Clock.system());
@@ -185,7 +180,9 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
       switch (admitted.token().access().operation()) {
         case WRITE -> put();
         case DELETE -> {
-          chunks.delete(context, asked.chunk());
+          try (DiskShares.Loan _ = borrow(true, 0)) {
+            chunks.delete(context, asked.chunk());
+          }
           done();
         }
         case READ -> {
@@ -209,8 +206,8 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
           || recoveryBytes > RecordShape.MAX_RECOVERY_BYTES) {
         throw failure(ErrorCode.INVALID_ARGUMENT, "its lengths do not match: see docs/protocol.md");
       }
-      byte[] buffer = buffer(SealedChunk.frameCount(plainBytes));
-      try {
+      try (DiskShares.Loan loan = borrow(true, SealedChunk.frameCount(plainBytes))) {
+        byte[] buffer = loan.buffer;
         bodyTaken = true;
         Bytes recovery = Bytes.copyOf(exchange.body().readNBytes((int) recoveryBytes));
         int count = exchange.body().readNBytes(buffer, 0, sealedBytes);
@@ -222,8 +219,6 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
         chunks.put(context, chunk);
       } catch (IOException e) {
         throw incomplete(e);
-      } finally {
-        pool.release(buffer);
       }
       done();
     }
@@ -234,8 +229,8 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
       if (count == 0 || count > ChunkHttp.MOST_FRAMES) {
         throw failure(ErrorCode.INVALID_RANGE, "no such frames: ask for frames inside it");
       }
-      byte[] buffer = buffer(count);
-      try {
+      try (DiskShares.Loan loan = borrow(false, count)) {
+        byte[] buffer = loan.buffer;
         int length =
             chunks.read(context, asked.chunk(), Integer.parseInt(detail.group(1)), count, buffer);
         exchange.respond(
@@ -243,23 +238,26 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
             prove(ChunkHttp.OK, ChunkHttp.NO_DETAIL, buffer, length),
             OptionalLong.of(length),
             out -> out.write(buffer, 0, length));
-      } finally {
-        pool.release(buffer);
       }
     }
 
     private void stat() {
-      chunks
-          .stat(context, asked.chunk())
-          .ifPresentOrElse(
-              info ->
-                  answer(
-                      ChunkHttp.OK, ChunkHttp.PLAIN + info.plainBytes(), info.recovery().toArray()),
-              this::done);
+      try (DiskShares.Loan _ = borrow(false, 0)) {
+        chunks
+            .stat(context, asked.chunk())
+            .ifPresentOrElse(
+                info ->
+                    answer(
+                        ChunkHttp.OK,
+                        ChunkHttp.PLAIN + info.plainBytes(),
+                        info.recovery().toArray()),
+                this::done);
+      }
     }
 
-    private byte[] buffer(int frames) {
-      return pool.acquire(BufferPool.Size.of(frames), MEMORY_PATIENCE)
+    private DiskShares.Loan borrow(boolean write, int frames) {
+      return shares
+          .admit(asked.chunk().volume(), write, frames)
           .orElseThrow(ChunkRoutes.this::tooBusy);
     }
 

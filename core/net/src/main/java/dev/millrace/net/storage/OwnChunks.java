@@ -5,7 +5,6 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
-import dev.millrace.net.BufferPool;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
 import dev.millrace.wire.ChunkInfo;
@@ -32,7 +31,7 @@ public final class OwnChunks implements ChunkService {
   private static final long IDLE_SECONDS = 10;
 
   private final ChunkService disks;
-  private final BufferPool pool;
+  private final DiskShares shares;
 
   /// Platform threads, because a virtual one that waits for a disk blocks its carrier.
   private final Executor threads =
@@ -44,10 +43,10 @@ public final class OwnChunks implements ChunkService {
           new SynchronousQueue<>(),
           Thread.ofPlatform().daemon().name("millrace-disk-", 0).factory());
 
-  /// @param pool shared with the requests of other nodes
-  public OwnChunks(ChunkService disks, BufferPool pool) {
+  /// @param shares shared with the requests of other nodes
+  public OwnChunks(ChunkService disks, DiskShares shares) {
     this.disks = disks;
-    this.pool = pool;
+    this.shares = shares;
   }
 
   @Override
@@ -57,59 +56,66 @@ public final class OwnChunks implements ChunkService {
 
   @Override
   public void put(ChunkContext context, SealedChunk chunk) {
-    byte[] buffer = borrow(SealedChunk.frameCount(chunk.plainBytes()));
+    DiskShares.Loan loan = borrow(chunk.id(), true, SealedChunk.frameCount(chunk.plainBytes()));
+    byte[] buffer = loan.buffer;
     System.arraycopy(chunk.buffer(), 0, buffer, 0, chunk.sealedBytes());
     SealedChunk copy =
         new SealedChunk(
             chunk.id(), chunk.plainBytes(), chunk.recovery(), buffer, chunk.sealedBytes());
-    CompletableFuture<Boolean> call =
-        start(() -> {
+    call(
+        context,
+        loan,
+        () -> {
           disks.put(context, copy);
           return true;
         });
-    try {
-      await(context, call);
-    } finally {
-      releaseAfter(call, buffer);
-    }
   }
 
   @Override
   public int read(ChunkContext context, ChunkId id, int firstFrame, int frameCount, byte[] target) {
-    byte[] buffer = borrow(frameCount);
+    DiskShares.Loan loan = borrow(id, false, Math.max(1, frameCount));
     CompletableFuture<Integer> call =
-        start(() -> disks.read(context, id, firstFrame, frameCount, buffer));
+        start(() -> disks.read(context, id, firstFrame, frameCount, loan.buffer));
     try {
       int length = await(context, call);
-      System.arraycopy(buffer, 0, target, 0, length);
+      System.arraycopy(loan.buffer, 0, target, 0, length);
       return length;
     } finally {
-      releaseAfter(call, buffer);
+      closeAfter(call, loan);
     }
   }
 
   @Override
   public Optional<ChunkInfo> stat(ChunkContext context, ChunkId id) {
-    return await(context, start(() -> disks.stat(context, id)));
+    return call(context, borrow(id, false, 0), () -> disks.stat(context, id));
   }
 
   @Override
   public void delete(ChunkContext context, ChunkId id) {
-    await(
+    call(
         context,
-        start(() -> {
+        borrow(id, true, 0),
+        () -> {
           disks.delete(context, id);
           return true;
-        }));
+        });
   }
 
-  private byte[] borrow(int frames) {
-    return pool.acquire(BufferPool.Size.of(frames), ChunkRoutes.MEMORY_PATIENCE)
-        .orElseThrow(this::busy);
+  private DiskShares.Loan borrow(ChunkId id, boolean write, int frames) {
+    return shares.admit(id.volume(), write, frames).orElseThrow(this::busy);
   }
 
-  private void releaseAfter(CompletableFuture<?> call, byte[] buffer) {
-    var _ = call.whenComplete((_, _) -> pool.release(buffer));
+  private <T> T call(ChunkContext context, DiskShares.Loan loan, Supplier<T> work) {
+    CompletableFuture<T> call = start(work);
+    try {
+      return await(context, call);
+    } finally {
+      closeAfter(call, loan);
+    }
+  }
+
+  private static void closeAfter(CompletableFuture<?> call, DiskShares.Loan loan) {
+    var _ = call.whenComplete((_, _) -> loan.close());
   }
 
   private <T> CompletableFuture<T> start(Supplier<T> call) {

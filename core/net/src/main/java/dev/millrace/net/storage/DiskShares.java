@@ -1,0 +1,111 @@
+package dev.millrace.net.storage;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.DiskId;
+import dev.millrace.model.VolumeId;
+import dev.millrace.net.BufferPool;
+import dev.millrace.net.Registration;
+import dev.millrace.wire.SealedChunk;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/// Admits calls to the disks of a node, and lends them their buffers. Thread-safe.
+///
+/// A call to a disk that hangs keeps its place and its buffer. So one of several disks gets at most
+/// half of the places, and leaves the memory for one large buffer to the others.
+public final class DiskShares {
+  /// Less than the shortest deadline of a caller, who then knows that the node is alive.
+  private static final Duration PATIENCE = Duration.ofMillis(1500);
+
+  private static final int MOST_CALLS = ChunkRoutes.MOST_REQUESTS / 2;
+  private static final byte[] NO_BUFFER = {};
+
+  /// Where the volumes of a node lie. Must not block.
+  @FunctionalInterface
+  public interface Layout {
+    /// The disk that a call would use. Empty when the node has only one, or not this volume.
+    ///
+    /// @throws MillraceException UNAVAILABLE when the disk is known to hang
+    Optional<DiskId> diskFor(VolumeId volume, boolean write);
+  }
+
+  /// What a call holds until it has ended. Close it once.
+  static final class Loan implements Registration {
+    final byte[] buffer;
+    private final Registration giveBack;
+
+    private Loan(byte[] buffer, Registration giveBack) {
+      this.buffer = buffer;
+      this.giveBack = giveBack;
+    }
+
+    @Override
+    public void close() {
+      giveBack.close();
+    }
+  }
+
+  private final BufferPool pool;
+  private final Layout layout;
+  private final int shareFrames;
+  private final Map<DiskId, Semaphore> shares = new ConcurrentHashMap<>();
+
+  /// For a node with one disk.
+  public DiskShares(BufferPool pool) {
+    this(pool, (_, _) -> Optional.empty());
+  }
+
+  /// @param pool holds the bytes of all calls
+  public DiskShares(BufferPool pool, Layout layout) {
+    this.pool = pool;
+    this.layout = layout;
+    this.shareFrames =
+        Math.toIntExact(pool.ceilingBytes(BufferPool.Size.LARGE) / SealedChunk.SEALED_FRAME_BYTES)
+            - BufferPool.Size.LARGE.frames();
+  }
+
+  /// Admits a call.
+  ///
+  /// @param frames the room in its buffer; 0 for a call that needs none
+  /// @return empty when the disk or the node stays busy
+  /// @throws MillraceException UNAVAILABLE, INTERRUPTED
+  Optional<Loan> admit(VolumeId volume, boolean write, int frames) {
+    long endNanos = Clock.system().nanoTime() + PATIENCE.toNanos();
+    BufferPool.Size size = BufferPool.Size.of(frames);
+    Optional<Registration> share =
+        layout.diskFor(volume, write).map(disk -> take(disk, size)).orElse(Optional.of(() -> {}));
+    if (share.isEmpty() || frames == 0) {
+      return share.map(taken -> new Loan(NO_BUFFER, taken));
+    }
+    Optional<byte[]> buffer = Optional.empty();
+    try {
+      buffer = pool.acquire(size, Duration.ofNanos(endNanos - Clock.system().nanoTime()));
+    } finally {
+      if (buffer.isEmpty()) {
+        share.get().close();
+      }
+    }
+    return buffer.map(
+        bytes -> new Loan(bytes, Registration.of(share.get(), () -> pool.release(bytes))));
+  }
+
+  private Optional<Registration> take(DiskId disk, BufferPool.Size size) {
+    Semaphore share = shares.computeIfAbsent(disk, _ -> new Semaphore(shareFrames));
+    int weight = Math.max(size.frames(), Math.ceilDiv(shareFrames, MOST_CALLS));
+    try {
+      return share.tryAcquire(weight, PATIENCE.toNanos(), TimeUnit.NANOSECONDS)
+          ? Optional.of(() -> share.release(weight))
+          : Optional.empty();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new MillraceException(
+          ErrorCode.INTERRUPTED, "disk " + disk + ": interrupted while waiting: try again", e);
+    }
+  }
+}
