@@ -341,6 +341,21 @@ final class CommandLineTest {
   }
 
   @Test
+  void scrubPrintsOneLineForEachDamagedFile() {
+    shell.millrace.damaged.addAll(
+        List.of(
+            "/disk/1.seg at offset 0: damaged frame",
+            "/disk/2.seg at offset 512: damaged header",
+            "/disk/1.seg at offset 4096: damaged header"));
+    assertThat(shell.run("scrub").out().lines())
+        .containsExactly(
+            "verified 7 chunks, 123 B; 3 damaged",
+            "/disk/1.seg at offset 0: damaged frame (and 1 more in this file)",
+            "/disk/2.seg at offset 512: damaged header");
+    assertThat(shell.run("scrub", "--json").json().get("damaged")).hasSize(3);
+  }
+
+  @Test
   void whatIsOnlyUnfairIsShownAndNoFailure() {
     shell.millrace.findings.add(
         new Finding("processor limit", false, false, "no controller", "do this"));

@@ -1,5 +1,6 @@
 package dev.millrace.system.cluster;
 
+import dev.millrace.system.process.LoopDisk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.api.BearerToken;
@@ -74,6 +75,21 @@ final class SupervisionTest {
       List<Long> all = processes(cluster);
       kill(local.pid());
       awaitEnd(all);
+    }
+  }
+
+  @Test
+  void copiedHomesSayWhyTheyWaitAndWhatToDo() throws Exception {
+    List<String> three = List.of("local", "3");
+    try (Server local = new Server("original", cli, three)) {
+      local.awaitOutput("\nready");
+      local.stop();
+    }
+    Path copy = work.resolve("copy");
+    LoopDisk.run("cp", "-a", cli.home().toString(), copy.toString());
+    try (Server local = new Server("copied", Cli.of(copy, work), three)) {
+      local.awaitOutput("waiting: catalog " + copy);
+      assertThat(local.output()).contains("a copy", "'millrace masters recover --only-me'");
     }
   }
 
