@@ -40,8 +40,6 @@ final class Seats implements Voters {
   /// A master that was removed gets no seat for so long, unless it has lost its role meanwhile.
   private static final Duration REMOVED_FOR = Duration.ofSeconds(30);
 
-  private static final Duration JOINING_TAKES = Duration.ofSeconds(30);
-
   private final LeaderTerm term;
   private final Replica replica;
   private final Colleagues colleagues;
@@ -57,7 +55,7 @@ final class Seats implements Voters {
   private final AtomicBoolean changing = new AtomicBoolean();
   private volatile CompletableFuture<Boolean> lastChangeEnded =
       CompletableFuture.completedFuture(true);
-  private final Map<NodeId, Long> waitingSinceNanos = new ConcurrentHashMap<>();
+  private final Newcomers newcomers = new Newcomers();
   private final Map<NodeId, Long> removedNanos = new ConcurrentHashMap<>();
 
   Seats(LeaderTerm term, Colleagues colleagues) {
@@ -319,10 +317,8 @@ final class Seats implements Voters {
 
   /// Whether a new node is still in the time that it needs to get its first vote.
   private boolean isJoining(Member master, List<MasterStatus> voters) {
-    long now = clock.nanoTime();
-    return master.generation() == 1
-        && voters.stream().noneMatch(voter -> node(voter).equals(master.id()))
-        && now - waitingSinceNanos.computeIfAbsent(master.id(), _ -> now) < JOINING_TAKES.toNanos();
+    return voters.stream().noneMatch(voter -> node(voter).equals(master.id()))
+        && newcomers.isJoining(master.id(), master.generation(), clock.nanoTime());
   }
 
   private static Optional<Problem> problem(
