@@ -1,6 +1,5 @@
 package dev.millrace.system.cluster;
 
-import dev.millrace.system.process.LoopDisk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.api.BearerToken;
@@ -10,6 +9,7 @@ import dev.millrace.model.cluster.ProcessTable;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.node.home.RunningNode;
 import dev.millrace.system.process.Cli;
+import dev.millrace.system.process.LoopDisk;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
