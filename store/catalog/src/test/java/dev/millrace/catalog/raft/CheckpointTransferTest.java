@@ -91,8 +91,8 @@ final class CheckpointTransferTest {
     try {
       startAndHoldInTransfer(masters.add(), resume);
       assertFails(
-          ErrorCode.PRECONDITION_FAILED,
-          "another change",
+          ErrorCode.UNAVAILABLE,
+          "the change of voters is still under way",
           () -> leader.catalog().voters().remove(leader.id));
       for (String name : List.of("first", "second")) {
         masters.client.execute(bucket(name));

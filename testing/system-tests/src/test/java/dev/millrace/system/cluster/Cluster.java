@@ -11,6 +11,7 @@ import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.MasterStatus;
 import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.model.cluster.Role;
 import dev.millrace.node.home.GatewayList;
 import dev.millrace.node.home.RunningNode;
 import dev.millrace.system.process.Cli;
@@ -117,7 +118,7 @@ final class Cluster implements AutoCloseable {
     return Await.until(what, () -> client.admin().cluster().status().orElseThrow(), wanted);
   }
 
-  /// Waits for a state in which nothing is wrong.
+  /// Waits for a state in which nothing is wrong, and no master is still joining.
   ClusterStatus awaitHealth() throws Exception {
     return await(
         "healthy",
@@ -125,6 +126,9 @@ final class Cluster implements AutoCloseable {
             status.healthy()
                 && status.redundancy().repairing().volumes() == 0
                 && status.members().stream().allMatch(member -> member.liveness() == Liveness.OPEN)
+                && status.members().stream()
+                    .allMatch(
+                        member -> !member.has(Role.MASTER) || status.seat(member.id()).isPresent())
                 && status.masters().stream().allMatch(MasterStatus::answers));
   }
 

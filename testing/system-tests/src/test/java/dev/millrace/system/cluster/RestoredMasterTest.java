@@ -39,8 +39,9 @@ final class RestoredMasterTest {
     awaitRunning("b", "c");
     Await.until(
         "three voters",
-        () -> health("a"),
-        text -> text.endsWith("\nhealthy\n") && !text.contains("masters add"));
+        () -> cli("a").run("masters").out().lines().filter(row -> row.contains("follower")).count(),
+        followers -> followers == 2);
+    Await.until("healthy", () -> health("a"), text -> text.endsWith("\nhealthy\n"));
     ok("a", "mb", "lab");
     Path files = Homes.sampleFiles(work);
     node("c").signal("STOP"); // so that no file vanishes during the copy
