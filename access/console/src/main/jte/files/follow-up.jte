@@ -6,6 +6,6 @@
   @for(var field : view.fields().entrySet())
     <input type="hidden" name="${field.getKey()}" value="${field.getValue()}">
   @endfor
-  <button class="button toast__undo" type="submit">@template.frame.icon("again")${view.automatic() ? "Go on" : "Undo"}</button>
+  <button class="button toast__undo" type="submit">@template.frame.icon("again")${view.button()}</button>
 </form>
 `)

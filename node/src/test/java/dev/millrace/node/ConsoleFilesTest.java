@@ -12,6 +12,7 @@ import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.console.files.Folder;
 import dev.millrace.console.frame.Url;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
@@ -175,6 +176,21 @@ final class ConsoleFilesTest {
     assertThat(list("undo/big/")).isEqualTo(before.subList(0, 600));
     assertThat(user.get(Url.of("/files/ward/download", "file", "undo/one")).body())
         .isEqualTo("newer");
+  }
+
+  @Test
+  void aBucketWithoutVersionsAsksBeforeItDeletesAndOffersNoUndo() {
+    var plain = new BucketName("plain");
+    console.node().files().objects().createBucket(plain, BucketSettings.UNVERSIONED);
+    console.put("plain", "a", "A");
+    ConsoleUser admin = console.add("plain-admin", Role.ADMINISTRATOR);
+
+    Answer asked = admin.post(new Folder(plain, "").url("/delete"), "file", "a");
+    assertThat(asked.text()).contains("can’t be undone", "Delete for good");
+    assertThat(console.node().files().list(ListRequest.all(plain, "")).entries()).hasSize(1);
+
+    assertThat(admin.submit(asked.one("form")).body()).doesNotContain("Undo");
+    assertThat(console.node().files().list(ListRequest.all(plain, "")).entries()).isEmpty();
   }
 
   @Test

@@ -10,7 +10,7 @@ import dev.millrace.model.VersionId;
 import java.util.Iterator;
 import java.util.Optional;
 
-/// Removes objects by a delete marker, or versions for good.
+/// Removes objects as the versioning of their bucket says, or versions for good.
 final class RemoveCommand implements Command {
   @Override
   public void define(Syntax syntax) {

@@ -112,7 +112,7 @@ final class StorageOperations {
             "PUT /bucket/key",
             S3Action.PUT_OBJECT,
             ObjectWrites::put,
-            NewObjects.headers()),
+            NewObjects.headers("x-amz-checksum-algorithm")),
         operation(
             "CopyObject",
             "PUT /bucket/key copy",
@@ -195,6 +195,7 @@ final class StorageOperations {
             CUSTOMER_KEY,
             "x-amz-checksum-type",
             "x-amz-mp-object-size",
+            "x-amz-checksum-algorithm",
             ENCRYPTION,
             KEY_NAME),
         operation(

@@ -24,13 +24,20 @@ import java.util.Optional;
 public final class FileChanges {
   /// A toast with a form that sends the selection again.
   ///
-  /// @param automatic whether it is the next batch. Otherwise it is an undo, and waits for a click
+  /// @param automatic whether it is the next batch. Otherwise it waits for a click
   public record FollowUp(
       String text,
       String action,
       Selection selection,
       Map<String, String> fields,
-      boolean automatic) {}
+      boolean automatic) {
+    /// The text of its button.
+    public String button() {
+      return automatic ? "Go on" : fields.containsKey(CONFIRMED) ? "Delete for good" : "Undo";
+    }
+  }
+
+  private static final String CONFIRMED = "confirmed";
 
   private FileChanges() {}
 
@@ -42,11 +49,27 @@ public final class FileChanges {
   }
 
   /// The undo is for the delete markers from the time of the first to that of the last one, so that
-  /// it leaves alone what was deleted earlier.
+  /// it leaves alone what was deleted earlier. A bucket that does not keep versions has no undo,
+  /// and so asks first.
   public static void delete(Visit visit) {
     Selection selection = Selection.of(visit);
     Files files = visit.millrace().files();
     BucketName bucket = selection.folder().bucket();
+    boolean forGood =
+        files.buckets().stream()
+            .anyMatch(it -> it.name().equals(bucket) && it.settings().replaces());
+    if (forGood && !visit.form().checked(CONFIRMED) && visit.form().number("done").isEmpty()) {
+      String warning = "This bucket does not keep versions, so deleting can’t be undone.";
+      var ask =
+          new FollowUp(
+              warning,
+              selection.folder().url("/delete"),
+              selection,
+              Map.of(CONFIRMED, "on"),
+              false);
+      visit.done("files/follow-up", ask, "");
+      return;
+    }
     Batch batch = Batch.read(files, selection, visit.form(), false);
     List<DeleteMarker> markers =
         batch.apply(
@@ -56,7 +79,7 @@ public final class FileChanges {
     visit.form().number("from").ifPresent(times::accept);
     visit.form().number("to").ifPresent(times::accept);
     Map<String, String> period =
-        times.getCount() == 0
+        forGood || times.getCount() == 0
             ? Map.of()
             : Map.of("from", Long.toString(times.getMin()), "to", Long.toString(times.getMax()));
     if (continues(visit, "/delete", "Deleting", batch, markers.size(), period)) {

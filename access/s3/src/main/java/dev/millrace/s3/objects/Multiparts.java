@@ -11,6 +11,7 @@ import dev.millrace.client.Uploads;
 import dev.millrace.client.serve.RangeHeader;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.Checksum;
+import dev.millrace.model.Encryption;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
@@ -165,7 +166,6 @@ public final class Multiparts {
         with(
             call,
             upload -> {
-              var _ = key(call, upload);
               return upload.complete(
                   List.copyOf(listed.keySet()),
                   parts -> check(call, upload, listed, parts),
@@ -179,6 +179,13 @@ public final class Multiparts {
             .add("ETag", Versions.quoted(stored.etag()));
     Checksums.add(xml, stored.details().checksum());
     call.answer(xml.add("ChecksumType", stored.details().checksum().map(Checksums::type)));
+  }
+
+  /// As at AWS, a customer's key may be left out of a completion without checksums.
+  private static void requireKey(S3Call call, Encryption encryption, boolean checksums) {
+    if (checksums || call.header(Encryptions.CUSTOMER + "key").isPresent()) {
+      var _ = Encryptions.keyFor(call, Encryptions.CUSTOMER, encryption);
+    }
   }
 
   /// The parts that the client names, by number. Of two entries for one number the later counts.
@@ -207,7 +214,7 @@ public final class Multiparts {
               .find(new ObjectRef(call.bucket(), call.key(), Optional.of(id(call))))
               .info();
       if (found instanceof ObjectInfo info && info.etag().equals(etag(listed))) {
-        var _ = Encryptions.keyFor(call, Encryptions.CUSTOMER, info.details().encryption());
+        requireKey(call, info.details().encryption(), info.details().checksum().isPresent());
         return Optional.of(info);
       }
     } catch (MillraceException e) {
@@ -240,6 +247,10 @@ public final class Multiparts {
       MultipartUpload upload,
       NavigableMap<Integer, XmlElement> listed,
       List<MultipartUpload.Part> parts) {
+    requireKey(
+        call,
+        upload.details().encryption(),
+        parts.stream().anyMatch(part -> part.checksum().isPresent()));
     if (parts.size() != listed.size()
         || !parts.stream()
             .allMatch(part -> matches(part, Objects.requireNonNull(listed.get(part.number()))))) {

@@ -18,6 +18,9 @@ public final class ObjectWrites {
   private ObjectWrites() {}
 
   public static void put(S3Call call) {
+    call.header(Checksums.ALGORITHM)
+        .map(ChecksumAlgorithm::named)
+        .ifPresent(call.body()::computeChecksum);
     ObjectInfo stored =
         call.files()
             .objects()

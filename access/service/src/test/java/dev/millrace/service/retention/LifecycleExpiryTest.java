@@ -1,0 +1,171 @@
+package dev.millrace.service.retention;
+
+import static dev.millrace.service.retention.MemoryStore.DAY;
+import static dev.millrace.service.retention.MemoryStore.LAB;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.client.MultipartUpload;
+import dev.millrace.client.ObjectStore;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.RetentionOperations;
+import dev.millrace.client.s3.BucketRules;
+import dev.millrace.client.s3.LifecycleRule;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.catalog.Amendment;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.service.uploads.UploadExpiry;
+import java.io.ByteArrayInputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+final class LifecycleExpiryTest {
+  private final MemoryStore store = new MemoryStore();
+  private final ObjectStore objects = store.files().objects();
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private void rule(
+      BucketName bucket,
+      List<BucketRules.Tag> tags,
+      Optional<LifecycleRule.Noncurrent> noncurrent) {
+    var filter =
+        new LifecycleRule.Filter(
+            Optional.of("tmp/"), tags, Optional.empty(), Optional.empty(), false);
+    var expiration =
+        new LifecycleRule.Expiration(Optional.of(2L), Optional.empty(), Optional.empty());
+    store
+        .service
+        .as(Caller.HOME)
+        .bucketRules()
+        .setLifecycle(
+            bucket,
+            List.of(
+                new LifecycleRule(
+                    "r", true, filter, Optional.of(expiration), noncurrent, Optional.of(1L))));
+  }
+
+  private void stepAfter(long millis) {
+    store.clock.advanceMillis(millis);
+    new LifecycleExpiry(store.catalog, store.clock, store.ids, Duration.ofDays(1)).step();
+  }
+
+  private List<String> left(BucketName bucket) {
+    List<String> all = new ArrayList<>();
+    History.visit(
+        store.catalog,
+        bucket,
+        "",
+        it -> all.add(it.listed().key() + (it.listed().deleteMarker() ? " deleted" : "")));
+    return all;
+  }
+
+  @Test
+  void aKeyIsDeletedThenLosesItsVersionsAndThenItsMarker() {
+    store.put(LAB, "kept", "x");
+    store.put(LAB, "tmp/a", "x");
+    rule(LAB, List.of(), Optional.of(new LifecycleRule.Noncurrent(1, Optional.empty())));
+
+    stepAfter(2 * DAY - 1);
+    assertThat(left(LAB)).containsExactly("kept", "tmp/a");
+    stepAfter(DAY);
+    assertThat(left(LAB)).containsExactly("kept", "tmp/a deleted", "tmp/a");
+    stepAfter(2 * DAY);
+    assertThat(left(LAB)).containsExactly("kept", "tmp/a deleted");
+    stepAfter(DAY);
+    assertThat(left(LAB)).containsExactly("kept");
+  }
+
+  @Test
+  void onlyTaggedVersionsExpireAndOneThatComesMeanwhileStays() {
+    BucketName plain =
+        objects.createBucket(new BucketName("plain"), BucketSettings.UNVERSIONED).name();
+    store.put(plain, "tmp/untagged", "x");
+    for (String key : List.of("tmp/gone", "tmp/replaced")) {
+      objects.amend(store.put(plain, key, "x").ref(), new Amendment.Tags(Map.of("k", "v")));
+    }
+    rule(plain, List.of(new BucketRules.Tag("k", "v")), Optional.empty());
+    store.catalog.beforeQuery(query -> {
+      if (query instanceof CatalogQuery.GetRecord record && record.kind().equals("lifecycle")) {
+        store.put(plain, "tmp/replaced", "new");
+      }
+    });
+
+    stepAfter(3 * DAY);
+
+    assertThat(left(plain)).containsExactly("tmp/replaced", "tmp/untagged");
+  }
+
+  @Test
+  void neitherLifecycleNorAKeepRuleRemovesWhatIsLocked() {
+    objects.configure(LAB, settings -> settings.locking(Optional.empty()));
+    ObjectInfo held =
+        objects.amend(store.put(LAB, "tmp/a", "held").ref(), new Amendment.LegalHold(true));
+    store.put(LAB, "tmp/a", "free");
+    store.files().delete(LAB, held.key());
+    rule(LAB, List.of(), Optional.of(new LifecycleRule.Noncurrent(1, Optional.empty())));
+    store.call(
+        RetentionOperations.SET_KEEP_RULE,
+        new RetentionOperations.SetRule(LAB, Optional.of(DAY), Optional.of(false), false));
+    var expiry = new Expiry(store.catalog, store.clock, store.ids, Duration.ofDays(7), Set::of);
+
+    store.clock.advanceMillis(9 * DAY);
+    expiry.step();
+    assertThat(left(LAB)).containsExactly("tmp/a deleted", "tmp/a");
+    stepAfter(DAY);
+    assertThat(store.files().stat(held.ref()).id()).isEqualTo(held.id());
+
+    objects.amend(held.ref(), new Amendment.LegalHold(false));
+    expiry.step();
+    assertThat(left(LAB)).isEmpty();
+  }
+
+  @Test
+  void uploadsEndByTheirRuleOrWithTheirBucketAndFreeTheirParts() {
+    BucketName gone =
+        objects.createBucket(new BucketName("gone"), BucketSettings.UNVERSIONED).name();
+    begin(LAB, "tmp/a");
+    begin(gone, "a");
+    MultipartUpload kept = begin(LAB, "kept");
+    store.files().deleteBucket(gone);
+    rule(LAB, List.of(), Optional.empty());
+
+    stepAfter(30 * DAY);
+    new UploadExpiry(store.catalog, store.clock).step();
+
+    assertThat(left(BucketName.UPLOADS))
+        .hasSize(2)
+        .allMatch(key -> key.contains(kept.id().toString()));
+    assertThat(objects.uploads(LAB, "", Optional.empty(), 10).entries())
+        .extracting(ObjectStore.ListedUpload::id)
+        .containsExactly(kept.id());
+  }
+
+  private MultipartUpload begin(BucketName bucket, String key) {
+    MultipartUpload upload =
+        objects.begin(
+            new ObjectStore.NewObject(
+                bucket, new ObjectKey(key), Map.of(), ObjectDetails.NONE, Optional.empty()));
+    upload.put(
+        1,
+        new ObjectStore.Body(
+            new ByteArrayInputStream(new byte[1]),
+            Optional.empty(),
+            Optional.empty(),
+            Optional::empty),
+        Optional.empty());
+    return upload;
+  }
+}

@@ -1,0 +1,182 @@
+package dev.millrace.catalog.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.catalog.state.CatalogCore.Outcome;
+import dev.millrace.catalog.state.CatalogTables.Applied;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
+import dev.millrace.model.Encryption;
+import dev.millrace.model.Extent;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectLock;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stored;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.WrappedKey;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.ObjectCondition;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.wire.FeatureFormat;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// What the settings of a bucket do to the commands that know nothing of them.
+final class BucketSettingsTest {
+  private static final BucketName BUCKET = new BucketName("aaa");
+  private static final StoragePolicy POLICY = new StoragePolicy.Replicated(1);
+  private static final WrappedKey KEY = new WrappedKey(1, Bytes.EMPTY);
+  private static final JobId JOB = new JobId(new Id128(1, 1));
+
+  private final MemoryTables tables = new MemoryTables();
+  private final CatalogCore core = new CatalogCore(tables);
+  private long index;
+  private long nowMillis = 1;
+
+  private Optional<ErrorCode> refusal(CatalogCommand<?> command) {
+    Outcome outcome =
+        core.apply(new Applied(1, index++), new EntryCodec.Entry(nowMillis, List.of(command)))
+            .getFirst();
+    Invariants.check(tables);
+    return outcome instanceof Outcome.Refused refused
+        ? Optional.of(refused.code())
+        : Optional.empty();
+  }
+
+  private void run(CatalogCommand<?> command) {
+    assertThat(refusal(command)).isEmpty();
+  }
+
+  private static Stored chunk(long number) {
+    return new Stored(
+        7,
+        "e",
+        new Content.Chunked(new Manifest(List.of(new Extent(new ChunkId(1, number), 7)))),
+        KEY,
+        Map.of(),
+        Optional.empty());
+  }
+
+  private static VersionId id(long number) {
+    return new VersionId(new Id128(1, number));
+  }
+
+  private ObjectRef commit(String key, Stored stored) {
+    var ref = new ObjectRef(BUCKET, new ObjectKey(key), Optional.of(id(index)));
+    run(
+        new CatalogCommand.CommitVersion(
+            BUCKET, ref.key(), id(index), stored, new Precondition.None()));
+    return ref;
+  }
+
+  private static CatalogCommand.AcceptJob job(List<ObjectRef> inputs) {
+    var spec =
+        new JobSpec(
+            new Program.Instruction("split", List.of()),
+            inputs,
+            inputs.stream().map(ObjectRef::toString).toList(),
+            BUCKET,
+            new ObjectKey("out"));
+    return new CatalogCommand.AcceptJob(JOB, spec, KEY);
+  }
+
+  private List<Long> garbage() {
+    return new Queries(tables)
+        .answer(new CatalogQuery.ListGarbage(Optional.empty(), 10)).stream()
+            .map(ChunkId::local)
+            .toList();
+  }
+
+  @Test
+  void withoutVersioningExactlyTheReplacedChunksAreFreed() {
+    run(new ObjectCommand.MakeBucket(BUCKET, POLICY, BucketSettings.UNVERSIONED));
+    ObjectRef first = commit("out/a", chunk(1));
+    run(new CatalogCommand.CopyVersion(first, BUCKET, first.key(), id(100), Optional.empty()));
+    commit("out/b", chunk(2));
+    run(job(List.of()));
+    run(
+        new CatalogCommand.PublishFiles(
+            JOB,
+            List.of(
+                new CatalogCommand.PublishedFile(first.key(), id(101), chunk(2)),
+                new CatalogCommand.PublishedFile(new ObjectKey("out/b"), id(102), chunk(1)))));
+    assertThat(garbage()).isEmpty();
+
+    commit("out/a", chunk(3));
+    assertThat(garbage()).containsExactly(2L);
+    run(new CatalogCommand.AddDeleteMarker(BUCKET, first.key(), id(103)));
+    assertThat(garbage()).containsExactly(2L, 3L);
+  }
+
+  @Test
+  void aCopyOfAVersionThatIsGoneIsRefused() {
+    run(new ObjectCommand.MakeBucket(BUCKET, POLICY, BucketSettings.UNVERSIONED));
+    ObjectRef source = commit("a", chunk(1));
+    commit("a", chunk(2));
+    run(new CatalogCommand.ForgetChunks(List.of(new ChunkId(1, 1))));
+
+    assertThat(
+            refusal(
+                new ObjectCommand.Put(
+                    BUCKET,
+                    new ObjectKey("b"),
+                    id(100),
+                    chunk(1),
+                    ObjectCondition.NONE,
+                    Optional.of(source))))
+        .contains(ErrorCode.NO_SUCH_VERSION);
+  }
+
+  @Test
+  void aDefaultRetentionEndsByTheTimeOfTheLog() {
+    var retention = new BucketSettings.DefaultRetention(ObjectLock.Mode.GOVERNANCE, 1, false);
+    run(
+        new ObjectCommand.MakeBucket(
+            BUCKET, POLICY, BucketSettings.VERSIONED.locking(Optional.of(retention))));
+    ObjectRef locked = commit("a", chunk(1));
+    var destroy =
+        new CatalogCommand.DestroyVersion(BUCKET, locked.key(), locked.version().orElseThrow());
+
+    nowMillis += Duration.ofDays(1).toMillis() - 1;
+    assertThat(refusal(destroy)).contains(ErrorCode.OBJECT_LOCKED);
+    nowMillis++;
+    run(destroy);
+  }
+
+  @Test
+  void aJobGetsNoInputThatNeedsACustomersKey() {
+    run(new CatalogCommand.CreateBucket(BUCKET, POLICY));
+    ObjectRef secret =
+        commit(
+            "a",
+            chunk(1)
+                .with(
+                    ObjectDetails.NONE.with(Encryption.ofCustomer(Bytes.copyOf(new byte[32]), 1))));
+
+    assertThat(refusal(job(List.of(secret)))).contains(ErrorCode.ACCESS_DENIED);
+  }
+
+  @Test
+  void aClusterTakesTheNewCommandsOnlyAfterItsUpgrade() {
+    assertThat(
+            EntryCodec.formatOf(
+                new ObjectCommand.MakeBucket(BUCKET, POLICY, BucketSettings.UNVERSIONED)))
+        .isEqualTo(FeatureFormat.RECORDS);
+  }
+}
