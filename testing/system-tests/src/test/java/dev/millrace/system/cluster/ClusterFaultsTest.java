@@ -59,13 +59,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class ClusterFaultsTest {
   private static final BucketName LAB = new BucketName("lab");
 
-  private ThreeMachines machines;
+  private Machines machines;
   private Cluster cluster;
   private Path files;
 
   @BeforeAll
   void found(@TempDir Path work) throws Exception {
-    machines = new ThreeMachines("faults", work);
+    machines = new Machines("faults", 3, work);
     cluster = machines.found("master,storage,gateway,worker");
     cluster.await("three masters", status -> status.masters().size() == 3);
     files = Homes.sampleFiles(work);
@@ -395,21 +395,10 @@ final class ClusterFaultsTest {
       }
       for (int round = 0; round < Integer.getInteger("millrace.cluster.cuts", 1); round++) {
         load.awaitProgress();
-        cutPower();
+        machines.cutPower();
         machines.startAll();
       }
       recover(load);
-    }
-  }
-
-  private void cutPower() throws IOException {
-    for (Machine machine : machines.all()) {
-      machine.disk().cutPower();
-    }
-    machines.all().forEach(Machine::kill);
-    for (Machine machine : machines.all()) {
-      machine.disk().unmount();
-      machine.disk().mount();
     }
   }
 

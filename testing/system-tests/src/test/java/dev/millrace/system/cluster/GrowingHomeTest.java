@@ -38,7 +38,7 @@ final class GrowingHomeTest {
 
   @Test
   void keepsItsFiles() throws Exception {
-    try (ThreeMachines machines = new ThreeMachines("growing", work)) {
+    try (Machines machines = new Machines("growing", 3, work)) {
       Machine first = machines.all().getFirst();
       Path files = Homes.sampleFiles(work);
       Cluster.ends(first.cli(), 0, "mb", "lab");
@@ -93,7 +93,7 @@ final class GrowingHomeTest {
         .noneMatch(line -> line.contains(".io.grpc.") || line.contains(" zmq."));
   }
 
-  private static void copiesFollowAndHealthAsksForMasters(ThreeMachines machines, Cluster cluster)
+  private static void copiesFollowAndHealthAsksForMasters(Machines machines, Cluster cluster)
       throws Exception {
     cluster.await(
         "only inline files are at risk",
@@ -140,14 +140,14 @@ final class GrowingHomeTest {
     Cluster.assertStored(last.cli(), "lab/", work.resolve("files"));
   }
 
-  private void jobsRunThroughAnyGateway(ThreeMachines machines) throws Exception {
+  private void jobsRunThroughAnyGateway(Machines machines) throws Exception {
     assertThat(
             Cluster.ends(
                 machines.follower().cli(), 0, "run", "checksum", "sha256", "mr://lab/large"))
         .contains(Digests.of(work.resolve("files/large")));
   }
 
-  private void allAreOffFor30Days(ThreeMachines machines, Cluster cluster) throws Exception {
+  private void allAreOffFor30Days(Machines machines, Cluster cluster) throws Exception {
     Path source = Files.writeString(work.resolve("later.c"), IN_30_DAYS);
     Path library = work.resolve("later.so");
     LoopDisk.run(

@@ -31,13 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("full")
 final class HealthReportTest {
-  private ThreeMachines machines;
+  private Machines machines;
   private Cluster cluster;
   private Path file;
 
   @BeforeAll
   void found(@TempDir Path work) throws Exception {
-    machines = new ThreeMachines("report", work);
+    machines = new Machines("report", 3, work);
     cluster = machines.found("master,storage,gateway,worker");
     cluster.await("three masters", status -> status.masters().size() == 3);
     byte[] bytes = new byte[100_000];

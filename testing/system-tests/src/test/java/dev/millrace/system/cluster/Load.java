@@ -14,6 +14,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionInfo;
 import dev.millrace.system.process.Digests;
 import dev.millrace.testkit.Seeds;
@@ -61,9 +62,13 @@ final class Load implements AutoCloseable {
 
   /// Makes a bucket, and starts the clients.
   Load(Cluster cluster, String bucket) {
+    this(cluster, bucket, Optional.empty());
+  }
+
+  Load(Cluster cluster, String bucket, Optional<StoragePolicy> policy) {
     this.cluster = cluster;
     this.bucket =
-        cluster.client().files().createBucket(new BucketName(bucket), Optional.empty()).name();
+        cluster.client().files().createBucket(new BucketName(bucket), policy).name();
     SplittableRandom seeds = new SplittableRandom(Seeds.seed(bucket));
     for (int i = 0; i < CLIENTS; i++) {
       int number = i;
@@ -86,7 +91,7 @@ final class Load implements AutoCloseable {
         } else {
           own = newKey(random);
         }
-        read(client, keys.get(random.nextInt(keys.size())), file);
+        var _ = read(client, keys.get(random.nextInt(keys.size())), file);
         sizeBytes = SMALLEST_BYTES << random.nextInt(random.nextInt(20) == 0 ? DOUBLINGS + 1 : 6);
         Waits.pause("load", PAUSE.multipliedBy(random.nextInt(200)).dividedBy(100));
       }
@@ -116,7 +121,7 @@ final class Load implements AutoCloseable {
     return true;
   }
 
-  private void read(Millrace client, Key key, Path file) throws IOException {
+  private boolean read(Millrace client, Key key, Path file) throws IOException {
     int oldestAllowed = key.history().oldestAllowed();
     long startNanos = Clock.system().nanoTime();
     Optional<String> digest = Optional.empty();
@@ -125,13 +130,14 @@ final class Load implements AutoCloseable {
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.NO_SUCH_KEY) {
         failures.add("get: " + e.code() + ": " + e.getMessage());
-        return;
+        return false;
       }
     }
     note(slowestReadMillis, startNanos);
     key.history()
         .read(oldestAllowed, digest)
         .ifPresent(wrong -> violations.add(key.name() + ": " + wrong));
+    return true;
   }
 
   private static String digest(Millrace client, ObjectRef ref, Path file) throws IOException {
@@ -158,6 +164,17 @@ final class Load implements AutoCloseable {
                 || IntStream.range(0, CLIENTS).allMatch(i -> writes.get(i) >= before[i] + 2));
     assertThat(violations).isEmpty();
     return longestGapMillis.getAndSet(0);
+  }
+
+  /// Reads each key beside the clients. These reads must not fail.
+  void readNewest() throws IOException {
+    Path file = cluster.cli().work().resolve(bucket + "-read");
+    for (Key key : keys) {
+      if (key.history().oldestAllowed() >= 0) {
+        assertThat(read(cluster.client(), key, file)).as("%s", failures).isTrue();
+      }
+    }
+    assertThat(violations).isEmpty();
   }
 
   /// Ends the clients, reads every version again, and checks all histories.

@@ -21,7 +21,7 @@ final class MaintenanceTest {
 
   @Test
   void theCatalogIsRestoredAndThenAllNodesAreUpgraded() throws Exception {
-    try (ThreeMachines masters = new ThreeMachines("maintenance", work);
+    try (Machines masters = new Machines("maintenance", 3, work);
         Machine storage = new Machine("maintenance", 4, masters.network(), work)) {
       for (Machine master : masters.all()) {
         Files.writeString(
@@ -43,7 +43,7 @@ final class MaintenanceTest {
     }
   }
 
-  private static void restore(Cluster cluster, ThreeMachines masters) throws Exception {
+  private static void restore(Cluster cluster, Machines masters) throws Exception {
     Machine restorer = masters.follower();
     for (Machine master : masters.all()) {
       master.kill();
@@ -63,7 +63,7 @@ final class MaintenanceTest {
     assertThat(restorer.node().output()).containsPattern("event=master-leads .*lineage=2");
   }
 
-  private void upgrade(Cluster cluster, ThreeMachines masters, Machine storage) throws Exception {
+  private void upgrade(Cluster cluster, Machines masters, Machine storage) throws Exception {
     String next = NextVersion.build(work.resolve("next"));
     ClusterAdmin admin = cluster.client().admin().cluster();
     Machine leader = masters.leader();

@@ -23,7 +23,7 @@ final class RollingUpgradeTest {
   @Test
   void noOperationFailsOnTheWayForwardBackAndForwardAgain() throws Exception {
     Path released = ReleasedBuild.launcher();
-    try (ThreeMachines machines = new ThreeMachines("upgrade", work)) {
+    try (Machines machines = new Machines("upgrade", 3, work)) {
       machines.all().forEach(machine -> machine.useBuild(released));
       Cluster cluster = machines.found("master,storage,gateway,worker");
       cluster.await("three masters", status -> status.masters().size() == 3);
@@ -73,7 +73,7 @@ final class RollingUpgradeTest {
     }
   }
 
-  private static List<Machine> followersFirst(ThreeMachines machines) throws Exception {
+  private static List<Machine> followersFirst(Machines machines) throws Exception {
     Machine leader = machines.leader();
     return Stream.concat(machines.others(leader).stream(), Stream.of(leader)).toList();
   }

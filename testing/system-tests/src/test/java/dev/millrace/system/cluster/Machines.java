@@ -22,16 +22,18 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Three machines on one network, and their owner at a fourth that runs no node.
-final class ThreeMachines implements AutoCloseable {
+/// Machines on one network, and their owner at another one that runs no node.
+final class Machines implements AutoCloseable {
+  private static final int MASTERS = 3;
+
   private final Path work;
   private final Network network = new Network();
   private final List<Machine> all = new ArrayList<>();
   private @Nullable Cluster cluster;
 
-  ThreeMachines(String story, Path work) throws IOException {
+  Machines(String story, int count, Path work) throws IOException {
     this.work = work;
-    for (int number = 1; number <= 3; number++) {
+    for (int number = 1; number <= count; number++) {
       all.add(new Machine(story, number, network, work));
     }
   }
@@ -44,7 +46,8 @@ final class ThreeMachines implements AutoCloseable {
     return network;
   }
 
-  /// Makes the first machine's home a cluster, and joins the others.
+  /// Makes the first machine's home a cluster, and joins the others. Only the first three get the
+  /// role `master`.
   Cluster found(String roles) throws Exception {
     Machine first = all.getFirst();
     first.start("--cluster");
@@ -56,9 +59,9 @@ final class ThreeMachines implements AutoCloseable {
         new Cluster(Cli.of(desk, work), () -> all.stream().map(this::gateway).toList());
     cluster = founded;
     var _ = founded.leader();
-    String token = founded.cli().run("token", "--roles", roles, "--uses", "2").out().strip();
-    for (Machine other : others(first)) {
-      other.start("--join", token);
+    join(founded, all.subList(1, MASTERS), roles);
+    if (all.size() > MASTERS) {
+      join(founded, all.subList(MASTERS, all.size()), roles.replace("master,", ""));
     }
     for (Machine other : others(first)) {
       other.node().awaitOutput("joined cluster");
@@ -67,6 +70,14 @@ final class ThreeMachines implements AutoCloseable {
     }
     startAll();
     return founded;
+  }
+
+  private static void join(Cluster cluster, List<Machine> machines, String roles) throws Exception {
+    String token =
+        cluster.cli().run("token", "--roles", roles, "--uses", "" + machines.size()).out().strip();
+    for (Machine machine : machines) {
+      machine.start("--join", token);
+    }
   }
 
   private Gateway gateway(Machine machine) {
@@ -101,6 +112,18 @@ final class ThreeMachines implements AutoCloseable {
                         .map(node -> node.pid())
                         .toList()
                         .containsAll(pids));
+  }
+
+  /// Cuts the power of all at once. What was not synced is lost, and no node runs afterwards.
+  void cutPower() throws IOException {
+    for (Machine machine : all) {
+      machine.disk().cutPower();
+    }
+    all.forEach(Machine::kill);
+    for (Machine machine : all) {
+      machine.disk().unmount();
+      machine.disk().mount();
+    }
   }
 
   Machine leader() throws Exception {

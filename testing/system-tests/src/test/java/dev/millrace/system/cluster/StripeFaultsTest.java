@@ -1,0 +1,127 @@
+package dev.millrace.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.model.BucketName;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.testkit.Seeds;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// An erasure-coded bucket is under load while nodes are killed, the power is cut, and two machines
+/// lose their disks. Before each fault, a second bucket changes between copies and stripes.
+///
+/// These properties make a campaign of it: `millrace.cluster.machines` (all hold a shard of each
+/// chunk, two of them parity), `millrace.cluster.kills` and `millrace.cluster.cuts`.
+@Timeout(value = 2, unit = TimeUnit.HOURS)
+final class StripeFaultsTest {
+  private static final int MACHINES = Integer.getInteger("millrace.cluster.machines", 4);
+  private static final StoragePolicy STRIPES = new StoragePolicy.Erasure(MACHINES - 2, 2);
+  private static final StoragePolicy COPIES = new StoragePolicy.Replicated(3);
+  private static final BucketName LOADED = new BucketName("loaded");
+  private static final BucketName CHANGING = new BucketName("changing");
+
+  private Machines machines;
+  private Cluster cluster;
+  private Path files;
+  private StoragePolicy changing = COPIES;
+  private int faultsInConversions;
+
+  @BeforeEach
+  void found(@TempDir Path work) throws Exception {
+    machines = new Machines("stripes", MACHINES, work);
+    cluster = machines.found("master,storage,gateway");
+    cluster.await("three masters", status -> status.masters().size() == 3);
+    files = Homes.sampleFiles(work);
+    var _ = cluster.client().files().createBucket(CHANGING, Optional.of(COPIES));
+    cluster.ok("put", files + "/", CHANGING + "/");
+  }
+
+  @AfterEach
+  void switchOff() throws Exception {
+    machines.close();
+  }
+
+  @Test
+  void nothingAcknowledgedIsLostByKillsPowerCutsAndTwoLostDisks() throws Exception {
+    SplittableRandom random = new SplittableRandom(Seeds.seed("stripes"));
+    try (Load load = new Load(cluster, LOADED.value(), Optional.of(STRIPES))) {
+      for (int round = 0; round < Integer.getInteger("millrace.cluster.kills", 1); round++) {
+        beginConversion(load);
+        machines.all().get(random.nextInt(MACHINES)).kill();
+        load.awaitProgress();
+        machines.startAll();
+      }
+      for (int round = 0; round < Integer.getInteger("millrace.cluster.cuts", 1); round++) {
+        beginConversion(load);
+        machines.cutPower();
+        machines.startAll();
+      }
+      loseTwoDisks(load, List.of(machines.leader(), machines.all().getLast()));
+      machines.startAll();
+      load.awaitProgress();
+      load.close();
+      setPolicy(CHANGING, STRIPES, false);
+      cluster.await("converted", status -> status.healthy() && !converts(status));
+      cluster.awaitHealth();
+      var _ = load.verify();
+    }
+    Cluster.assertStored(cluster.cli(), CHANGING + "/", files);
+    assertThat(cluster.ok("scrub").lines())
+        .hasSize(MACHINES)
+        .allMatch(line -> line.endsWith(" 0 damaged"));
+    System.out.println("faults during a conversion: " + faultsInConversions);
+  }
+
+  /// Only a chunk with all its shards survives two losses. So repair must first complete the writes
+  /// that a fault has met, and no more such writes may come.
+  private void loseTwoDisks(Load load, List<Machine> lost) throws Exception {
+    setPolicy(LOADED, STRIPES, true);
+    load.awaitProgress();
+    cluster.awaitHealth();
+    beginConversion(load);
+    lost.forEach(Machine::kill);
+    for (Machine machine : lost) {
+      Homes.delete(machine.home().resolve("disk"));
+    }
+    var _ = cluster.leader();
+    Cluster.assertStored(cluster.cli(), CHANGING + "/", files);
+    load.readNewest();
+  }
+
+  /// A conversion that a fault has interrupted is left to go on.
+  private void beginConversion(Load load) throws Exception {
+    load.awaitProgress();
+    if (!converts(cluster.await("counted", status -> !status.redundancy().counting()))) {
+      changing = changing.equals(COPIES) ? STRIPES : COPIES;
+      setPolicy(CHANGING, changing, false);
+    }
+    ClusterStatus seen =
+        cluster.await(
+            "a repair runs, or none is needed",
+            status -> status.redundancy().repairing().active() > 0 || !converts(status));
+    faultsInConversions += converts(seen) ? 1 : 0;
+  }
+
+  private void setPolicy(BucketName bucket, StoragePolicy policy, boolean fullWrites)
+      throws Exception {
+    Await.until(
+        bucket + ": " + policy,
+        () -> cluster.client().admin().cluster().setPolicy(bucket, policy, fullWrites),
+        _ -> true);
+  }
+
+  private static boolean converts(ClusterStatus status) {
+    return status.problems().stream()
+        .anyMatch(problem -> problem.what().contains("not stored as the bucket's policy asks"));
+  }
+}
