@@ -13,6 +13,7 @@ import dev.millrace.cluster.member.NodeKeeper;
 import dev.millrace.cluster.popular.PopularFiles;
 import dev.millrace.cluster.volume.RepairSettings;
 import dev.millrace.cluster.volume.VolumeKeeper;
+import dev.millrace.content.ChunkRewriter;
 import dev.millrace.gateway.PeerApi;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.net.Periodic;
@@ -118,8 +119,10 @@ final class MasterRole implements AutoCloseable {
     try {
       CountedTerm term = new CountedTerm(begun, new CountedCatalog(begun.catalog()));
       basis.ids().startAfter(raft.lastId());
-      LeaderAdmin admin = keepCluster(term, duties);
-      keepCatalog(term, duties);
+      HomeTime time = new HomeTime(basis.home(), basis.clock());
+      CatalogCopier copier = copier(term, time);
+      LeaderAdmin admin = keepCluster(term, copier, duties);
+      duties.add(NodeUpkeep.keepCatalog(term.catalog(), copier, time, basis.config(), basis.ids()));
 
       duties.add(
           AlertDuty.start(
@@ -136,7 +139,7 @@ final class MasterRole implements AutoCloseable {
   }
 
   /// Members, keys, volumes, monitors and balancers.
-  private LeaderAdmin keepCluster(Term term, Closing duties) {
+  private LeaderAdmin keepCluster(Term term, CatalogCopier copier, Closing duties) {
     ClusterConfig config = basis.config().cluster();
     Membership membership = network.membership();
     Procedures procedures = network.procedures();
@@ -161,6 +164,11 @@ final class MasterRole implements AutoCloseable {
             () -> holder.tokenSecret(secret, nodes.keyInUse().number()),
             procedures,
             clock));
+    ChunkRewriter rewriter =
+        new ChunkRewriter(
+            term.catalog(), holder.content(), repair.bytesPerSecond(), clock, copier::hurry);
+    duties.add(
+        new Periodic("rewrites", ChunkRewriter.PAUSE, () -> rewriter.step(volumes::displaced)));
     duties.add(
         new PopularFiles(term.catalog(), membership, network.peers(), clock).start(procedures));
     MonitorDesk monitors = duties.add(new MonitorDesk(term, membership, procedures, clock));
@@ -179,17 +187,13 @@ final class MasterRole implements AutoCloseable {
         () -> List.of(KEEP_KEYS));
   }
 
-  /// Copies of the catalog, and the removal of old results.
-  private void keepCatalog(CountedTerm term, Closing duties) {
-    HomeTime time = new HomeTime(basis.home(), basis.clock());
-    CatalogCopier copier =
-        new CatalogCopier(
-            new CatalogCopier.Places(raft, term.term().catalog(), holder.content(), basis.ids()),
-            basis.clock(),
-            time,
-            () -> term.catalog().changes() + holder.catalog().commandsServed(),
-            basis.home().folder().resolve("catalog.copy"));
-    duties.add(NodeUpkeep.keepCatalog(term.catalog(), copier, time, basis.config(), basis.ids()));
+  private CatalogCopier copier(CountedTerm term, HomeTime time) {
+    return new CatalogCopier(
+        new CatalogCopier.Places(raft, term.term().catalog(), holder.content(), basis.ids()),
+        basis.clock(),
+        time,
+        () -> term.catalog().changes() + holder.catalog().commandsServed(),
+        basis.home().folder().resolve("catalog.copy"));
   }
 
   /// Rotates the master key; absent when this master does not lead.

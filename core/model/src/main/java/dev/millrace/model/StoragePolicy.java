@@ -24,6 +24,12 @@ public sealed interface StoragePolicy {
   /// How many members a read needs.
   int needed();
 
+  /// Whether chunks that are stored by one policy must be cut into shards for another one, or
+  /// joined. Between two policies with copies, only the number of copies changes.
+  static boolean needsConversion(StoragePolicy from, StoragePolicy to) {
+    return (from instanceof Erasure || to instanceof Erasure) && !from.equals(to);
+  }
+
   /// Reads `auto`, `replicated(2)` or `erasure(4,2)`. Spaces are ignored.
   ///
   /// @throws MillraceException INVALID_ARGUMENT for anything else

@@ -74,6 +74,11 @@ public record Stored(
     }
   }
 
+  /// The same bytes in another place.
+  public Stored with(Content other) {
+    return new Stored(sizeBytes, etag, other, key, metadata, producer, file, details);
+  }
+
   /// The same bytes with other file attributes.
   public Stored with(FileAttributes other) {
     return new Stored(sizeBytes, etag, content, key, metadata, producer, other, details);

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +61,9 @@ public final class CatalogCopier {
   /// catalog.
   private static final long HURRY_BYTES = 16 * ByteUnits.MIB;
 
+  /// Far less than the minute for which chunks stay that the catalog has stopped naming.
+  private static final Duration HURRY = Duration.ofSeconds(10);
+
   /// The most log bytes in one copy.
   private static final long COPY_BYTES = 4 * ByteUnits.MIB;
 
@@ -72,6 +76,7 @@ public final class CatalogCopier {
   private final LongSupplier changes;
   private final Path scratch;
 
+  private final AtomicBoolean hurried = new AtomicBoolean();
   private long changesCopied = -1;
   private long copiedIndex = -1;
   private long logBytes;
@@ -101,9 +106,16 @@ public final class CatalogCopier {
     this.steppedNanos = clock.nanoTime();
   }
 
+  /// Has the next copy made within [#HURRY], whatever the interval is. Any thread may call this.
+  public void hurry() {
+    hurried.set(true);
+  }
+
   /// Runs [#step] when the last one was at least `every` ago, or when much has changed since.
   public void stepWhenDue(Duration every) {
-    if (clock.nanoTime() - steppedNanos >= every.toNanos()
+    long idleNanos = clock.nanoTime() - steppedNanos;
+    if (idleNanos >= every.toNanos()
+        || (idleNanos >= HURRY.toNanos() && hurried.getAndSet(false))
         || backup.executedBytes() - steppedBytes >= HURRY_BYTES) {
       step();
     }

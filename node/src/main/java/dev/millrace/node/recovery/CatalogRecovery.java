@@ -8,8 +8,11 @@ import dev.millrace.catalog.Lineage;
 import dev.millrace.catalog.raft.CatalogFolder;
 import dev.millrace.catalog.raft.CatalogRestore;
 import dev.millrace.catalog.raft.RaftCatalog;
+import dev.millrace.catalog.state.EntryCodec;
 import dev.millrace.content.ContentReader;
 import dev.millrace.content.ContentStore;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.net.Catalog;
 import dev.millrace.node.recovery.CopyHistory.Place;
 import dev.millrace.node.recovery.CopyHistory.Plan;
 import java.io.IOException;
@@ -214,6 +217,8 @@ public final class CatalogRecovery {
       Optional<String> access;
       try (RaftCatalog catalog = RaftCatalog.open(parts.config(target))) {
         access = parts.keepRevocations(catalog, inUseIsNewest(history));
+        followChunks(
+            history, new Place(plan.base().name().lineage(), restored.lastIndex()), catalog);
       }
       place.take(target, life);
       long lastMillis =
@@ -236,6 +241,33 @@ public final class CatalogRecovery {
     } finally {
       FolderArchive.remove(unpacked);
       FolderArchive.remove(target);
+    }
+  }
+
+  /// Repeats the replacements of chunks that came after the restored state. Its versions would
+  /// otherwise name chunks that were freed.
+  private void followChunks(CopyHistory history, Place restored, Catalog catalog) {
+    for (CatalogCopy copy : history.copies()) {
+      if (copy.name() instanceof CopyName.Log log
+          && new Place(log.lineage(), log.lastIndex()).compareTo(restored) > 0
+          && clusterLineage > 0) {
+        entries(copy).stream()
+            .filter(entry -> new Place(log.lineage(), entry.index()).compareTo(restored) > 0)
+            .flatMap(entry -> EntryCodec.read(entry.body().toArray()).commands().stream())
+            .filter(CatalogCommand.ReplaceChunks.class::isInstance)
+            .forEach(command -> replace(command, catalog));
+      }
+    }
+  }
+
+  private static void replace(CatalogCommand<?> command, Catalog catalog) {
+    try {
+      var _ = catalog.execute(command);
+    } catch (MillraceException e) {
+      // The ledger names a version whose chunks are gone. All others are still worth restoring.
+      if (e.code() != ErrorCode.CHUNK_GONE) {
+        throw e;
+      }
     }
   }
 

@@ -282,8 +282,12 @@ public final class LocalFiles implements Files {
     return new StoredObject(
         ObjectInfo.of(version),
         range.resolve(version.sizeBytes()),
-        content.open(version.stored(), volumes),
+        following(version, content.open(version.stored(), volumes)),
         () -> noteRead(version, range));
+  }
+
+  ContentReader following(StoredVersion version, ContentReader first) {
+    return new FollowingReader(catalog, content, version, first);
   }
 
   void noteRead(StoredVersion version, ByteRange range) {

@@ -229,20 +229,21 @@ record LocalObjects(
         return new StoredObject(
             ObjectInfo.of(version),
             range.resolve(version.sizeBytes()),
-            reader(version.stored(), customerKey),
+            reader(version, customerKey),
             () -> files.noteRead(version, range));
       }
 
       @Override
       public InputStream stream(ByteRange range, Optional<Bytes> customerKey) {
-        Stored stored = LocalFiles.requireStored(ref, located.version()).stored();
-        return copies.stream(reader(stored, customerKey), range.resolve(stored.sizeBytes()));
+        StoredVersion version = LocalFiles.requireStored(ref, located.version());
+        return copies.stream(reader(version, customerKey), range.resolve(version.sizeBytes()));
       }
 
-      private ContentReader reader(Stored stored, Optional<Bytes> customerKey) {
+      private ContentReader reader(StoredVersion version, Optional<Bytes> customerKey) {
+        Stored stored = version.stored();
         return customerKey
             .map(key -> content.open(stored, located.volumes(), key))
-            .orElseGet(() -> content.open(stored, located.volumes()));
+            .orElseGet(() -> files.following(version, content.open(stored, located.volumes())));
       }
     };
   }

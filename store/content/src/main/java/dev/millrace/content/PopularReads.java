@@ -87,7 +87,7 @@ public final class PopularReads implements SharedReads {
     return new StoredObject(
         info,
         part,
-        store.open(version.stored(), rows),
+        files.following(version, store.open(version.stored(), rows)),
         () -> {
           files.noteRead(version, range);
           parts.addAll(ask(info.ref(), part.offset() == 0));

@@ -70,7 +70,8 @@ final class VersionCopies {
       shortfall = leases.shortfall(target.policy(), manifest.volumes());
       if (shortfall.isPresent() && !accepts(target, shortfall.get())) {
         WriteOrder order = new WriteOrder(bucket, key, id, content.newDataKey(), 0, false, false);
-        Stored again = writeAgain(stored.with(file.orElse(stored.file())), order);
+        ContentReader reader = new FollowingReader(catalog, content, source, content.open(stored));
+        Stored again = writeAgain(stored.with(file.orElse(stored.file())), reader, order);
         var commit =
             new CatalogCommand.CommitVersion(bucket, key, id, again, new Precondition.None());
         return ConditionalVersions.add(catalog, bucket, key, current, commit);
@@ -93,7 +94,9 @@ final class VersionCopies {
     Optional<Shortfall> shortfall = leases.shortfall(target.policy(), manifest.volumes());
     if (shortfall.isPresent() && !accepts(target, shortfall.get())) {
       return writeAgain(
-          source, new WriteOrder(bucket, key, id, content.newDataKey(), 0, false, false));
+          source,
+          content.open(source),
+          new WriteOrder(bucket, key, id, content.newDataKey(), 0, false, false));
     }
     shortfall.ifPresent(missing -> LeasedPlaces.logDegraded(bucket, id, missing));
     Content shared =
@@ -141,7 +144,7 @@ final class VersionCopies {
   }
 
   /// The chunks of a commit that fails are swept later.
-  private Stored writeAgain(Stored source, WriteOrder order) {
+  private Stored writeAgain(Stored source, ContentReader reader, WriteOrder order) {
     LOG.info(
         "event=copy-writes-bytes bucket={} version={} bytes={}",
         order.bucket(),
@@ -150,7 +153,7 @@ final class VersionCopies {
     return new Stored(
         source.sizeBytes(),
         source.etag(),
-        transfer(source, order),
+        transfer(source, reader, order),
         order.dataKey(),
         source.metadata(),
         source.producer(),
@@ -158,8 +161,7 @@ final class VersionCopies {
         source.details().ofCopy());
   }
 
-  private Content transfer(Stored source, WriteOrder order) {
-    ContentReader reader = content.open(source);
+  private Content transfer(Stored source, ContentReader reader, WriteOrder order) {
     ContentWriter writer = content.write(order);
     transfers.acquireUninterruptibly();
     try {

@@ -40,6 +40,8 @@ import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.LocatedVersion;
+import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.model.catalog.StoredRegistry;
@@ -235,6 +237,47 @@ public abstract class AbstractCatalogTest extends AbstractConditionsTest {
     catalog.execute(new CatalogCommand.ForgetChunks(List.of(freed)));
     assertThat(catalog.query(new CatalogQuery.KnownChunks(List.of(freed, new ChunkId(3, 2)))))
         .isEqualTo(Set.of(new ChunkId(3, 2)));
+  }
+
+  @Test
+  void aReplacedChunkIsGarbageWhenItsLastVersionHasTheNewOne() {
+    StoredVersion first = committed(KEY, chunks(1, 2));
+    ObjectRef second = ObjectRef.of(committed(new ObjectKey("other"), chunks(2)));
+    ObjectRef gone = new ObjectRef(new BucketName("gone"), KEY, Optional.of(first.id()));
+    List<ChunkId> old = List.of(new ChunkId(3, 2));
+    Manifest fresh = ((Content.Chunked) chunks(4)).manifest();
+    var garbage = new CatalogQuery.ListGarbage(Optional.empty(), 10);
+
+    List<ObjectRef> twice = List.of(ObjectRef.of(first), gone, ObjectRef.of(first));
+    catalog.execute(new CatalogCommand.ReplaceChunks(twice, old, fresh));
+    assertThat(catalog.query(new CatalogQuery.GetVersion(ObjectRef.current(BUCKET, KEY))))
+        .isEqualTo(
+            new StoredVersion(
+                BUCKET,
+                KEY,
+                first.id(),
+                first.sequence(),
+                first.createdMillis(),
+                first.stored().with(chunks(1, 4))));
+    assertThat(catalog.query(garbage)).isEmpty();
+    var staleCopy =
+        new ObjectCommand.Put(
+            BUCKET,
+            KEY,
+            new VersionId(newId()),
+            first.stored(),
+            ObjectCondition.NONE,
+            Optional.of(ObjectRef.of(first)));
+    assertFails(ErrorCode.CHUNK_GONE, () -> catalog.execute(staleCopy));
+
+    catalog.execute(new CatalogCommand.CondemnChunks(List.of(new ChunkId(3, 5))));
+    Manifest condemned = ((Content.Chunked) chunks(5)).manifest();
+    assertFails(
+        ErrorCode.CHUNK_GONE,
+        () -> catalog.execute(new CatalogCommand.ReplaceChunks(List.of(second), old, condemned)));
+    catalog.execute(new CatalogCommand.ReplaceChunks(List.of(second), old, fresh));
+    catalog.execute(new CatalogCommand.DestroyVersion(BUCKET, KEY, first.id()));
+    assertThat(catalog.query(garbage)).containsExactly(new ChunkId(3, 1), new ChunkId(3, 2));
   }
 
   @Test

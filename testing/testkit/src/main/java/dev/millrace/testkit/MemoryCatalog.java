@@ -196,6 +196,7 @@ public final class MemoryCatalog implements Catalog {
         yield Done.DONE;
       }
       case CatalogCommand.CondemnChunks c -> counts.condemn(c.chunks());
+      case CatalogCommand.ReplaceChunks c -> objects.replaceChunks(c);
       case CatalogCommand.RewrapKeys c -> objects.rewrap(c.rows());
       case CatalogCommand.SetLease(Lease lease) -> {
         leases.merge(lease.name(), lease, (old, _) -> old.epoch() < lease.epoch() ? lease : old);

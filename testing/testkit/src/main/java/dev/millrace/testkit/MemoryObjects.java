@@ -251,6 +251,22 @@ final class MemoryObjects {
     };
   }
 
+  Done replaceChunks(CatalogCommand.ReplaceChunks command) {
+    for (ObjectRef ref : command.versions()) {
+      List<ObjectVersion> versions =
+          shelves.containsKey(ref.bucket()) ? versions(ref.bucket(), ref.key()) : List.of();
+      for (int i = 0; i < versions.size(); i++) {
+        if (versions.get(i) instanceof StoredVersion old && ObjectRef.of(old).equals(ref)) {
+          StoredVersion replaced = command.applyTo(old);
+          counts.add(replaced.stored().content());
+          counts.remove(old.stored().content());
+          versions.set(i, replaced);
+        }
+      }
+    }
+    return Done.DONE;
+  }
+
   int rewrap(List<CatalogCommand.Rewrap> rows) {
     int replaced = 0;
     for (CatalogCommand.Rewrap row : rows) {

@@ -3,16 +3,23 @@ package dev.millrace.testkit;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Id128;
 import dev.millrace.base.Limits;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.Checksum;
+import dev.millrace.model.ChunkId;
 import dev.millrace.model.Encryption;
+import dev.millrace.model.Extent;
 import dev.millrace.model.JobState;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
+import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectLock;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.Amendment;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
@@ -33,6 +40,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
@@ -145,7 +153,21 @@ public final class RandomCalls {
         new CatalogCommand.Touch(nouns.maybe(nouns::text)),
         new CatalogCommand.ChangeRecords(List.of(change(), change())),
         new CatalogCommand.WithRecords<>(List.of(change()), ifCurrent()),
-        ifCurrent());
+        ifCurrent(),
+        replaceChunks());
+  }
+
+  /// Has values of its own, so that those of the calls after it stay as they were released.
+  private static CatalogCommand<?> replaceChunks() {
+    return new CatalogCommand.ReplaceChunks(
+        List.of(
+            new ObjectRef(
+                new BucketName("hot"),
+                new ObjectKey("key"),
+                Optional.of(new VersionId(new Id128(1, 2))))),
+        List.of(new ChunkId(3, 4)),
+        new Manifest(
+            List.of(new Extent(new ChunkId(5, 6), 7)), Optional.empty(), OptionalLong.of(8)));
   }
 
   private RecordChange change() {
@@ -269,6 +291,7 @@ public final class RandomCalls {
           case CatalogCommand.Fenced<R> fenced -> answer(fenced.command());
           case CatalogCommand.WithRecords<R> with -> answer(with.command());
           case CatalogCommand.IfCurrent<R> condition -> answer(condition.command());
+          case CatalogCommand.ReplaceChunks _ -> Done.DONE;
           case CatalogCommand.ChangeRecords _ -> Done.DONE;
           case CatalogCommand.SetLease _ -> Done.DONE;
           case CatalogCommand.AcceptJob _ -> jobs.job();

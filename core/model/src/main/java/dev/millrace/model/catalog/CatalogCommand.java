@@ -8,6 +8,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
 import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.Extent;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
@@ -63,6 +64,7 @@ public sealed interface CatalogCommand<R>
         CatalogCommand.ForgetChunks,
         CatalogCommand.CondemnChunks,
         CatalogCommand.RewrapKeys,
+        CatalogCommand.ReplaceChunks,
         CatalogCommand.AcceptJob,
         CatalogCommand.ReuseResult,
         CatalogCommand.RecordTasks,
@@ -253,6 +255,44 @@ public sealed interface CatalogCommand<R>
   }
 
   record Rewrap(ObjectRef version, WrappedKey expected, WrappedKey replacement) {}
+
+  /// Makes versions name other chunks, which hold the same plaintext under the same data key.
+  /// Chunks that nothing names any more become garbage. A version that is gone, or names none of
+  /// the chunks, is skipped. At most 1,000 versions and chunks. CHUNK_GONE.
+  ///
+  /// @param replacements one extent for each of `chunks`, of the same length
+  record ReplaceChunks(List<ObjectRef> versions, List<ChunkId> chunks, Manifest replacements)
+      implements CatalogCommand<Done> {
+    public ReplaceChunks {
+      versions = List.copyOf(versions);
+      chunks = List.copyOf(chunks);
+      Check.that(
+          Math.max(versions.size(), chunks.size()) <= Limits.PAGE_ENTRIES
+              && chunks.size() == replacements.extents().size(),
+          "%d versions, %d chunks and %d replacements",
+          versions.size(),
+          chunks.size(),
+          replacements.extents().size());
+    }
+
+    /// What a version is afterwards.
+    public StoredVersion applyTo(StoredVersion version) {
+      if (!(version.stored().content() instanceof Content.Chunked(Manifest old))) {
+        return version;
+      }
+      List<Extent> extents = old.extents().stream().map(this::applyTo).toList();
+      Content content =
+          new Content.Chunked(new Manifest(extents, old.shortfall(), old.leasedMillis()));
+      return version.with(version.stored().with(content));
+    }
+
+    private Extent applyTo(Extent extent) {
+      int index = chunks.indexOf(extent.chunk());
+      return index >= 0 && replacements.extents().get(index).lengthBytes() == extent.lengthBytes()
+          ? replacements.extents().get(index)
+          : extent;
+    }
+  }
 
   /// Accepts a job. NO_SUCH_BUCKET, NO_SUCH_VERSION when an input or the output's bucket does not
   /// exist. Counts the inputs' chunks until the job ends, so that they stay readable. When the

@@ -6,7 +6,9 @@ import dev.millrace.base.Text;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
+import dev.millrace.model.Content;
 import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.Manifest;
 import dev.millrace.model.Missing;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
@@ -97,12 +99,25 @@ public final class ObjectRules {
     return bucket.with(next);
   }
 
+  /// A change of policy may have replaced the chunks that a copy has read from its source.
+  private static void requireShared(Stored source, Stored copy) {
+    if (source.key().equals(copy.key())
+        && source.content() instanceof Content.Chunked(Manifest now)
+        && copy.content() instanceof Content.Chunked(Manifest read)
+        && !now.extents().equals(read.extents())) {
+      throw new MillraceException(
+          ErrorCode.CHUNK_GONE, "copy: its source was converted meanwhile: try again");
+    }
+  }
+
   private StoredVersion put(ObjectCommand.Put put) {
     Bucket bucket = state.bucket(put.bucket());
     if (!put.stored().details().lock().equals(ObjectLock.NONE)) {
       requireObjectLock(bucket);
     }
-    put.source().ifPresent(source -> stored(state.bucket(source.bucket()), source));
+    put.source()
+        .ifPresent(source ->
+            requireShared(stored(state.bucket(source.bucket()), source).stored(), put.stored()));
     if (!put.condition().equals(ObjectCondition.NONE)) {
       Optional<ObjectVersion> current =
           state.find(bucket, put.key(), Optional.empty()).filter(StoredVersion.class::isInstance);

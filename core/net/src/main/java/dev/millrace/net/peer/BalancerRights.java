@@ -61,6 +61,7 @@ final class BalancerRights {
           CatalogCommand.ChangeVolume _,
           CatalogCommand.SealVolume _,
           CatalogCommand.ForgetChunks _,
+          CatalogCommand.ReplaceChunks _,
           CatalogCommand.CondemnChunks _,
           ObjectCommand<?> _,
           CatalogCommand.RewrapKeys _,

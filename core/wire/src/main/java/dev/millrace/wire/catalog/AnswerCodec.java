@@ -77,6 +77,7 @@ public final class AnswerCodec {
               CatalogCommand.SealVolume _,
               CatalogCommand.ChangeVolume _,
               CatalogCommand.ForgetChunks _,
+              CatalogCommand.ReplaceChunks _,
               CatalogCommand.SetRegistry _,
               CatalogCommand.RecordTasks _,
               CatalogCommand.SetLease _,

@@ -99,6 +99,7 @@ public final class CommandCodec {
       case CatalogCommand.ForgetChunks forget -> message.setForgetChunks(message(forget));
       case CatalogCommand.SetRegistry set -> message.setSetRegistry(message(set));
       case CatalogCommand.CondemnChunks condemn -> message.setCondemnChunks(message(condemn));
+      case CatalogCommand.ReplaceChunks replace -> message.setReplaceChunks(message(replace));
       case CatalogCommand.RewrapKeys rewrap -> message.setRewrapKeys(message(rewrap));
       case CatalogCommand.Fenced<?> fenced -> {
         return builder(fenced.command()).setBalancerEpoch(fenced.epoch());
@@ -247,6 +248,23 @@ public final class CommandCodec {
     return message.build();
   }
 
+  private static Command.ReplaceChunks message(CatalogCommand.ReplaceChunks replace) {
+    Command.ReplaceChunks.Builder message =
+        Command.ReplaceChunks.newBuilder().setReplacements(NounCodec.write(replace.replacements()));
+    replace.versions().forEach(version -> message.addVersions(NounCodec.write(version)));
+    replace
+        .chunks()
+        .forEach(chunk -> message.addVolumeNumber(chunk.volumeNumber()).addLocal(chunk.local()));
+    return message.build();
+  }
+
+  private static CatalogCommand.ReplaceChunks replaceChunks(Command.ReplaceChunks message) {
+    return new CatalogCommand.ReplaceChunks(
+        message.getVersionsList().stream().map(NounCodec::read).toList(),
+        chunks(message.getVolumeNumberList(), message.getLocalList()),
+        NounCodec.read(message.getReplacements()));
+  }
+
   private static Command.RewrapKeys message(CatalogCommand.RewrapKeys rewrap) {
     Command.RewrapKeys.Builder message = Command.RewrapKeys.newBuilder();
     for (CatalogCommand.Rewrap row : rewrap.rows()) {
@@ -330,6 +348,7 @@ public final class CommandCodec {
               chunks(
                   message.getCondemnChunks().getVolumeNumberList(),
                   message.getCondemnChunks().getLocalList()));
+      case REPLACE_CHUNKS -> replaceChunks(message.getReplaceChunks());
       case REWRAP_KEYS ->
           new CatalogCommand.RewrapKeys(
               message.getRewrapKeys().getRowsList().stream()

@@ -270,6 +270,7 @@ final class FreeSpace {
       case CatalogCommand.ImportVersion c -> false;
       case CatalogCommand.CopyVersion c -> false;
       case CatalogCommand.CreateVolume c -> false;
+      case CatalogCommand.ReplaceChunks c -> false;
       case CatalogCommand.RewrapKeys c -> false;
       case CatalogCommand.AcceptJob c -> false;
       case CatalogCommand.RecordTasks c -> false;

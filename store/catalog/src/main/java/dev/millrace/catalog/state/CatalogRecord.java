@@ -36,6 +36,10 @@ sealed interface CatalogRecord {
   /// A version's wrapped key or its details were replaced; nothing that a listing shows.
   record VersionChanged(long bucketId, StoredVersion version) implements CatalogRecord {}
 
+  /// A version names other chunks for the same bytes.
+  record ChunksReplaced(long bucketId, StoredVersion before, StoredVersion after)
+      implements CatalogRecord {}
+
   /// A new or changed row of the volume map.
   record VolumeSet(Volume volume) implements CatalogRecord {}
 

@@ -78,6 +78,7 @@ final class Decider {
       case CatalogCommand.SealVolume seal -> sealVolume(seal);
       case CatalogCommand.ForgetChunks forget -> forgetChunks(forget);
       case CatalogCommand.CondemnChunks condemn -> condemn(condemn);
+      case CatalogCommand.ReplaceChunks replace -> replaceChunks(replace);
       case CatalogCommand.RewrapKeys rewrap -> rewrap(rewrap);
       case CatalogCommand.Fenced<?> fenced -> decide(fenced.command());
       case CatalogCommand.ChangeRecords change ->
@@ -429,6 +430,19 @@ final class Decider {
       records.add(new CatalogRecord.ChunksCondemned(unnamed, timeMillis));
     }
     return Set.copyOf(unnamed);
+  }
+
+  private Done replaceChunks(CatalogCommand.ReplaceChunks replace) {
+    refuseFreed(replace.replacements());
+    for (ObjectRef ref : replace.versions().stream().distinct().toList()) {
+      rows.stored(ref)
+          .map(old ->
+              new CatalogRecord.ChunksReplaced(
+                  rows.requireBucket(ref.bucket()).id(), old, replace.applyTo(old)))
+          .filter(change -> !change.after().equals(change.before()))
+          .ifPresent(records::add);
+    }
+    return Done.DONE;
   }
 
   private Integer rewrap(CatalogCommand.RewrapKeys rewrap) {

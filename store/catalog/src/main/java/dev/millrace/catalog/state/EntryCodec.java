@@ -64,7 +64,8 @@ public final class EntryCodec {
           CatalogCommand.ChangeVolume _,
           CatalogCommand.SetRegistry _ ->
           FeatureFormat.CLUSTER;
-      case CatalogCommand.ChangeRecords _, ObjectCommand<?> _ -> FeatureFormat.RECORDS;
+      case CatalogCommand.ChangeRecords _, CatalogCommand.ReplaceChunks _, ObjectCommand<?> _ ->
+          FeatureFormat.RECORDS;
       case CatalogCommand.WithRecords<?> with ->
           Math.max(FeatureFormat.RECORDS, formatOf(with.command()));
       case CatalogCommand.IfCurrent<?> condition ->

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// Writes records into the tables: the only code that changes them, the same on a leader, on a
 /// follower and after a restart.
@@ -70,6 +71,7 @@ final class Replay {
               Table.VERSIONS,
               versionKey(changed.bucketId(), changed.version()),
               RowCodec.write(changed.version()));
+      case CatalogRecord.ChunksReplaced replaced -> replace(replaced);
       case CatalogRecord.VolumeSet set -> {
         if (set.volume().id().value() > rows.last(Rows.Counter.VOLUME)) {
           count(Rows.Counter.VOLUME, set.volume().id().value());
@@ -135,6 +137,17 @@ final class Replay {
     if (noteDescendants) {
       producer(version).ifPresent(job -> descend(job, version.id().value()));
     }
+  }
+
+  private void replace(CatalogRecord.ChunksReplaced replaced) {
+    StoredVersion after = replaced.after();
+    tables.put(Table.VERSIONS, versionKey(replaced.bucketId(), after), RowCodec.write(after));
+    List<ChunkId> old = chunks(replaced.before());
+    List<ChunkId> now = chunks(after);
+    int[] changed =
+        IntStream.range(0, old.size()).filter(i -> !old.get(i).equals(now.get(i))).toArray();
+    IntStream.of(changed).mapToObj(now::get).forEach(this::name);
+    IntStream.of(changed).mapToObj(old::get).forEach(this::unname);
   }
 
   private static Optional<JobId> producer(ObjectVersion version) {

@@ -96,6 +96,7 @@ record ShortResult(long number, long millis) {
           CatalogCommand.SealVolume _,
           CatalogCommand.ChangeVolume _,
           CatalogCommand.ForgetChunks _,
+          CatalogCommand.ReplaceChunks _,
           CatalogCommand.SetRegistry _,
           CatalogCommand.RecordTasks _,
           CatalogCommand.SetLease _,

@@ -79,8 +79,8 @@ final class Advice {
     if (volumes == 0) {
       return Optional.of(
           new Problem(
-              what + ", in volumes that also hold files of a bucket with another policy",
-              "they are as safe as the policy asks, but may take more space; give both buckets one policy, or write the files again with 'millrace cp'",
+              what + ", still to be moved out of volumes that other buckets share",
+              "wait: they are written again in the background, and stay readable; if this stays so, start the missing nodes or free space",
               true));
     }
     return Optional.of(

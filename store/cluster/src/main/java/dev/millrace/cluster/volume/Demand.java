@@ -7,16 +7,22 @@ import java.util.Set;
 /// What the versions in a volume ask of it, by the last count of the ledger.
 ///
 /// @param policies of their buckets. Copies go before stripes
+/// @param asked the policies of the users' buckets among them, as they are
 /// @param fingerprint changes when versions are added or removed
 /// @param settledEpoch the epoch in which the volume was [Count#settled] before the versions were
 ///   read, so that no version is missing here
 /// @param lost whether a user's version lacks a chunk of this volume
 record Demand(
-    Set<StoragePolicy> policies, long fingerprint, OptionalLong settledEpoch, boolean lost) {
-  static final Demand UNKNOWN = new Demand(Set.of(), 0, OptionalLong.empty(), false);
+    Set<StoragePolicy> policies,
+    Set<StoragePolicy> asked,
+    long fingerprint,
+    OptionalLong settledEpoch,
+    boolean lost) {
+  static final Demand UNKNOWN = new Demand(Set.of(), Set.of(), 0, OptionalLong.empty(), false);
 
   Demand {
     policies = Set.copyOf(policies);
+    asked = Set.copyOf(asked);
   }
 
   boolean hasStripes() {

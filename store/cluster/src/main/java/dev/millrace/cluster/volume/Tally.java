@@ -85,8 +85,10 @@ final class Tally {
     private long fingerprint;
     private boolean lost;
 
-    /// Whether a user's bucket asks for whole copies.
-    private boolean copiesWanted;
+    /// The policies of the users' buckets, and those of Millrace's own.
+    private final Set<StoragePolicy> asked = new HashSet<>();
+
+    private final Set<StoragePolicy> own = new HashSet<>();
 
     /// How the volume is stored now.
     private final StoragePolicy layout;
@@ -122,10 +124,6 @@ final class Tally {
           : gradeByCopies(policy, holders);
     }
 
-    boolean isUnconverted(StoragePolicy policy) {
-      return (isStripes(layout) || isStripes(policy)) && !layout.equals(policy);
-    }
-
     private boolean has(Site site, long local) {
       Count.Copy copy = incomplete.get(site.id());
       return copy == null || copy.has(local);
@@ -135,7 +133,7 @@ final class Tally {
   /// Counts a version. The copies of the catalog get their repairs, and are not in the figures.
   void add(StoredVersion version, StoragePolicy policy) {
     boolean shown = !version.bucket().equals(BucketName.CATALOG);
-    boolean copiesWanted = !isStripes(policy) && !UploadPart.policyBucket(version).system();
+    boolean own = UploadPart.policyBucket(version).system();
     boolean converted = true;
     Grade worst = Grade.COMPLETE;
     if (version.stored().content() instanceof Content.Chunked chunked) {
@@ -143,8 +141,8 @@ final class Tally {
         Account account = accounts.computeIfAbsent(extent.chunk().volume(), Account::new);
         Grade grade = account.add(extent.chunk().local(), policy);
         account.lost |= shown && grade == Grade.LOST;
-        account.copiesWanted |= copiesWanted;
-        converted &= !account.isUnconverted(policy);
+        (own ? account.own : account.asked).add(policy);
+        converted &= !StoragePolicy.needsConversion(account.layout, policy);
         worst = grade.compareTo(worst) > 0 ? grade : worst;
       }
     } else if (shown
@@ -224,25 +222,37 @@ final class Tally {
     if (account == null) {
       return new Demand(
           inUse.contains(before.row().policy()) ? Set.of() : Set.of(StoragePolicy.AUTO),
+          Set.of(),
           0,
           settled,
           false);
     }
-    return new Demand(policies(account), account.fingerprint, settled, account.lost);
+    return new Demand(policies(account), account.asked, account.fingerprint, settled, account.lost);
   }
 
   /// Decides between copies and stripes where versions of both kinds share a volume. A user's
-  /// bucket keeps its copies, and they must then be enough for the others too. Millrace's own
-  /// buckets do with stripes that survive as many losses.
+  /// bucket keeps its stripes or its copies, and the other versions are written again. Until then,
+  /// copies must be enough for those too. Millrace's own buckets do with stripes that survive as
+  /// many losses.
   private Set<StoragePolicy> policies(Account account) {
+    StoragePolicy layout = account.layout;
+    if (isStripes(layout)
+        && account.asked.contains(layout)
+        && account.own.stream().allMatch(it -> losses(it) <= losses(layout))) {
+      return Set.of(layout);
+    }
     Set<StoragePolicy> all = new HashSet<>(account.grades.keySet());
     List<StoragePolicy> stripes = all.stream().filter(Tally::isStripes).toList();
-    int parity = stripes.stream().mapToInt(it -> it.members() - it.needed()).max().orElse(-1);
-    if (!account.copiesWanted
-        && all.stream().allMatch(it -> sites.target(it) - it.needed() <= parity)) {
+    int parity = stripes.stream().mapToInt(this::losses).max().orElse(-1);
+    if (account.asked.stream().allMatch(Tally::isStripes)
+        && all.stream().allMatch(it -> losses(it) <= parity)) {
       return Set.copyOf(stripes);
     }
     stripes.forEach(policy -> all.add(copiesLike(policy)));
     return all;
+  }
+
+  private int losses(StoragePolicy policy) {
+    return sites.target(policy) - policy.needed();
   }
 }

@@ -10,6 +10,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// All that the leading master knows of one volume.
 ///
@@ -70,8 +72,18 @@ record VolumeFacts(Volume row, Optional<Count> count, Demand demand) {
   /// The policy that it should have, when it must be cut into stripes for that, or joined.
   Optional<StoragePolicy> conversion(Sites sites) {
     StoragePolicy wanted = wanted(sites);
-    boolean stripes = row.striped() || wanted instanceof StoragePolicy.Erasure;
-    return stripes && !wanted.equals(row.policy()) ? Optional.of(wanted) : Optional.empty();
+    return StoragePolicy.needsConversion(row.policy(), wanted)
+        ? Optional.of(wanted)
+        : Optional.empty();
+  }
+
+  /// The policies whose versions must leave it, because it keeps its form for other versions.
+  Set<StoragePolicy> displaced(Sites sites) {
+    return conversion(sites).isPresent()
+        ? Set.of()
+        : demand.asked().stream()
+            .filter(policy -> StoragePolicy.needsConversion(row.policy(), policy))
+            .collect(Collectors.toSet());
   }
 
   /// Among the policies of its versions, that with the most copies. When all are erasure codes,
@@ -99,7 +111,7 @@ record VolumeFacts(Volume row, Optional<Count> count, Demand demand) {
   /// What it lacks of the copies of a policy. As for a write, a member that is away does not count.
   Optional<Shortfall> shortfall(StoragePolicy wanted, Sites sites) {
     boolean shards = wanted instanceof StoragePolicy.Erasure;
-    if ((shards || row.striped()) && !wanted.equals(row.policy())) {
+    if (StoragePolicy.needsConversion(row.policy(), wanted)) {
       return Optional.of(
           new Shortfall(0, sites.target(wanted), "it is stored as " + row.policy(), shards));
     }

@@ -32,7 +32,9 @@ import dev.millrace.wire.volume.VolumeCalls;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -213,6 +215,16 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
         reading.counting(),
         reading.countedMillis(),
         repairs.progress());
+  }
+
+  /// The volumes that keep their form for some of their versions, each with the policies that it
+  /// therefore does not meet. The chunks of buckets with those policies must be written again.
+  public Map<VolumeId, Set<StoragePolicy>> displaced() {
+    Sites sites = fleet.sites();
+    Map<VolumeId, Set<StoragePolicy>> displaced = new HashMap<>();
+    book.all().forEach(facts -> displaced.put(facts.id(), facts.displaced(sites)));
+    displaced.values().removeIf(Set::isEmpty);
+    return displaced;
   }
 
   @Override

@@ -20,6 +20,7 @@ import dev.millrace.model.cluster.Redundancy;
 import dev.millrace.model.cluster.Standing;
 import dev.millrace.net.VolumeLease;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -277,10 +278,33 @@ final class StripeTest {
         .matches(Problem::reminder)
         .extracting(Problem::what)
         .asString()
-        .contains("1 version, in volumes that also hold");
+        .contains("1 version, still to be moved out");
+    assertThat(world.keeper.displaced())
+        .isEqualTo(Map.of(own.volume(), Set.of(StoragePolicy.parse("erasure(2,2)"))));
     world.destroy(others);
     world.run(20);
     assertSound(own, "erasure(2,2)");
+  }
+
+  @Test
+  void anotherBucketInTheSameVolumeKeepsItsStripes() {
+    BucketName other = new BucketName("other");
+    world.catalog.withBucket(other.value(), StoragePolicy.parse("erasure(2,2)"));
+    VolumeLease lease = world.lease();
+    ChunkId own = world.write(lease);
+    world.commit(own);
+    StoredVersion others = world.commit(other, World.content(world.write(lease)));
+
+    world.policy(World.BUCKET, "auto");
+    world.run(20);
+    assertSound(own, "erasure(2,2)");
+    assertThat(world.keeper.displaced())
+        .isEqualTo(Map.of(own.volume(), Set.of(StoragePolicy.AUTO)));
+
+    world.destroy(others);
+    world.run(20);
+    assertSound(own, "auto");
+    assertThat(world.keeper.displaced()).isEmpty();
   }
 
   @Test

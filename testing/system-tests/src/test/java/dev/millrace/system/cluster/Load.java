@@ -67,8 +67,7 @@ final class Load implements AutoCloseable {
 
   Load(Cluster cluster, String bucket, Optional<StoragePolicy> policy) {
     this.cluster = cluster;
-    this.bucket =
-        cluster.client().files().createBucket(new BucketName(bucket), policy).name();
+    this.bucket = cluster.client().files().createBucket(new BucketName(bucket), policy).name();
     SplittableRandom seeds = new SplittableRandom(Seeds.seed(bucket));
     for (int i = 0; i < CLIENTS; i++) {
       int number = i;

@@ -2,11 +2,18 @@ package dev.millrace.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.Waits;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.testkit.Seeds;
+import java.io.ByteArrayOutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -30,6 +37,13 @@ final class StripeFaultsTest {
   private static final BucketName LOADED = new BucketName("loaded");
   private static final BucketName CHANGING = new BucketName("changing");
 
+  /// Shares a volume with [#CHANGING], whose chunks must therefore be written again.
+  private static final BucketName NEIGHBOUR = new BucketName("neighbour");
+
+  /// A conversion begins within about this time.
+  private static final int LATEST_FAULT_MILLIS = 2500;
+
+  private final SplittableRandom random = new SplittableRandom(Seeds.seed("stripes"));
   private Machines machines;
   private Cluster cluster;
   private Path files;
@@ -43,7 +57,9 @@ final class StripeFaultsTest {
     cluster.await("three masters", status -> status.masters().size() == 3);
     files = Homes.sampleFiles(work);
     var _ = cluster.client().files().createBucket(CHANGING, Optional.of(COPIES));
+    var _ = cluster.client().files().createBucket(NEIGHBOUR, Optional.of(COPIES));
     cluster.ok("put", files + "/", CHANGING + "/");
+    cluster.ok("cp", CHANGING + "/small", NEIGHBOUR + "/");
   }
 
   @AfterEach
@@ -53,7 +69,6 @@ final class StripeFaultsTest {
 
   @Test
   void nothingAcknowledgedIsLostByKillsPowerCutsAndTwoLostDisks() throws Exception {
-    SplittableRandom random = new SplittableRandom(Seeds.seed("stripes"));
     try (Load load = new Load(cluster, LOADED.value(), Optional.of(STRIPES))) {
       for (int round = 0; round < Integer.getInteger("millrace.cluster.kills", 1); round++) {
         beginConversion(load);
@@ -68,18 +83,24 @@ final class StripeFaultsTest {
       }
       loseTwoDisks(load, List.of(machines.leader(), machines.all().getLast()));
       machines.startAll();
-      load.awaitProgress();
-      load.close();
-      setPolicy(CHANGING, STRIPES, false);
-      cluster.await("converted", status -> status.healthy() && !converts(status));
-      cluster.awaitHealth();
-      var _ = load.verify();
+      recover(load);
     }
     Cluster.assertStored(cluster.cli(), CHANGING + "/", files);
+    assertThat(read(NEIGHBOUR, "small")).isEqualTo(Files.readAllBytes(files.resolve("small")));
     assertThat(cluster.ok("scrub").lines())
         .hasSize(MACHINES)
         .allMatch(line -> line.endsWith(" 0 damaged"));
     System.out.println("faults during a conversion: " + faultsInConversions);
+  }
+
+  /// Ends a load whose operations were allowed to fail, and the last conversion.
+  private void recover(Load load) throws Exception {
+    load.awaitProgress();
+    load.close();
+    setPolicy(CHANGING, STRIPES, false);
+    cluster.await("converted", status -> status.healthy() && !converts(status));
+    cluster.awaitHealth();
+    var _ = load.verify();
   }
 
   /// Only a chunk with all its shards survives two losses. So repair must first complete the writes
@@ -101,14 +122,12 @@ final class StripeFaultsTest {
   /// A conversion that a fault has interrupted is left to go on.
   private void beginConversion(Load load) throws Exception {
     load.awaitProgress();
-    if (!converts(cluster.await("counted", status -> !status.redundancy().counting()))) {
+    if (!converts(cluster.await("the status", _ -> true))) {
       changing = changing.equals(COPIES) ? STRIPES : COPIES;
       setPolicy(CHANGING, changing, false);
     }
-    ClusterStatus seen =
-        cluster.await(
-            "a repair runs, or none is needed",
-            status -> status.redundancy().repairing().active() > 0 || !converts(status));
+    Waits.pause("conversion", Duration.ofMillis(random.nextInt(LATEST_FAULT_MILLIS)));
+    ClusterStatus seen = cluster.await("the status", _ -> true);
     faultsInConversions += converts(seen) ? 1 : 0;
   }
 
@@ -118,6 +137,16 @@ final class StripeFaultsTest {
         bucket + ": " + policy,
         () -> cluster.client().admin().cluster().setPolicy(bucket, policy, fullWrites),
         _ -> true);
+  }
+
+  private byte[] read(BucketName bucket, String key) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    var _ =
+        cluster
+            .client()
+            .files()
+            .get(ObjectRef.current(bucket, new ObjectKey(key)), ByteRange.whole(), out);
+    return out.toByteArray();
   }
 
   private static boolean converts(ClusterStatus status) {

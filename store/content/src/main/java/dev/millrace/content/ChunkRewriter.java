@@ -1,0 +1,262 @@
+package dev.millrace.content;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.Pages;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Converts the chunks whose volume keeps its form for another bucket. Each is written again by its
+/// bucket's policy and read back. Then one command makes its versions name the new chunk. The
+/// leading master runs this, and a new one has nothing to resume. Not thread-safe.
+public final class ChunkRewriter {
+  /// Between two steps.
+  public static final Duration PAUSE = Duration.ofSeconds(2);
+
+  private static final Logger LOG = LoggerFactory.getLogger(ChunkRewriter.class);
+
+  /// The chunks of one command. A leader that dies leaves at most these as orphans.
+  private static final int BATCH_CHUNKS = 16;
+
+  /// The versions that one step keeps in memory.
+  private static final int MOST_VERSIONS = 20_000;
+
+  /// For how long a version is left alone after a failure, so that it holds up no others.
+  private static final Duration REST = Duration.ofSeconds(20);
+
+  /// After a step, the pause is this many times as long as its search.
+  private static final int PAUSE_FACTOR = 10;
+
+  /// Versions that are copies by reference of each other. They go on sharing their chunks.
+  ///
+  /// @param first the first chunk that must be written again
+  private record Group(StoragePolicy policy, ChunkId first) {}
+
+  private final Catalog catalog;
+  private final ContentStore content;
+  private final long bytesPerSecond;
+  private final Clock clock;
+  private final Runnable replaced;
+  private final Map<Group, Long> restingUntilNanos = new HashMap<>();
+  private long dueNanos;
+
+  /// @param bytesPerSecond 0 for no limit
+  /// @param replaced is run after each command. The old chunks are freed a minute later
+  public ChunkRewriter(
+      Catalog catalog, ContentStore content, long bytesPerSecond, Clock clock, Runnable replaced) {
+    this.catalog = catalog;
+    this.content = content;
+    this.bytesPerSecond = bytesPerSecond;
+    this.clock = clock;
+    this.replaced = replaced;
+    this.dueNanos = clock.nanoTime();
+  }
+
+  /// Finds versions to convert, and converts them. Blocks for that time.
+  ///
+  /// @param displaced for each volume, the policies whose chunks must leave it
+  public void step(Supplier<Map<VolumeId, Set<StoragePolicy>>> displaced) {
+    long startNanos = clock.nanoTime();
+    Map<VolumeId, Set<StoragePolicy>> volumes = displaced.get();
+    if (volumes.isEmpty() || startNanos - dueNanos < 0) {
+      return;
+    }
+    restingUntilNanos.values().removeIf(until -> startNanos - until >= 0);
+    Map<Group, List<ObjectRef>> groups = search(volumes);
+    dueNanos = clock.nanoTime() + PAUSE_FACTOR * (clock.nanoTime() - startNanos);
+    for (Map.Entry<Group, List<ObjectRef>> group : groups.entrySet()) {
+      try {
+        rewrite(group.getKey().policy(), group.getValue(), volumes);
+      } catch (MillraceException e) {
+        boolean ofVersion =
+            switch (e.code()) {
+              case CORRUPT_DATA, UNAVAILABLE, NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION -> true;
+              default -> false;
+            };
+        if (!ofVersion) {
+          dueNanos = clock.nanoTime() + REST.toNanos();
+          throw e;
+        }
+        restingUntilNanos.put(group.getKey(), clock.nanoTime() + REST.toNanos());
+        LOG.warn(
+            "event=rewrite-failed chunk={} reason=\"{}\"", group.getKey().first(), e.getMessage());
+      }
+      if (Thread.currentThread().isInterrupted()) {
+        return;
+      }
+    }
+  }
+
+  private Map<Group, List<ObjectRef>> search(Map<VolumeId, Set<StoragePolicy>> volumes) {
+    // Millrace's own buckets stay: an upload joins the manifests of its parts as it has read them.
+    Map<BucketName, StoragePolicy> policies =
+        Pages.all(catalog, CatalogQuery.ListBuckets::new, Bucket::name).stream()
+            .filter(bucket -> !bucket.name().system())
+            .collect(Collectors.toMap(Bucket::name, Bucket::policy));
+    Map<Group, List<ObjectRef>> groups = new LinkedHashMap<>();
+    int found = 0;
+    Optional<ObjectRef> after = Optional.empty();
+    do {
+      // Every master key is older than the last possible one, so these are all versions.
+      Page<StoredVersion> page =
+          catalog.query(
+              new CatalogQuery.VersionsToRewrap(Integer.MAX_VALUE, after, Limits.PAGE_ENTRIES));
+      for (StoredVersion version : page.entries()) {
+        Group group =
+            Optional.ofNullable(policies.get(version.bucket()))
+                // No node has the key of such a version.
+                .filter(_ -> !version.stored().details().encryption().byCustomer())
+                .flatMap(policy -> group(version, policy, volumes))
+                .filter(it -> !restingUntilNanos.containsKey(it))
+                .orElse(null);
+        if (group != null
+            && (found < MOST_VERSIONS || groups.containsKey(group))
+            && groups.getOrDefault(group, List.of()).size() < Limits.PAGE_ENTRIES) {
+          groups.computeIfAbsent(group, _ -> new ArrayList<>()).add(ObjectRef.of(version));
+          found++;
+        }
+      }
+      after = page.last() ? Optional.empty() : Optional.of(ObjectRef.of(page.entries().getLast()));
+    } while (after.isPresent());
+    return groups;
+  }
+
+  private static Optional<Group> group(
+      StoredVersion version, StoragePolicy policy, Map<VolumeId, Set<StoragePolicy>> volumes) {
+    return extents(version).stream()
+        .filter(extent -> mustLeave(extent, policy, volumes))
+        .findFirst()
+        .map(extent -> new Group(policy, extent.chunk()));
+  }
+
+  private static List<Extent> extents(StoredVersion version) {
+    return version.stored().content() instanceof Content.Chunked(Manifest manifest)
+        ? manifest.extents()
+        : List.of();
+  }
+
+  private static boolean mustLeave(
+      Extent extent, StoragePolicy policy, Map<VolumeId, Set<StoragePolicy>> volumes) {
+    return volumes.getOrDefault(extent.chunk().volume(), Set.of()).contains(policy);
+  }
+
+  private void rewrite(
+      StoragePolicy policy, List<ObjectRef> versions, Map<VolumeId, Set<StoragePolicy>> volumes) {
+    ObjectRef ref = versions.getFirst();
+    StoredVersion version =
+        LocalFiles.requireStored(ref, catalog.query(new CatalogQuery.GetVersion(ref)));
+    List<Extent> extents = extents(version);
+    List<Integer> due =
+        IntStream.range(0, extents.size())
+            .filter(index -> mustLeave(extents.get(index), policy, volumes))
+            .boxed()
+            .toList();
+    for (int from = 0; from < due.size(); from += BATCH_CHUNKS) {
+      if (!catalog.query(new CatalogQuery.GetBucket(ref.bucket())).policy().equals(policy)) {
+        return;
+      }
+      List<Integer> batch = due.subList(from, Math.min(due.size(), from + BATCH_CHUNKS));
+      List<ChunkId> old = batch.stream().map(index -> extents.get(index).chunk()).toList();
+      // The chunks of a command that fails are swept later.
+      catalog.execute(new CatalogCommand.ReplaceChunks(versions, old, write(version, batch)));
+      replaced.run();
+    }
+    LOG.info("event=version-rewritten version={} chunks={}", version.id(), due.size());
+  }
+
+  /// Writes some extents of a version again, and reads them back.
+  private Manifest write(StoredVersion version, List<Integer> indexes) {
+    List<Manifest> written = new ArrayList<>();
+    try {
+      for (int index : indexes) {
+        long startNanos = clock.nanoTime();
+        Manifest manifest = write(version, index);
+        written.add(manifest);
+        open(version, manifest)
+            .transferTo(0, manifest.sizeBytes(), OutputStream.nullOutputStream());
+        long allowedNanos =
+            bytesPerSecond == 0 ? 0 : (long) (manifest.sizeBytes() * 1e9 / bytesPerSecond);
+        Waits.pause(
+            "conversion",
+            Duration.ofNanos(Math.max(0, startNanos + allowedNanos - clock.nanoTime())));
+      }
+    } catch (MillraceException e) {
+      content.discard(new Content.Chunked(Manifest.concatenation(written)));
+      throw e;
+    }
+    return Manifest.concatenation(written);
+  }
+
+  /// The new chunk has all its copies or shards, so it is never less safe than the policy asks.
+  private Manifest write(StoredVersion version, int index) {
+    Extent extent = extents(version).get(index);
+    byte[] bytes = new byte[extent.lengthBytes()];
+    open(version, new Manifest(List.of(extent))).read(0, bytes, 0, bytes.length);
+    ContentWriter writer =
+        content.write(
+            new WriteOrder(
+                version.bucket(),
+                version.key(),
+                version.id(),
+                version.stored().key(),
+                index,
+                false,
+                false,
+                true));
+    try {
+      writer.write(bytes, 0, bytes.length);
+      Content written = writer.finish(index == extents(version).size() - 1).content();
+      if (written instanceof Content.Chunked(Manifest manifest) && manifest.extents().size() == 1) {
+        return manifest;
+      }
+      // A writer cuts smaller chunks when its buffers are short.
+      content.discard(written);
+      throw new MillraceException(
+          ErrorCode.BUSY, "conversion: the node has too little memory now: it is tried again");
+    } finally {
+      writer.abort();
+    }
+  }
+
+  private ContentReader open(StoredVersion version, Manifest part) {
+    return content.open(
+        new Stored(
+            part.sizeBytes(),
+            "",
+            new Content.Chunked(part),
+            version.stored().key(),
+            Map.of(),
+            Optional.empty()));
+  }
+}

@@ -1,0 +1,95 @@
+package dev.millrace.content;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ReadStats;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+
+/// Reads a version, and goes on in its new chunks when a [ChunkRewriter] has replaced the old ones
+/// meanwhile. The catalog is asked only after a failure. Not thread-safe.
+final class FollowingReader implements ContentReader {
+  private final Catalog catalog;
+  private final ContentStore content;
+  private StoredVersion version;
+  private ContentReader reader;
+
+  /// @param first reads the chunks that `version` names
+  FollowingReader(
+      Catalog catalog, ContentStore content, StoredVersion version, ContentReader first) {
+    this.catalog = catalog;
+    this.content = content;
+    this.version = version;
+    this.reader = first;
+  }
+
+  @Override
+  public long sizeBytes() {
+    return reader.sizeBytes();
+  }
+
+  @Override
+  public ReadStats stats() {
+    return reader.stats();
+  }
+
+  @Override
+  public void read(long position, byte[] target, int offset, int length) {
+    follow(() -> reader.read(position, target, offset, length));
+  }
+
+  @Override
+  public void transferTo(long position, long length, OutputStream sink) {
+    Counted counted = new Counted(sink);
+    follow(() -> reader.transferTo(position + counted.bytes, length - counted.bytes, counted));
+  }
+
+  private void follow(Runnable read) {
+    while (true) {
+      try {
+        read.run();
+        return;
+      } catch (MillraceException e) {
+        boolean missing = e.code() == ErrorCode.CORRUPT_DATA || e.code() == ErrorCode.UNAVAILABLE;
+        if (!missing || !reopen(e)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /// @return false when the version names the same chunks, or can't be found
+  private boolean reopen(MillraceException failure) {
+    try {
+      if (catalog.query(new CatalogQuery.GetVersion(ObjectRef.of(version)))
+              instanceof StoredVersion now
+          && !now.stored().content().equals(version.stored().content())) {
+        version = now;
+        reader = content.open(now.stored());
+        return true;
+      }
+    } catch (MillraceException e) {
+      failure.addSuppressed(e);
+    }
+    return false;
+  }
+
+  private static final class Counted extends FilterOutputStream {
+    private long bytes;
+
+    Counted(OutputStream sink) {
+      super(sink);
+    }
+
+    @Override
+    public void write(byte[] source, int offset, int length) throws IOException {
+      out.write(source, offset, length);
+      bytes += length;
+    }
+  }
+}
