@@ -37,13 +37,19 @@ import java.util.stream.IntStream;
 /// Eight clients that write and read files of 4 KiB to 32 MiB through all gateways. Each writes its
 /// own key, and reads the keys of all. Every answer is judged by the [KeyHistory].
 final class Load implements AutoCloseable {
-  private static final int CLIENTS = 8;
   private static final int SMALLEST_BYTES = 4 << 10;
-  private static final int DOUBLINGS = 13;
 
   /// Clients and nodes share one machine. Without pauses the clients would take all of it.
   private static final Duration PAUSE =
       Duration.ofMillis(Long.getLong("millrace.cluster.pause", 200));
+
+  /// @param doublings of the smallest size, which give the largest
+  record Weight(int clients, int doublings) {
+    static final Weight FULL = new Weight(8, 13);
+
+    /// Four clients, and files of up to 2 MiB.
+    static final Weight LIGHT = new Weight(4, 9);
+  }
 
   private record Key(ObjectKey name, KeyHistory history) {}
 
@@ -53,7 +59,8 @@ final class Load implements AutoCloseable {
   private final List<String> failures = new CopyOnWriteArrayList<>();
   private final List<String> violations = new CopyOnWriteArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
-  private final AtomicIntegerArray writes = new AtomicIntegerArray(CLIENTS);
+  private final AtomicIntegerArray writes;
+  private final Weight weight;
   private final AtomicLong slowestReadMillis = new AtomicLong();
   private final AtomicLong slowestWriteMillis = new AtomicLong();
   private final AtomicLong longestGapMillis = new AtomicLong();
@@ -62,14 +69,16 @@ final class Load implements AutoCloseable {
 
   /// Makes a bucket, and starts the clients.
   Load(Cluster cluster, String bucket) {
-    this(cluster, bucket, Optional.empty());
+    this(cluster, bucket, Optional.empty(), Weight.FULL);
   }
 
-  Load(Cluster cluster, String bucket, Optional<StoragePolicy> policy) {
+  Load(Cluster cluster, String bucket, Optional<StoragePolicy> policy, Weight weight) {
+    this.weight = weight;
+    this.writes = new AtomicIntegerArray(weight.clients());
     this.cluster = cluster;
     this.bucket = cluster.client().files().createBucket(new BucketName(bucket), policy).name();
     SplittableRandom seeds = new SplittableRandom(Seeds.seed(bucket));
-    for (int i = 0; i < CLIENTS; i++) {
+    for (int i = 0; i < weight.clients(); i++) {
       int number = i;
       SplittableRandom random = seeds.split();
       threads.add(Thread.ofPlatform().name("load-" + i).daemon().start(() -> run(number, random)));
@@ -81,7 +90,7 @@ final class Load implements AutoCloseable {
     try (Millrace client = cluster.client(number)) {
       Key own = newKey(random);
       // Large files are rare, so one client begins with the largest.
-      int sizeBytes = number == 0 ? SMALLEST_BYTES << DOUBLINGS : SMALLEST_BYTES;
+      int sizeBytes = number == 0 ? SMALLEST_BYTES << weight.doublings() : SMALLEST_BYTES;
       while (!ending) {
         byte[] bytes = new byte[sizeBytes];
         random.nextBytes(bytes);
@@ -91,7 +100,8 @@ final class Load implements AutoCloseable {
           own = newKey(random);
         }
         var _ = read(client, keys.get(random.nextInt(keys.size())), file);
-        sizeBytes = SMALLEST_BYTES << random.nextInt(random.nextInt(20) == 0 ? DOUBLINGS + 1 : 6);
+        sizeBytes =
+            SMALLEST_BYTES << random.nextInt(random.nextInt(20) == 0 ? weight.doublings() + 1 : 6);
         Waits.pause("load", PAUSE.multipliedBy(random.nextInt(200)).dividedBy(100));
       }
     } catch (IOException | RuntimeException e) {
@@ -154,13 +164,14 @@ final class Load implements AutoCloseable {
   ///
   /// @return the longest time without any acknowledged write since the last call, in milliseconds
   long awaitProgress() throws Exception {
-    int[] before = IntStream.range(0, CLIENTS).map(writes::get).toArray();
+    int[] before = IntStream.range(0, weight.clients()).map(writes::get).toArray();
     Await.until(
         bucket + ": all clients write",
         () -> Set.copyOf(failures),
         _ ->
             !violations.isEmpty()
-                || IntStream.range(0, CLIENTS).allMatch(i -> writes.get(i) >= before[i] + 2));
+                || IntStream.range(0, weight.clients())
+                    .allMatch(i -> writes.get(i) >= before[i] + 2));
     assertThat(violations).isEmpty();
     return longestGapMillis.getAndSet(0);
   }

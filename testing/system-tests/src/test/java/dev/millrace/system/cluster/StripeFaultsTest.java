@@ -69,15 +69,17 @@ final class StripeFaultsTest {
 
   @Test
   void nothingAcknowledgedIsLostByKillsPowerCutsAndTwoLostDisks() throws Exception {
-    try (Load load = new Load(cluster, LOADED.value(), Optional.of(STRIPES))) {
+    try (Load load = new Load(cluster, LOADED.value(), Optional.of(STRIPES), Load.Weight.LIGHT)) {
+      load.awaitProgress();
       for (int round = 0; round < Integer.getInteger("millrace.cluster.kills", 1); round++) {
-        beginConversion(load);
+        beginConversion();
         machines.all().get(random.nextInt(MACHINES)).kill();
         load.awaitProgress();
         machines.startAll();
       }
       for (int round = 0; round < Integer.getInteger("millrace.cluster.cuts", 1); round++) {
-        beginConversion(load);
+        load.awaitProgress();
+        beginConversion();
         machines.cutPower();
         machines.startAll();
       }
@@ -109,7 +111,7 @@ final class StripeFaultsTest {
     setPolicy(LOADED, STRIPES, true);
     load.awaitProgress();
     cluster.awaitHealth();
-    beginConversion(load);
+    beginConversion();
     lost.forEach(Machine::kill);
     for (Machine machine : lost) {
       Homes.delete(machine.home().resolve("disk"));
@@ -120,8 +122,7 @@ final class StripeFaultsTest {
   }
 
   /// A conversion that a fault has interrupted is left to go on.
-  private void beginConversion(Load load) throws Exception {
-    load.awaitProgress();
+  private void beginConversion() throws Exception {
     if (!converts(cluster.await("the status", _ -> true))) {
       changing = changing.equals(COPIES) ? STRIPES : COPIES;
       setPolicy(CHANGING, changing, false);
