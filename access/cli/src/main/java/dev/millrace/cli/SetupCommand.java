@@ -1,5 +1,6 @@
 package dev.millrace.cli;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.Supervision.HomeProcess;
@@ -26,7 +27,11 @@ final class SetupCommand implements Command {
 
   private static final String ALL_ROLES = "master,storage,gateway,balancer,worker";
   private static final Duration PAUSE = Duration.ofMillis(100);
-  private static final int MOST_PAUSES = 1200;
+
+  /// The service gets this time to start, and more on a machine on which the first start was slow.
+  private static final Duration LEAST_PATIENCE = Duration.ofMinutes(2);
+
+  private static final int SLOWDOWN = 3;
 
   @Override
   public void define(Syntax syntax) {
@@ -54,6 +59,7 @@ final class SetupCommand implements Command {
     service.stop();
     Supervision supervision = session.access().supervision();
     supervision.stop(supervision.processes(service.home()));
+    long beginNanos = Clock.system().nanoTime();
     Optional<URI> api;
     Optional<String> token = Optional.empty();
     try {
@@ -72,8 +78,9 @@ final class SetupCommand implements Command {
       throw e;
     }
     supervision.stop(supervision.processes(service.home()));
+    Duration patience = LEAST_PATIENCE.plusNanos(SLOWDOWN * (Clock.system().nanoTime() - beginNanos));
     service.start();
-    api = await(service, api.isPresent(), session);
+    api = await(service, api.isPresent(), patience, session);
     report(service, api, token, session);
   }
 
@@ -142,8 +149,8 @@ final class SetupCommand implements Command {
   }
 
   /// Waits until the service runs, and returns the address of its API.
-  private static Optional<URI> await(NodeService service, boolean gateway, Session session) {
-    for (int i = 0; i < MOST_PAUSES; i++) {
+  private static Optional<URI> await(NodeService service, boolean gateway, Duration patience, Session session) {
+    for (long left = patience.dividedBy(PAUSE); left > 0; left--) {
       Optional<HomeProcess> node =
           node(service, session).filter(one -> !gateway || one.api().isPresent());
       if (node.isPresent()) {
