@@ -78,7 +78,8 @@ final class SetupCommand implements Command {
       throw e;
     }
     supervision.stop(supervision.processes(service.home()));
-    Duration patience = LEAST_PATIENCE.plusNanos(SLOWDOWN * (Clock.system().nanoTime() - beginNanos));
+    Duration patience =
+        LEAST_PATIENCE.plusNanos(SLOWDOWN * (Clock.system().nanoTime() - beginNanos));
     service.start();
     api = await(service, api.isPresent(), patience, session);
     report(service, api, token, session);
@@ -149,7 +150,8 @@ final class SetupCommand implements Command {
   }
 
   /// Waits until the service runs, and returns the address of its API.
-  private static Optional<URI> await(NodeService service, boolean gateway, Duration patience, Session session) {
+  private static Optional<URI> await(
+      NodeService service, boolean gateway, Duration patience, Session session) {
     for (long left = patience.dividedBy(PAUSE); left > 0; left--) {
       Optional<HomeProcess> node =
           node(service, session).filter(one -> !gateway || one.api().isPresent());
