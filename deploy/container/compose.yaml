@@ -14,7 +14,7 @@ services:
     command: [millrace-node, first, alpha, 172.28.73.11, /join/token]
     networks: {cluster: {ipv4_address: 172.28.73.11}}
     volumes: ["alpha:/var/lib/millrace", "join:/join"]
-    ports: ["127.0.0.1:9001:9001"]
+    ports: ["127.0.0.1:9000:9000", "127.0.0.1:9001:9001"]
   beta:
     <<: *node
     command: [millrace-node, further, beta, 172.28.73.12, /join/token]

@@ -31,6 +31,7 @@
           @template.account.credentials(visit = visit, credentials = view.tokens(), kind = "token")
         @endif
       </section>
+      @template.account.accessKeys(visit = visit, s3 = view.s3())
     </div>
     <form class="card card--padded stack aside" method="post" action="/account/password">
       <h2>Password</h2>

@@ -127,6 +127,20 @@ final class ConsoleAccountTest {
   }
 
   @Test
+  void anAccessKeyIsShownOnceAndOnlyItsOwnerEndsIt() {
+    ConsoleUser user = console.add("keira", Role.USER);
+    Answer made = user.post("/account/access-keys", "label", "<i>backup");
+    String id = made.one("#access-key").val();
+    String secret = made.one("#secret-key").val();
+    assertThat(made.one("#setting-rclone").val()).contains(id, secret);
+    assertThat(user.get("/account").body()).contains(id).doesNotContain(secret, "<i>backup");
+    String revoke = "/account/access-keys/" + id + "/revoke";
+    assertThat(console.add("kurt", Role.USER).post(revoke).status()).isEqualTo(404);
+    var _ = user.post(revoke);
+    assertThat(user.get("/account").body()).doesNotContain(id);
+  }
+
+  @Test
   void aTokenIsShownOnceAndOnlyItsOwnerEndsIt() {
     ConsoleUser user = console.add("rita", Role.USER);
     String token =

@@ -8,16 +8,19 @@ import dev.millrace.client.s3.S3Access;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.HttpHandler;
 import dev.millrace.http.Response;
+import dev.millrace.s3.access.Cors;
 import dev.millrace.s3.auth.Payload;
 import dev.millrace.s3.auth.Signatures;
 import dev.millrace.s3.auth.Signer;
 import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.form.FormUpload;
 import dev.millrace.s3.protocol.S3Error;
 import dev.millrace.s3.protocol.S3Exception;
 import dev.millrace.s3.protocol.S3Request;
 import dev.millrace.s3.protocol.XmlWriter;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -32,12 +35,14 @@ final class S3Handler implements HttpHandler {
   private final S3Server.Config config;
   private final S3Access access;
   private final Signatures signatures;
+  private final Clock clock;
   private final S3Router router = new S3Router(S3Operations.ALL);
   private final AtomicLong requestIds;
 
   S3Handler(S3Server.Config config, S3Access access, Clock clock) {
     this.config = config;
     this.access = access;
+    this.clock = clock;
     this.signatures = new Signatures(access, clock);
     this.requestIds = new AtomicLong(clock.currentMillis() << 20);
   }
@@ -79,13 +84,33 @@ final class S3Handler implements HttpHandler {
       throw S3Error.ACCESS_DENIED.exception("This endpoint answers only HTTPS");
     }
     S3Request sent = S3Request.of(exchange, config.domains());
-    Signer signer = signatures.verify(sent, exchange.clientAddress());
-    S3Request request = Signatures.withQueryHeaders(sent);
-    S3Operation operation = router.find(request);
-    OptionalLong length = exchange.announcesBody() ? exchange.bodyBytes() : OptionalLong.of(0);
-    var body = new Payload(request, signer, exchange::body, length, operation.checksumIsOfBody());
-    var call = new S3Call(exchange, request, signer, body, access, answerHeaders);
+    Cors.addHeaders(sent, access, answerHeaders);
+    if (sent.method().equals("OPTIONS")) {
+      exchange.respond(new Response(200, answerHeaders, new byte[0]));
+    } else if (FormUpload.isForm(sent)) {
+      var form = FormUpload.read(exchange, sent, signatures, clock);
+      var file = new Payload(form.request(), form.signer(), form::file, OptionalLong.empty(), true);
+      var call = new S3Call(exchange, form.request(), form.signer(), file, access, answerHeaders);
+      call.answerWith(form::answer);
+      run(router.find(form.request()), call);
+    } else {
+      Signer signer = signatures.verify(sent, exchange.clientAddress());
+      S3Request request = Signatures.withQueryHeaders(sent);
+      S3Operation operation = router.find(request);
+      OptionalLong length = exchange.announcesBody() ? exchange.bodyBytes() : OptionalLong.of(0);
+      var body = new Payload(request, signer, exchange::body, length, operation.checksumIsOfBody());
+      run(operation, new S3Call(exchange, request, signer, body, access, answerHeaders));
+    }
+  }
+
+  private void run(S3Operation operation, S3Call call) {
+    Payload body = call.body();
     operation.action().ifPresent(call::begin);
+    Optional<String> owner = call.header("x-amz-expected-bucket-owner");
+    if (owner.isPresent()
+        && !owner.get().equals(access.access(call.bucket()).acl().owner().name())) {
+      throw S3Error.ACCESS_DENIED.exception();
+    }
     try {
       operation.handler().accept(call);
     } catch (RuntimeException e) {

@@ -38,6 +38,7 @@ final class S3Router {
                   "x-amz-decoded-content-length",
                   "x-amz-trailer",
                   "x-amz-sdk-checksum-algorithm",
+                  "x-amz-expected-bucket-owner",
                   "x-amz-user-agent",
                   "x-amz-api-version",
                   "x-amz-request-payer",
@@ -46,7 +47,14 @@ final class S3Router {
 
   /// Any other parameter of a request that changes something may select an unknown operation.
   private static final Set<String> PARAMETERS_OF_CHANGES =
-      Set.of("versionId", "partNumber", "x-id");
+      Set.of(
+          "versionId",
+          "partNumber",
+          "AWSAccessKeyId",
+          "Expires",
+          "Signature",
+          "content-type",
+          "content-md5");
 
   private record Route(
       String method, S3Operation.Target target, String subresource, boolean copy) {}

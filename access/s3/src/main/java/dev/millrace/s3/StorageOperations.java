@@ -42,6 +42,7 @@ final class StorageOperations {
             S3Action.CREATE_BUCKET,
             Buckets::create,
             "x-amz-acl",
+            "x-amz-grant-*",
             "x-amz-bucket-object-lock-enabled"),
         operation("HeadBucket", "HEAD /bucket", S3Action.LIST_BUCKET, Buckets::head),
         operation("DeleteBucket", "DELETE /bucket", S3Action.DELETE_BUCKET, Buckets::delete),

@@ -35,6 +35,7 @@ import dev.millrace.service.records.Records;
 import dev.millrace.service.retention.KeepRules;
 import dev.millrace.service.retention.Requests;
 import dev.millrace.service.retention.StoredBucketRules;
+import dev.millrace.service.s3.AccessRules;
 import dev.millrace.service.s3.S3Guard;
 import dev.millrace.service.uploads.ResumableUploads;
 import dev.millrace.service.volunteers.VolunteerAdmin;
@@ -119,6 +120,7 @@ public final class Service implements Access, AutoCloseable {
             parts.catalog(), parts.content(), parts.keys(), parts.ids(), parts.clock(), audit);
     uploads.addTo(handlers);
     FileCopies.addTo(handlers, guard::files, parts.catalog(), engine::admin, shared);
+    var accessRules = new AccessRules(parts.catalog(), parts.clock());
     this.accounts =
         new Accounts(
             new Accounts.Parts(
@@ -133,8 +135,9 @@ public final class Service implements Access, AutoCloseable {
                 random),
             handlers,
             exports,
-            () -> s3Endpoint);
-    this.s3 = new S3Guard(this, accounts, parts.catalog());
+            () -> s3Endpoint,
+            accessRules::outsideS3);
+    this.s3 = new S3Guard(this, accounts, accessRules, audit, parts.clock());
     RightCheck rights = guard::may;
     var links =
         new Links(

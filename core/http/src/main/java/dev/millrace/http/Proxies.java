@@ -53,7 +53,7 @@ public record Proxies(List<Network> networks) {
             + "': not an address or a network: write one such as 10.0.0.5 or 10.0.0.0/24");
   }
 
-  boolean contains(InetAddress address) {
+  public boolean contains(InetAddress address) {
     return networks.stream().anyMatch(network -> network.contains(address));
   }
 

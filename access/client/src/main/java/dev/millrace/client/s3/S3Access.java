@@ -4,9 +4,11 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.VersionId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /// The guard, for the S3 endpoint. Its answers are at most a second old, and a change at this
 /// gateway counts at once. Thread-safe.
@@ -22,13 +24,13 @@ public interface S3Access {
   /// Something that a caller wants to do in a bucket.
   ///
   /// @param key of the object; for a listing its prefix; otherwise empty
-  /// @param version as the request names it
+  /// @param version absent for the current one
   /// @param context the value of each condition key of policies, by its name in lower case
   record Attempt(
       S3Action action,
       BucketName bucket,
       String key,
-      Optional<String> version,
+      Optional<VersionId> version,
       Function<String, List<String>> context) {}
 
   /// Finds an access key. The door must verify a signature with the secret before it uses the
@@ -50,10 +52,29 @@ public interface S3Access {
   List<Bucket> buckets(Caller caller);
 
   /// Makes the caller the owner of the bucket that it has just made.
-  void own(Caller caller, Bucket bucket);
+  void own(Caller caller, Bucket bucket, Acl acl);
 
   /// Whether the caller is an owner of a bucket, or an administrator.
   boolean owns(Caller caller, BucketName bucket);
+
+  /// The policy, ACL and CORS rules of a bucket. It checks no rights.
+  ///
+  /// @throws dev.millrace.base.MillraceException NO_SUCH_BUCKET
+  BucketAccess access(BucketName bucket);
+
+  /// Changes them, for a caller whom [#permit] has allowed to.
+  ///
+  /// @param action for the audit log
+  /// @param change is called again when another change came between
+  void change(Caller caller, BucketName bucket, String action, UnaryOperator<BucketAccess> change);
+
+  /// Checks a policy for a bucket.
+  ///
+  /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT
+  BucketAccess.Policy policy(BucketName bucket, String json);
+
+  /// The account with this name, also when it is disabled.
+  Optional<Acl.Grantee> account(String name);
 
   /// Forgets what is known of buckets, after one was removed.
   void changed();

@@ -1,5 +1,6 @@
 package dev.millrace.console.account;
 
+import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.Credential;
 import dev.millrace.console.frame.Form;
@@ -9,9 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// The page "My account": a person's password, tokens and sessions.
+/// The page "My account": a person's password, tokens, access keys and sessions.
 public final class AccountPages {
-  public record View(List<Credential> sessions, List<Credential> tokens) {}
+  public record View(
+      List<Credential> sessions, List<Credential> tokens, AccessKeyOperations.AccessKeys s3) {}
 
   private AccountPages() {}
 
@@ -21,6 +23,7 @@ public final class AccountPages {
     routes.get("/account/new-token", visit -> visit.dialog("account/new-token", ""));
     routes.post("/account/tokens", AccountPages::createToken);
     routes.post("/account/credentials/{id}/revoke", AccountPages::revoke);
+    AccessKeyPages.addTo(routes);
   }
 
   private static void show(Visit visit) {
@@ -30,7 +33,8 @@ public final class AccountPages {
         "account/account",
         new View(
             all.stream().filter(Credential::session).toList(),
-            all.stream().filter(credential -> !credential.session()).toList()));
+            all.stream().filter(credential -> !credential.session()).toList(),
+            visit.call(AccessKeyOperations.LIST, own)));
   }
 
   private static void changePassword(Visit visit) {

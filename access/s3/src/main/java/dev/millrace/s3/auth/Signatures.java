@@ -76,8 +76,11 @@ public final class Signatures {
   public Signer verify(S3Request request, String address) {
     Optional<String> header = request.header("authorization");
     boolean query = !Collections.disjoint(QUERY_PARAMETERS, request.parameters().keySet());
-    if (request.parameter("AWSAccessKeyId").isPresent()) {
-      throw unsupported();
+    Optional<String> oldKey = request.parameter(SignatureV2.ACCESS_KEY);
+    if (oldKey.isPresent() && header.isEmpty()) {
+      S3Access.Key key = access.key(oldKey.get(), address);
+      SignatureV2.verify(request, key.secret(), clock.currentMillis());
+      return new Signer(key.caller(), Signer.Kind.QUERY, Optional.empty());
     }
     if (header.isPresent() && query) {
       throw S3Error.INVALID_ARGUMENT.exception(
@@ -104,6 +107,40 @@ public final class Signatures {
       }
     }
     throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception();
+  }
+
+  /// Verifies the signature of a form's policy. A form without any of these fields is anonymous.
+  ///
+  /// @param fields by their names in lower case
+  public Signer verifyForm(Map<String, String> fields, String address) {
+    if (Collections.disjoint(
+        fields.keySet(),
+        Set.of("policy", "awsaccesskeyid", "signature", "x-amz-credential", "x-amz-signature"))) {
+      return new Signer(Caller.anonymous(address), Signer.Kind.NONE, Optional.empty());
+    }
+    Function<String, String> field =
+        name ->
+            Optional.ofNullable(fields.get(name))
+                .orElseThrow(
+                    () -> S3Error.INVALID_ARGUMENT.exception("The form needs the field " + name));
+    String policy = field.apply("policy");
+    if (fields.containsKey("awsaccesskeyid")) {
+      String signature = field.apply("signature");
+      S3Access.Key key = access.key(field.apply("awsaccesskeyid"), address);
+      SignatureV2.verify(policy, key.secret(), signature);
+      return new Signer(key.caller(), Signer.Kind.FORM, Optional.empty());
+    }
+    if (!field.apply("x-amz-algorithm").equals(SigningKey.ALGORITHM)) {
+      throw unsupported();
+    }
+    var credential =
+        Credential.parse(
+            field.apply("x-amz-credential"), field.apply("x-amz-date"), S3Error.INVALID_ARGUMENT);
+    S3Access.Key key = access.key(credential.accessKey(), address);
+    if (!signingKey(credential, key).signed(policy, field.apply("x-amz-signature"))) {
+      throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception();
+    }
+    return new Signer(key.caller(), Signer.Kind.FORM, Optional.empty());
   }
 
   /// The request with the `x-amz-` parameters of its query among its headers, where presigned URLs

@@ -13,6 +13,7 @@ import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VersionId;
 import dev.millrace.s3.auth.Payload;
 import dev.millrace.s3.auth.Signer;
 import dev.millrace.s3.protocol.S3Error;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One authenticated request, for its handler. The guard has allowed the operation's action on the
@@ -48,6 +50,8 @@ public final class S3Call {
   private final S3Access access;
   private final Map<String, String> answerHeaders;
   private @Nullable Millrace permitted;
+  private Optional<S3Action> action = Optional.empty();
+  private Optional<Function<Map<String, String>, Response>> ownAnswer = Optional.empty();
 
   /// @param answerHeaders go with any answer, also with that of a failure
   public S3Call(
@@ -63,6 +67,11 @@ public final class S3Call {
     this.body = body;
     this.access = access;
     this.answerHeaders = answerHeaders;
+  }
+
+  /// Reads the id of a version, which may be `null`.
+  public static VersionId versionId(String text) {
+    return text.equals("null") ? VersionId.NULL : VersionId.parse(text);
   }
 
   public S3Request request() {
@@ -110,6 +119,7 @@ public final class S3Call {
 
   /// Asks the guard for the action of the operation, before its handler runs.
   public void begin(S3Action action) {
+    this.action = Optional.of(action);
     permitted =
         action.need().onObject()
             ? permit(action, bucket(), key().value(), parameter("versionId"))
@@ -137,7 +147,7 @@ public final class S3Call {
             version.isPresent() ? action.onVersion() : action,
             bucket,
             key,
-            version,
+            version.map(S3Call::versionId),
             context::values));
   }
 
@@ -165,7 +175,15 @@ public final class S3Call {
 
   /// Answers without a body.
   public void answer(int status) {
-    exchange.respond(new Response(status, answerHeaders, EMPTY));
+    exchange.respond(
+        ownAnswer
+            .map(it -> it.apply(answerHeaders))
+            .orElseGet(() -> new Response(status, answerHeaders, EMPTY)));
+  }
+
+  /// Replaces the handler's answer without a body by one that is made from its headers.
+  public void answerWith(Function<Map<String, String>, Response> answer) {
+    ownAnswer = Optional.of(answer);
   }
 
   /// Answers with status 200.
@@ -185,6 +203,8 @@ public final class S3Call {
   ///
   /// @param headers are left out when the answer becomes that of a failure
   public void answer(int status, Map<String, String> headers, long length, BodyWriter writer) {
+    // The key may have got a version with another ACL or other tags since the guard looked.
+    action.ifPresent(this::begin);
     Map<String, String> all = new HashMap<>(answerHeaders);
     all.putAll(headers);
     all.put("Content-Security-Policy", "sandbox");

@@ -3,9 +3,11 @@ package dev.millrace.s3.objects;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
+import dev.millrace.client.s3.Acl;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ListRequest;
+import dev.millrace.s3.access.Acls;
 import dev.millrace.s3.call.S3Call;
 import dev.millrace.s3.protocol.S3Error;
 import dev.millrace.s3.protocol.XmlElement;
@@ -61,7 +63,7 @@ public final class Buckets {
       throw S3Error.NOT_IMPLEMENTED.exception(
           "CreateBucketConfiguration can have only LocationConstraint");
     }
-    var _ = ObjectAcls.of(call);
+    Acl acl = Acls.ofNewBucket(call);
     boolean lock =
         call.header("x-amz-bucket-object-lock-enabled").orElse("").equalsIgnoreCase("true");
     try {
@@ -74,7 +76,8 @@ public final class Buckets {
                       call.bucket(),
                       lock
                           ? BucketSettings.VERSIONED.locking(Optional.empty())
-                          : BucketSettings.UNVERSIONED));
+                          : BucketSettings.UNVERSIONED),
+              acl);
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.BUCKET_EXISTS
           || !call.access().owns(call.caller(), call.bucket())) {
@@ -82,6 +85,9 @@ public final class Buckets {
       }
       if (lock) {
         throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.exception();
+      }
+      if (acl.grantsToOthers() || call.access().access(call.bucket()).acl().grantsToOthers()) {
+        throw S3Error.BUCKET_ALREADY_EXISTS.exception("The bucket exists, and keeps its ACL");
       }
     }
     call.answerHeader("Location", "/" + call.bucket());

@@ -9,6 +9,7 @@ import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.Checksum;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectInfo;
+import dev.millrace.s3.access.Acls;
 import dev.millrace.s3.auth.Payload;
 import dev.millrace.s3.call.S3Call;
 import dev.millrace.s3.protocol.S3Error;
@@ -42,6 +43,7 @@ public final class NewObjects {
             Stream.of(
                 METADATA + "*",
                 "x-amz-acl",
+                "x-amz-grant-*",
                 "x-amz-tagging",
                 "x-amz-storage-class",
                 "x-amz-object-lock-mode",
@@ -72,7 +74,7 @@ public final class NewObjects {
             List.of(),
             Encryptions.of(call),
             Locks.of(call),
-            ObjectAcls.of(call));
+            Acls.ofNewObject(call));
     return new ObjectStore.NewObject(
         call.bucket(),
         call.key(),

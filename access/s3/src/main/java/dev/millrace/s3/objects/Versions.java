@@ -24,7 +24,7 @@ public final class Versions {
   }
 
   static VersionId parse(String text) {
-    return text.equals(NULL) ? VersionId.NULL : VersionId.parse(text);
+    return S3Call.versionId(text);
   }
 
   static String text(VersionId id, boolean nullVersion) {

@@ -51,7 +51,7 @@ public final class XmlWriter {
     }
   }
 
-  static XmlWriter withoutNamespace(String root) {
+  public static XmlWriter withoutNamespace(String root) {
     return new XmlWriter(root, false);
   }
 

@@ -14,11 +14,13 @@ import dev.millrace.service.records.Exports;
 import dev.millrace.service.records.FreshCache;
 import dev.millrace.service.records.Handlers;
 import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
 import dev.millrace.wire.seal.MasterKeys;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /// Accounts and their operations. It says who has a token or an access key, and keeps each answer
 /// for a second, so that a change at any gateway takes effect here within that time. Thread-safe.
@@ -46,11 +48,19 @@ public final class Accounts {
   private final Credentials credentials;
   private final AccessKeys accessKeys;
   private final Users users;
+  private final UnaryOperator<Caller> outsideS3;
   private final FreshCache<String, Caller> byToken;
   private final FreshCache<String, S3Access.Key> byAccessKey;
 
   /// @param s3Endpoint the URL that is shown with access keys
-  public Accounts(Parts parts, Handlers handlers, Exports exports, Supplier<String> s3Endpoint) {
+  /// @param outsideS3 takes the rights from a caller that bucket policies limit
+  public Accounts(
+      Parts parts,
+      Handlers handlers,
+      Exports exports,
+      Supplier<String> s3Endpoint,
+      UnaryOperator<Caller> outsideS3) {
+    this.outsideS3 = outsideS3;
     this.byToken = new FreshCache<>(parts.clock());
     this.byAccessKey = new FreshCache<>(parts.clock());
     this.directory = new Directory(parts.records(), parts.catalog());
@@ -75,6 +85,7 @@ public final class Accounts {
   private Caller withToken(String token) {
     return credentials
         .caller(token)
+        .map(outsideS3)
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.UNAUTHENTICATED,
@@ -93,12 +104,27 @@ public final class Accounts {
   ///
   /// @param id [Caller#id], which may be that of [Caller#HOME]
   public Optional<Caller> caller(String id) {
-    return id.equals(Caller.HOME.id()) ? Optional.of(Caller.HOME) : directory.caller(id, "");
+    return id.equals(Caller.HOME.id())
+        ? Optional.of(Caller.HOME)
+        : directory.caller(id, "").map(outsideS3);
   }
 
   /// The same by the name of an account.
   public Optional<Caller> callerNamed(String name) {
     return directory.find(name).flatMap(row -> caller(row.key()));
+  }
+
+  /// The caller of an access key with the rights that it has at this moment.
+  public Caller latestWithAccessKey(Caller caller) {
+    return byAccessKey
+        .reload(caller.credential(), accessKeys::find)
+        .caller()
+        .from(caller.address());
+  }
+
+  /// The id of the account with this name, also when it is disabled.
+  public Optional<String> idOf(String name) {
+    return directory.find(name).map(Row::key);
   }
 
   /// Gives the caller all rights on a bucket that it has just made.

@@ -17,11 +17,19 @@ import java.util.stream.Stream;
 /// Keeps a catalog that is restored, or put back, from reviving access that was revoked. It changes
 /// this catalog before it replaces the one in use. Not thread-safe.
 public final class RestoredAccess {
+  /// The kind of record with the policy and the ACL of a bucket.
+  public static final String BUCKET_ACCESS = "bucket-access";
+
   /// The kinds of record that let their holder in.
   private static final List<String> SECRETS =
       Stream.concat(
               Stream.of(
-                  Credentials.KIND.name(), AccessKeys.KIND.name(), "link", "link-of-user", "setup"),
+                  Credentials.KIND.name(),
+                  AccessKeys.KIND.name(),
+                  BUCKET_ACCESS,
+                  "link",
+                  "link-of-user",
+                  "setup"),
               VolunteerRecords.ACCESS_KINDS.stream())
           .toList();
 

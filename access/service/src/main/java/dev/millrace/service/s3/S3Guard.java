@@ -1,32 +1,49 @@
 package dev.millrace.service.s3;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Access;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
-import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
+import dev.millrace.client.s3.Acl;
+import dev.millrace.client.s3.BucketAccess;
 import dev.millrace.client.s3.S3Access;
 import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.catalog.CatalogQuery;
-import dev.millrace.net.Catalog;
+import dev.millrace.model.Missing;
+import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.service.accounts.Accounts;
+import dev.millrace.service.audit.Audit;
+import java.util.HashMap;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
-/// Decides what callers may do through S3. Thread-safe.
+/// Decides what callers may do through S3. A request that the caller's rights or the policy allow
+/// needs no query. Thread-safe.
 public final class S3Guard implements S3Access {
+  /// Half of the grants that an account can have, so that administrators can still give some.
+  private static final int MOST_GRANTS_BEFORE_NEW_BUCKET = 100;
+
   private final Access access;
   private final Accounts accounts;
-  private final Catalog catalog;
+  private final AccessRules rules;
+  private final Audit audit;
+  private final Clock clock;
 
-  public S3Guard(Access access, Accounts accounts, Catalog catalog) {
+  public S3Guard(Access access, Accounts accounts, AccessRules rules, Audit audit, Clock clock) {
     this.access = access;
     this.accounts = accounts;
-    this.catalog = catalog;
+    this.rules = rules;
+    this.audit = audit;
+    this.clock = clock;
   }
 
   @Override
@@ -36,62 +53,141 @@ public final class S3Guard implements S3Access {
 
   @Override
   public Millrace permit(Caller caller, Attempt attempt) {
-    BucketName bucket = attempt.bucket();
-    String key = attempt.key();
-    boolean any =
-        caller.administrator()
-            || caller.grants().stream().anyMatch(it -> it.bucket().equals(bucket.value()));
-    boolean allowed =
-        switch (attempt.action().need()) {
-          case ACCOUNT -> caller.signedIn();
-          case ANY_RIGHT, LIST -> any;
-          case OWNER, OBJECT_OWNER -> owns(caller, bucket);
-          case READ -> caller.may(Right.READ, bucket, key);
-          case WRITE, WRITE_PREFIX -> caller.may(Right.WRITE, bucket, key);
-          case DELETE -> caller.may(Right.DELETE, bucket, key);
-          case SHARE -> caller.may(Right.READ, bucket, key) && caller.may(Right.SHARE, bucket, key);
-        };
-    if (!allowed) {
-      if (attempt.action() != S3Action.CREATE_BUCKET) {
-        var _ = catalog.query(new CatalogQuery.GetBucket(bucket));
+    if (attempt.action() == S3Action.CREATE_BUCKET) {
+      requireAccount(caller);
+      if (!caller.administrator() && caller.grants().size() >= MOST_GRANTS_BEFORE_NEW_BUCKET) {
+        throw new MillraceException(
+            ErrorCode.ACCESS_DENIED,
+            "bucket: your account has rights in "
+                + MOST_GRANTS_BEFORE_NEW_BUCKET
+                + " places: remove a bucket first");
       }
-      throw denied();
+      return unchecked(caller);
     }
+    Decision.Verdict verdict = decide(caller, attempt, rules.of(attempt.bucket()));
+    Caller present = caller;
+    if (verdict == Decision.Verdict.DENIED) {
+      // The caller may have just made the bucket, or changed its policy, at another gateway.
+      present = caller.signedIn() ? accounts.latestWithAccessKey(caller) : caller;
+      verdict = decide(present, attempt, rules.latest(attempt.bucket()));
+    }
+    return switch (verdict) {
+      case ALLOWED -> unchecked(caller);
+      case ALLOWED_IN_PART -> access.as(present);
+      case DENIED -> throw refusal(present, attempt);
+    };
+  }
+
+  private Decision.Verdict decide(Caller caller, Attempt attempt, AccessRules.Rules known) {
+    Map<Attempt, Optional<ObjectDetails>> once = new HashMap<>();
+    return new Decision(
+            caller,
+            attempt,
+            known,
+            () -> once.computeIfAbsent(attempt, this::object),
+            clock.currentMillis())
+        .verdict();
+  }
+
+  private Optional<ObjectDetails> object(Attempt attempt) {
+    if (!attempt.action().need().onObject()) {
+      return Optional.empty();
+    }
+    try {
+      var ref = new ObjectRef(attempt.bucket(), new ObjectKey(attempt.key()), attempt.version());
+      return Optional.of(access.as(Caller.HOME).files().stat(ref).details());
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_KEY && e.code() != ErrorCode.NO_SUCH_VERSION) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /// Only a caller that may list a key learns that it is missing.
+  private MillraceException refusal(Caller caller, Attempt attempt) {
+    if (attempt.action() == S3Action.GET_OBJECT) {
+      var listing =
+          new Attempt(
+              S3Action.LIST_BUCKET,
+              attempt.bucket(),
+              attempt.key(),
+              Optional.empty(),
+              key ->
+                  key.equals("s3:prefix") ? List.of(attempt.key()) : attempt.context().apply(key));
+      if (decide(caller, listing, rules.of(attempt.bucket())) == Decision.Verdict.ALLOWED
+          && object(attempt).isEmpty()) {
+        return Missing.object(attempt.bucket(), attempt.key());
+      }
+    }
+    return denied();
+  }
+
+  /// The audit log still names the caller.
+  private Millrace unchecked(Caller caller) {
+    String id = caller.signedIn() ? caller.id() : "anonymous";
     return access.as(
-        attempt.action().need() == S3Action.Need.LIST
-            ? caller
-            : new Caller(
-                caller.id(),
-                caller.name(),
-                Role.ADMINISTRATOR,
-                false,
-                List.of(),
-                caller.address()));
+        new Caller(id, caller.name(), Role.ADMINISTRATOR, false, List.of(), caller.address()));
   }
 
   @Override
   public List<Bucket> buckets(Caller caller) {
-    if (!caller.signedIn()) {
-      throw denied();
-    }
-    return access.as(caller).files().buckets();
+    requireAccount(caller);
+    return access.as(accounts.latestWithAccessKey(caller)).files().buckets();
   }
 
   @Override
-  public void own(Caller caller, Bucket bucket) {
+  public void own(Caller caller, Bucket bucket, Acl acl) {
     if (!caller.administrator()) {
       accounts.grantAll(caller, bucket);
     }
+    change(caller, bucket.name(), "set-bucket-acl", before -> before.withAcl(acl));
   }
 
   @Override
   public boolean owns(Caller caller, BucketName bucket) {
-    return Stream.of(Right.values()).allMatch(right -> caller.may(right, bucket, ""));
+    return Decision.owns(caller, bucket);
+  }
+
+  @Override
+  public BucketAccess access(BucketName bucket) {
+    return rules.of(bucket).access();
+  }
+
+  @Override
+  public void change(
+      Caller caller, BucketName bucket, String action, UnaryOperator<BucketAccess> change) {
+    rules.change(bucket, change, audit.entry(caller, action, bucket.value()));
+    accounts.changed();
+  }
+
+  @Override
+  public BucketAccess.Policy policy(BucketName bucket, String json) {
+    Map<String, Optional<Acl.Grantee>> named = new TreeMap<>();
+    Policy policy =
+        Policy.parse(
+            bucket, json, name -> named.computeIfAbsent(name, this::account).map(Acl.Grantee::id));
+    return new BucketAccess.Policy(
+        json,
+        named.values().stream().flatMap(Optional::stream).toList(),
+        policy.statements().stream().anyMatch(Policy.Statement::isPublic));
+  }
+
+  @Override
+  public Optional<Acl.Grantee> account(String name) {
+    return accounts.idOf(name).map(id -> new Acl.Grantee(id, name));
   }
 
   @Override
   public void changed() {
     accounts.changed();
+    rules.forget();
+  }
+
+  private static void requireAccount(Caller caller) {
+    if (!caller.signedIn()) {
+      throw denied();
+    }
   }
 
   private static MillraceException denied() {

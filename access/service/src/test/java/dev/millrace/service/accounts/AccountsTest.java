@@ -114,7 +114,8 @@ final class AccountsTest {
                   random),
               handlers,
               exports,
-              () -> "");
+              () -> "",
+              caller -> caller);
     }
   }
 

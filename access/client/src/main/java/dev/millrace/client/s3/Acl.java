@@ -1,0 +1,92 @@
+package dev.millrace.client.s3;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.RecordJson;
+import java.util.List;
+import java.util.Optional;
+
+/// The access control list of a bucket or a version. Its grants add to the rights of users. Being
+/// its owner gives only the right to read the list, so no one keeps a file after losing their
+/// rights.
+public record Acl(Grantee owner, List<Entry> entries) {
+  /// An account, or a group of callers.
+  ///
+  /// @param id of the account, which is never given to another one
+  /// @param name by which S3 clients know it
+  public record Grantee(String id, String name) {
+    public static final Grantee EVERYONE =
+        new Grantee("everyone", "http://acs.amazonaws.com/groups/global/AllUsers");
+    public static final Grantee SIGNED_IN =
+        new Grantee("signed-in", "http://acs.amazonaws.com/groups/global/AuthenticatedUsers");
+
+    /// Stands for the owner of a bucket that was not made through S3.
+    public static final Grantee NOBODY = new Grantee("nobody", "millrace");
+
+    public static Grantee of(Caller caller) {
+      return caller.signedIn() ? new Grantee(caller.id(), caller.name()) : NOBODY;
+    }
+
+    public boolean group() {
+      return equals(EVERYONE) || equals(SIGNED_IN);
+    }
+
+    boolean includes(Caller caller) {
+      return equals(EVERYONE)
+          || (caller.signedIn() && (equals(SIGNED_IN) || id.equals(caller.id())));
+    }
+  }
+
+  /// The names are those of the protocol.
+  public enum Permission {
+    READ,
+    WRITE,
+    READ_ACP,
+    WRITE_ACP,
+    FULL_CONTROL
+  }
+
+  public record Entry(Grantee grantee, Permission permission) {}
+
+  public Acl {
+    entries = List.copyOf(entries);
+  }
+
+  /// The list that grants nothing to others.
+  public static Acl ofOwner(Grantee owner) {
+    return new Acl(owner, List.of(new Entry(owner, Permission.FULL_CONTROL)));
+  }
+
+  /// Reads [#text]. Absent for the empty text, which versions without a list have.
+  public static Optional<Acl> parse(String text) {
+    return text.isEmpty()
+        ? Optional.empty()
+        : Optional.of(RecordJson.read(text.getBytes(UTF_8), Acl.class));
+  }
+
+  /// The form that is stored with a version.
+  public String text() {
+    return new String(RecordJson.bytes(this), UTF_8);
+  }
+
+  public boolean grantsToOthers() {
+    return entries.stream().anyMatch(entry -> !entry.grantee.equals(owner));
+  }
+
+  public boolean grantsToGroup() {
+    return entries.stream().anyMatch(entry -> entry.grantee.group());
+  }
+
+  /// Whether the list gives a caller a permission.
+  ///
+  /// @param groups whether grants to groups count
+  public boolean allows(Caller caller, Permission wanted, boolean groups) {
+    return (wanted == Permission.READ_ACP && owner.includes(caller))
+        || entries.stream()
+            .filter(
+                entry -> entry.permission == wanted || entry.permission == Permission.FULL_CONTROL)
+            .map(Entry::grantee)
+            .anyMatch(to -> !to.equals(owner) && to.includes(caller) && (groups || !to.group()));
+  }
+}

@@ -1,0 +1,56 @@
+package dev.millrace.client.s3;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Who may use a bucket through S3, beyond the rights of users. It is stored as JSON.
+///
+/// @param cors empty for none
+public record BucketAccess(
+    Acl acl, Optional<Policy> policy, Optional<PublicAccessBlock> block, List<CorsRule> cors) {
+  /// That of a bucket that was never configured.
+  public static final BucketAccess NONE =
+      new BucketAccess(
+          Acl.ofOwner(Acl.Grantee.NOBODY), Optional.empty(), Optional.empty(), List.of());
+
+  /// A bucket policy.
+  ///
+  /// @param accounts those that it names, as they were when it was set
+  /// @param open whether it allows something to everyone
+  public record Policy(String json, List<Acl.Grantee> accounts, boolean open) {}
+
+  public record PublicAccessBlock(
+      boolean blockPublicAcls,
+      boolean ignorePublicAcls,
+      boolean blockPublicPolicy,
+      boolean restrictPublicBuckets) {}
+
+  public record CorsRule(
+      Optional<String> id,
+      List<String> origins,
+      List<String> methods,
+      List<String> headers,
+      List<String> exposed,
+      Optional<Long> maxAgeSeconds) {}
+
+  public boolean blocks(Predicate<PublicAccessBlock> flag) {
+    return block.filter(flag).isPresent();
+  }
+
+  public BucketAccess withAcl(Acl next) {
+    return new BucketAccess(next, policy, block, cors);
+  }
+
+  public BucketAccess withPolicy(Optional<Policy> next) {
+    return new BucketAccess(acl, next, block, cors);
+  }
+
+  public BucketAccess withBlock(Optional<PublicAccessBlock> next) {
+    return new BucketAccess(acl, policy, next, cors);
+  }
+
+  public BucketAccess withCors(List<CorsRule> next) {
+    return new BucketAccess(acl, policy, block, next);
+  }
+}

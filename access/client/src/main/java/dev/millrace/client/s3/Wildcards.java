@@ -1,0 +1,29 @@
+package dev.millrace.client.s3;
+
+/// The patterns of policies and CORS rules: `*` is any text, and `?` any character.
+public final class Wildcards {
+  private Wildcards() {}
+
+  /// Takes at most as many steps as the product of the two lengths.
+  public static boolean match(String pattern, String text) {
+    int p = 0;
+    int star = -1;
+    int resume = 0;
+    for (int t = 0; t < text.length(); ) {
+      if (p < pattern.length() && pattern.charAt(p) == '*') {
+        star = p++;
+        resume = t;
+      } else if (p < pattern.length()
+          && (pattern.charAt(p) == '?' || pattern.charAt(p) == text.charAt(t))) {
+        p++;
+        t++;
+      } else if (star >= 0) {
+        p = star + 1;
+        t = ++resume;
+      } else {
+        return false;
+      }
+    }
+    return pattern.substring(p).chars().allMatch(c -> c == '*');
+  }
+}

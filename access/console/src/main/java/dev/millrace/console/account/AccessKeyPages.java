@@ -1,0 +1,73 @@
+package dev.millrace.console.account;
+
+import dev.millrace.client.operation.AccessKeyOperations;
+import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
+import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Visit;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+
+/// Makes and ends a person's access keys for S3, which the page "My account" lists.
+public final class AccessKeyPages {
+  /// A command that sets a tool up, for a POSIX shell.
+  public record Setting(String tool, String text) {}
+
+  private AccessKeyPages() {}
+
+  static void addTo(Routes routes) {
+    routes.get("/account/new-access-key", visit -> visit.dialog("account/new-access-key", ""));
+    routes.post("/account/access-keys", AccessKeyPages::create);
+    routes.post("/account/access-keys/{id}/revoke", AccessKeyPages::revoke);
+  }
+
+  /// Keys and endpoints have no character that needs more than single quotes.
+  public static List<Setting> settings(IssuedAccessKey key) {
+    String id = key.accessKey();
+    String secret = key.secretKey();
+    String url = "'" + key.endpoint() + "'";
+    String host = "'" + URI.create(key.endpoint()).getAuthority() + "'";
+    String ssl = key.endpoint().startsWith("https:") ? "--ssl" : "--no-ssl";
+    String variables = "export AWS_ACCESS_KEY_ID=" + id + " AWS_SECRET_ACCESS_KEY=" + secret;
+    return List.of(
+        new Setting(
+            "AWS CLI, boto3 and the SDKs",
+            variables + " AWS_ENDPOINT_URL=" + url + " AWS_DEFAULT_REGION=us-east-1"),
+        new Setting(
+            "rclone",
+            "rclone config create millrace s3 provider=Other access_key_id="
+                + id
+                + " secret_access_key="
+                + secret
+                + " endpoint="
+                + url),
+        new Setting(
+            "restic", variables + " RESTIC_REPOSITORY=s3:" + url + "/" + key.user() + "/restic"),
+        new Setting(
+            "s3cmd",
+            "s3cmd --configure --access_key="
+                + id
+                + " --secret_key="
+                + secret
+                + " --host="
+                + host
+                + " --host-bucket="
+                + host
+                + " "
+                + ssl),
+        new Setting("mc", "mc alias set millrace " + url + " " + id + " " + secret));
+  }
+
+  private static void create(Visit visit) {
+    var request =
+        new AccessKeyOperations.CreateKey(Optional.empty(), visit.form().required("label"));
+    visit.dialog("account/access-key", visit.call(AccessKeyOperations.CREATE, request));
+  }
+
+  private static void revoke(Visit visit) {
+    visit.call(
+        AccessKeyOperations.REVOKE,
+        new AccessKeyOperations.RevokeKey(Optional.empty(), visit.path("id")));
+    visit.done("The key gives no more access to your account.", "/account");
+  }
+}

@@ -1,0 +1,245 @@
+package dev.millrace.s3.access;
+
+import dev.millrace.base.Text;
+import dev.millrace.client.s3.Acl;
+import dev.millrace.client.s3.Acl.Entry;
+import dev.millrace.client.s3.Acl.Grantee;
+import dev.millrace.client.s3.Acl.Permission;
+import dev.millrace.client.s3.BucketAccess;
+import dev.millrace.client.s3.BucketAccess.PublicAccessBlock;
+import dev.millrace.client.s3.S3Action;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.catalog.Amendment;
+import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.XmlElement;
+import dev.millrace.s3.protocol.XmlWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Reads access control lists from headers and XML, and writes them.
+public final class Acls {
+  private static final int MOST_ENTRIES = 25;
+  private static final int XML_BYTES = 64 << 10;
+  private static final Pattern GRANTEE = Pattern.compile("\\s*(\\w+)=\"?([^\"]*)\"?\\s*");
+
+  private Acls() {}
+
+  /// The list that the headers give a new bucket.
+  public static Acl ofNewBucket(S3Call call) {
+    Grantee owner = Grantee.of(call.caller());
+    return inHeaders(call, owner, owner).orElse(Acl.ofOwner(owner));
+  }
+
+  /// The list that the headers give a new version, as it is stored. To grant something to others is
+  /// to share, and needs that right.
+  public static String ofNewObject(S3Call call) {
+    Grantee owner = Grantee.of(call.caller());
+    BucketAccess bucket = call.access().access(call.bucket());
+    Optional<Acl> acl = inHeaders(call, owner, bucket.acl().owner());
+    acl.ifPresent(it -> refuseBlocked(bucket, it));
+    if (acl.stream()
+        .flatMap(it -> it.entries().stream())
+        .map(Entry::grantee)
+        .anyMatch(to -> !to.equals(owner) && !to.equals(bucket.acl().owner()))) {
+      var _ =
+          call.permit(S3Action.PUT_OBJECT_ACL, call.bucket(), call.key().value(), Optional.empty());
+    }
+    return acl.map(Acl::text).orElse("");
+  }
+
+  /// The list of a version. Without one of its own it belongs to the bucket's owner.
+  public static Acl ofObject(S3Call call, String stored) {
+    return Acl.parse(stored)
+        .orElseGet(() -> Acl.ofOwner(call.access().access(call.bucket()).acl().owner()));
+  }
+
+  public static void getOfBucket(S3Call call) {
+    call.answer(xml(call.access().access(call.bucket()).acl()));
+  }
+
+  public static void putOfBucket(S3Call call) {
+    Acl acl = requested(call, call.access().access(call.bucket()).acl().owner());
+    call.access()
+        .change(
+            call.caller(),
+            call.bucket(),
+            "set-bucket-acl",
+            before -> {
+              refuseBlocked(before, acl);
+              return before.withAcl(acl);
+            });
+    call.answer(200);
+  }
+
+  public static void getOfObject(S3Call call) {
+    call.answer(xml(ofObject(call, version(call).details().acl())));
+  }
+
+  public static void putOfObject(S3Call call) {
+    ObjectInfo version = version(call);
+    Acl acl = requested(call, ofObject(call, version.details().acl()).owner());
+    refuseBlocked(call.access().access(call.bucket()), acl);
+    var _ = call.files().objects().amend(version.ref(), new Amendment.Acl(acl.text()));
+    call.answer(200);
+  }
+
+  private static ObjectInfo version(S3Call call) {
+    return call.files()
+        .stat(
+            new ObjectRef(
+                call.bucket(), call.key(), call.parameter("versionId").map(S3Call::versionId)));
+  }
+
+  private static void refuseBlocked(BucketAccess bucket, Acl acl) {
+    if (acl.grantsToGroup() && bucket.blocks(PublicAccessBlock::blockPublicAcls)) {
+      throw S3Error.ACCESS_DENIED.exception("The bucket blocks public ACLs");
+    }
+  }
+
+  private static Acl requested(S3Call call, Grantee owner) {
+    Optional<Acl> inHeaders =
+        inHeaders(call, owner, call.access().access(call.bucket()).acl().owner());
+    byte[] body = call.body().bytes(XML_BYTES);
+    if (inHeaders.isPresent() == (body.length > 0)) {
+      throw S3Error.INVALID_REQUEST.exception("Give the ACL either in headers or in the body");
+    }
+    return inHeaders.orElseGet(() -> {
+      List<XmlElement> grants =
+          XmlElement.parse(body, "AccessControlPolicy")
+              .optional("AccessControlList")
+              .map(it -> it.only("Grant").children())
+              .orElse(List.of());
+      return bounded(owner, grants.stream().map(grant -> entry(call, grant)));
+    });
+  }
+
+  private static Entry entry(S3Call call, XmlElement grant) {
+    XmlElement named =
+        grant.required("Grantee").children().stream()
+            .filter(it -> !it.name().equals("DisplayName"))
+            .findFirst()
+            .orElseThrow(S3Error.MALFORMED_ACL::exception);
+    String permission = grant.required("Permission").text();
+    return new Entry(
+        grantee(call, named.name(), named.text()),
+        Stream.of(Permission.values())
+            .filter(it -> it.name().equals(permission))
+            .findAny()
+            .orElseThrow(S3Error.MALFORMED_ACL::exception));
+  }
+
+  private static Optional<Acl> inHeaders(S3Call call, Grantee owner, Grantee bucketOwner) {
+    Optional<String> canned = call.header("x-amz-acl");
+    List<String> headers =
+        call.request().headers().keySet().stream()
+            .filter(name -> name.startsWith("x-amz-grant-"))
+            .sorted()
+            .toList();
+    if (headers.isEmpty()) {
+      return canned.map(name -> canned(name, owner, bucketOwner));
+    }
+    if (canned.isPresent()) {
+      throw S3Error.INVALID_REQUEST.exception("Give either x-amz-acl or x-amz-grant- headers");
+    }
+    return Optional.of(bounded(owner, headers.stream().flatMap(header -> entries(call, header))));
+  }
+
+  private static Stream<Entry> entries(S3Call call, String header) {
+    Permission permission =
+        Stream.of(Permission.values())
+            .filter(it -> header.equalsIgnoreCase("x-amz-grant-" + it.name().replace('_', '-')))
+            .findAny()
+            .orElseThrow(() ->
+                S3Error.NOT_IMPLEMENTED.exception("The header " + header + " is not implemented"));
+    return Stream.of(call.header(header).orElseThrow().split(",", -1))
+        .map(text -> {
+          Matcher pair = GRANTEE.matcher(text);
+          if (!pair.matches()) {
+            throw S3Error.INVALID_ARGUMENT.exception(
+                header + " must be a list of id=NAME or uri=GROUP");
+          }
+          return new Entry(grantee(call, pair.group(1), pair.group(2)), permission);
+        });
+  }
+
+  private static Acl bounded(Grantee owner, Stream<Entry> entries) {
+    List<Entry> first = entries.limit(MOST_ENTRIES + 1).toList();
+    if (first.size() > MOST_ENTRIES) {
+      throw S3Error.MALFORMED_ACL.exception("An ACL can have at most " + MOST_ENTRIES + " grants");
+    }
+    return new Acl(owner, first);
+  }
+
+  private static Grantee grantee(S3Call call, String kind, String name) {
+    Optional<Grantee> found =
+        switch (kind.toLowerCase(Locale.ROOT)) {
+          // An anonymous caller must not learn which accounts exist.
+          case "id" ->
+              Optional.of(name)
+                  .filter(_ -> call.caller().signedIn())
+                  .flatMap(call.access()::account)
+                  .or(() -> Optional.of(Grantee.NOBODY).filter(it -> it.name().equals(name)));
+          case "uri" ->
+              Stream.of(Grantee.EVERYONE, Grantee.SIGNED_IN)
+                  .filter(it -> it.name().equals(name))
+                  .findAny();
+          case "emailaddress" -> throw S3Error.UNRESOLVABLE_GRANT_BY_EMAIL.exception();
+          default -> Optional.empty();
+        };
+    return found.orElseThrow(() ->
+        S3Error.INVALID_ARGUMENT.exception(
+            "The grantee '" + Text.printable(name) + "' is no account and no group"));
+  }
+
+  private static Acl canned(String name, Grantee owner, Grantee bucketOwner) {
+    Stream<Entry> others =
+        switch (name) {
+          case "private" -> Stream.empty();
+          case "public-read" -> Stream.of(new Entry(Grantee.EVERYONE, Permission.READ));
+          case "public-read-write" ->
+              Stream.of(
+                  new Entry(Grantee.EVERYONE, Permission.READ),
+                  new Entry(Grantee.EVERYONE, Permission.WRITE));
+          case "authenticated-read" -> Stream.of(new Entry(Grantee.SIGNED_IN, Permission.READ));
+          case "bucket-owner-read" -> Stream.of(new Entry(bucketOwner, Permission.READ));
+          case "bucket-owner-full-control" ->
+              Stream.of(new Entry(bucketOwner, Permission.FULL_CONTROL));
+          default ->
+              throw S3Error.INVALID_ARGUMENT.exception(
+                  "The canned ACL '" + Text.printable(name) + "' is not supported");
+        };
+    return new Acl(
+        owner,
+        Stream.concat(
+                others.filter(it -> !it.grantee().equals(owner)),
+                Acl.ofOwner(owner).entries().stream())
+            .toList());
+  }
+
+  private static XmlWriter xml(Acl acl) {
+    var xml = new XmlWriter("AccessControlPolicy");
+    xml.open("Owner").add("ID", acl.owner().name()).add("DisplayName", acl.owner().name()).close();
+    xml.open("AccessControlList");
+    for (Entry entry : acl.entries()) {
+      Grantee to = entry.grantee();
+      xml.open("Grant")
+          .open("Grantee")
+          .attribute("xmlns:xsi", "http://www.w3.org/2001/XMLSchema-instance");
+      if (to.group()) {
+        xml.attribute("xsi:type", "Group").add("URI", to.name());
+      } else {
+        xml.attribute("xsi:type", "CanonicalUser")
+            .add("ID", to.name())
+            .add("DisplayName", to.name());
+      }
+      xml.close().add("Permission", entry.permission().name()).close();
+    }
+    return xml;
+  }
+}

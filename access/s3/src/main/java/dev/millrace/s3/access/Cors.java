@@ -1,0 +1,158 @@
+package dev.millrace.s3.access;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.s3.BucketAccess.CorsRule;
+import dev.millrace.client.s3.S3Access;
+import dev.millrace.client.s3.Wildcards;
+import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.HeaderText;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.S3Request;
+import dev.millrace.s3.protocol.XmlElement;
+import dev.millrace.s3.protocol.XmlWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// The CORS rules of a bucket, which let the pages of other sites call it. They give no rights.
+public final class Cors {
+  private static final int XML_BYTES = 20 << 10;
+  private static final Set<String> METHODS = Set.of("GET", "PUT", "POST", "DELETE", "HEAD");
+  private static final String ROOT = "CORSConfiguration";
+  private static final String METHOD = "access-control-request-method";
+
+  private Cors() {}
+
+  public static void get(S3Call call) {
+    List<CorsRule> rules = Policies.access(call).cors();
+    if (rules.isEmpty()) {
+      throw S3Error.NO_SUCH_CORS_CONFIGURATION.exception();
+    }
+    var xml = new XmlWriter(ROOT);
+    for (CorsRule rule : rules) {
+      xml.open("CORSRule").add("ID", rule.id());
+      rule.origins().forEach(it -> xml.add("AllowedOrigin", it));
+      rule.methods().forEach(it -> xml.add("AllowedMethod", it));
+      rule.headers().forEach(it -> xml.add("AllowedHeader", it));
+      rule.exposed().forEach(it -> xml.add("ExposeHeader", it));
+      xml.add("MaxAgeSeconds", rule.maxAgeSeconds()).close();
+    }
+    call.answer(xml);
+  }
+
+  public static void put(S3Call call) {
+    List<CorsRule> rules =
+        XmlElement.parse(call.body().bytes(XML_BYTES), ROOT).only("CORSRule").children().stream()
+            .map(Cors::rule)
+            .toList();
+    if (rules.isEmpty()) {
+      throw S3Error.MALFORMED_XML.exception("There must be a CORSRule");
+    }
+    Policies.change(call, "set-cors", before -> before.withCors(rules));
+    call.answer(200);
+  }
+
+  private static CorsRule rule(XmlElement xml) {
+    xml.only(
+        "ID", "AllowedOrigin", "AllowedMethod", "AllowedHeader", "ExposeHeader", "MaxAgeSeconds");
+    Function<String, List<String>> texts =
+        name -> xml.all(name).stream().map(it -> it.text().strip()).toList();
+    var rule =
+        new CorsRule(
+            xml.text("ID"),
+            texts.apply("AllowedOrigin"),
+            texts.apply("AllowedMethod"),
+            texts.apply("AllowedHeader"),
+            texts.apply("ExposeHeader"),
+            xml.optional("MaxAgeSeconds").map(XmlElement::number));
+    if (rule.origins().isEmpty() || rule.methods().isEmpty()) {
+      throw S3Error.MALFORMED_XML.exception(
+          "A CORSRule needs an AllowedOrigin and an AllowedMethod");
+    }
+    if (!METHODS.containsAll(rule.methods())
+        || !rule.exposed().stream().allMatch(name -> HeaderText.valid(name, ""))) {
+      throw S3Error.INVALID_REQUEST.exception(
+          "A CORSRule has an unknown method, or an ExposeHeader that is no name of a header");
+    }
+    return rule;
+  }
+
+  public static void delete(S3Call call) {
+    Policies.change(call, "remove-cors", before -> before.withCors(List.of()));
+    call.answer(204);
+  }
+
+  /// Adds the headers for the first rule that allows a request. An `OPTIONS` request must have one.
+  public static void addHeaders(S3Request request, S3Access access, Map<String, String> answer) {
+    boolean preflight = request.method().equals("OPTIONS");
+    Optional<String> origin = request.header("origin");
+    if (preflight && (origin.isEmpty() || request.header(METHOD).isEmpty())) {
+      throw S3Error.BAD_REQUEST.exception(
+          "OPTIONS needs the headers Origin and Access-Control-Request-Method");
+    }
+    List<CorsRule> rules = rules(request, access);
+    String method = request.header(METHOD).orElse(request.method());
+    List<String> headers =
+        request.header("access-control-request-headers").stream()
+            .flatMap(it -> Stream.of(it.toLowerCase(Locale.ROOT).split(",", -1)))
+            .map(String::strip)
+            .filter(it -> !it.isEmpty())
+            .toList();
+    if (!rules.isEmpty()) {
+      answer.put("Vary", "Origin, Access-Control-Request-Headers, Access-Control-Request-Method");
+    }
+    for (CorsRule rule : rules) {
+      if (origin.isPresent()
+          && anyMatches(rule.origins(), origin.get())
+          && rule.methods().contains(method)
+          && headers.stream().allMatch(name -> anyMatches(rule.headers(), name))) {
+        allow(rule, origin.get(), headers, answer);
+        return;
+      }
+    }
+    if (preflight) {
+      throw S3Error.ACCESS_FORBIDDEN.exception();
+    }
+  }
+
+  private static List<CorsRule> rules(S3Request request, S3Access access) {
+    try {
+      return request.bucket().isEmpty()
+          ? List.of()
+          : access.access(S3Request.bucketName(request.bucket())).cors();
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_BUCKET) {
+        throw e;
+      }
+      return List.of();
+    }
+  }
+
+  private static boolean anyMatches(List<String> patterns, String text) {
+    return patterns.stream()
+        .anyMatch(
+            it -> Wildcards.match(it.toLowerCase(Locale.ROOT), text.toLowerCase(Locale.ROOT)));
+  }
+
+  private static void allow(
+      CorsRule rule, String origin, List<String> headers, Map<String, String> answer) {
+    boolean any = rule.origins().contains("*");
+    answer.put("Access-Control-Allow-Origin", any ? "*" : origin);
+    if (!any) {
+      answer.put("Access-Control-Allow-Credentials", "true");
+    }
+    answer.put("Access-Control-Allow-Methods", String.join(", ", rule.methods()));
+    if (!headers.isEmpty()) {
+      answer.put("Access-Control-Allow-Headers", String.join(", ", headers));
+    }
+    if (!rule.exposed().isEmpty()) {
+      answer.put("Access-Control-Expose-Headers", String.join(", ", rule.exposed()));
+    }
+    rule.maxAgeSeconds().ifPresent(age -> answer.put("Access-Control-Max-Age", age.toString()));
+  }
+}

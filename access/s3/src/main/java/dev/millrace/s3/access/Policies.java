@@ -1,0 +1,106 @@
+package dev.millrace.s3.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.s3.BucketAccess;
+import dev.millrace.client.s3.BucketAccess.PublicAccessBlock;
+import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.XmlElement;
+import dev.millrace.s3.protocol.XmlWriter;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/// Sets and shows the policy of a bucket, and its public access block.
+public final class Policies {
+  private static final int POLICY_BYTES = 20 << 10;
+  private static final String BLOCK = "PublicAccessBlockConfiguration";
+  private static final String[] FLAGS = {
+    "BlockPublicAcls", "IgnorePublicAcls", "BlockPublicPolicy", "RestrictPublicBuckets"
+  };
+
+  private Policies() {}
+
+  public static void get(S3Call call) {
+    String json =
+        access(call).policy().orElseThrow(S3Error.NO_SUCH_BUCKET_POLICY::exception).json();
+    call.answer(200, "application/json", json.getBytes(UTF_8));
+  }
+
+  public static void put(S3Call call) {
+    BucketAccess.Policy policy = parse(call);
+    change(
+        call,
+        "set-bucket-policy",
+        before -> {
+          if (policy.open() && before.blocks(PublicAccessBlock::blockPublicPolicy)) {
+            throw S3Error.ACCESS_DENIED.exception("The bucket blocks public policies");
+          }
+          return before.withPolicy(Optional.of(policy));
+        });
+    call.answer(204);
+  }
+
+  private static BucketAccess.Policy parse(S3Call call) {
+    try {
+      return call.access()
+          .policy(call.bucket(), new String(call.body().bytes(POLICY_BYTES), UTF_8));
+    } catch (MillraceException e) {
+      throw e.code() == ErrorCode.INVALID_ARGUMENT
+          ? S3Error.MALFORMED_POLICY.exception(String.valueOf(e.getMessage()))
+          : e;
+    }
+  }
+
+  public static void delete(S3Call call) {
+    change(call, "remove-bucket-policy", before -> before.withPolicy(Optional.empty()));
+    call.answer(204);
+  }
+
+  public static void status(S3Call call) {
+    BucketAccess access = access(call);
+    boolean open =
+        access.acl().grantsToGroup()
+            || access.policy().filter(BucketAccess.Policy::open).isPresent();
+    call.answer(new XmlWriter("PolicyStatus").add("IsPublic", open));
+  }
+
+  public static void getBlock(S3Call call) {
+    PublicAccessBlock block =
+        access(call).block().orElseThrow(S3Error.NO_SUCH_PUBLIC_ACCESS_BLOCK::exception);
+    call.answer(
+        new XmlWriter(BLOCK)
+            .add(FLAGS[0], block.blockPublicAcls())
+            .add(FLAGS[1], block.ignorePublicAcls())
+            .add(FLAGS[2], block.blockPublicPolicy())
+            .add(FLAGS[3], block.restrictPublicBuckets()));
+  }
+
+  public static void putBlock(S3Call call) {
+    XmlElement xml = call.xml(BLOCK).only(FLAGS);
+    List<Boolean> on =
+        Stream.of(FLAGS)
+            .map(name -> xml.optional(name).map(XmlElement::flag).orElse(false))
+            .toList();
+    var block = new PublicAccessBlock(on.get(0), on.get(1), on.get(2), on.get(3));
+    change(call, "set-public-access-block", before -> before.withBlock(Optional.of(block)));
+    call.answer(200);
+  }
+
+  public static void deleteBlock(S3Call call) {
+    change(call, "remove-public-access-block", before -> before.withBlock(Optional.empty()));
+    call.answer(204);
+  }
+
+  static BucketAccess access(S3Call call) {
+    return call.access().access(call.bucket());
+  }
+
+  static void change(S3Call call, String action, UnaryOperator<BucketAccess> change) {
+    call.access().change(call.caller(), call.bucket(), action, change);
+  }
+}

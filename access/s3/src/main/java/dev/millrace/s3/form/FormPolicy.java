@@ -1,0 +1,123 @@
+package dev.millrace.s3.form;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.millrace.base.BlockInput;
+import dev.millrace.base.Text;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.S3Exception;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/// The sizes that the policy of a form allows its file.
+record FormPolicy(long leastBytes, long mostBytes) {
+  static final FormPolicy NONE = new FormPolicy(0, Long.MAX_VALUE);
+
+  /// Every other field needs a condition.
+  private static final Pattern FREE =
+      Pattern.compile(
+          "policy|signature|awsaccesskeyid|x-amz-signature|x-ignore-.*|x-amz-checksum-.*");
+
+  /// Checks the fields of a form against its policy.
+  ///
+  /// @param fields by their names in lower case, with the request's own `bucket`
+  static FormPolicy check(String base64, Map<String, String> fields, long nowMillis) {
+    JsonNode policy;
+    Instant expiration;
+    try {
+      policy = new JsonMapper().readTree(Base64.getMimeDecoder().decode(base64));
+      expiration = Instant.parse(policy.path("expiration").asText());
+    } catch (IOException | IllegalArgumentException | DateTimeException _) {
+      throw invalid("It must be JSON in base 64, with an expiration such as 2030-01-31T12:00:00Z");
+    }
+    if (!policy.path("conditions").isArray()) {
+      throw invalid("It has no list of conditions");
+    }
+    Set<String> covered = new HashSet<>();
+    FormPolicy sizes = NONE;
+    for (JsonNode condition : policy.path("conditions")) {
+      String operator = condition.path(0).asText().toLowerCase(Locale.ROOT);
+      JsonNode first = condition.path(1);
+      JsonNode second = condition.path(2);
+      if (condition.isObject() && !condition.isEmpty()) {
+        condition
+            .properties()
+            .forEach(
+                it -> covered.add(require(fields, it.getKey(), it.getValue().asText()::equals)));
+      } else if (condition.size() == 3
+          && operator.equals("content-length-range")
+          && first.asLong(-1) >= 0
+          && second.asLong(-1) >= 0) {
+        sizes =
+            new FormPolicy(
+                Math.max(sizes.leastBytes, first.asLong()),
+                Math.min(sizes.mostBytes, second.asLong()));
+      } else if (condition.size() == 3
+          && first.asText().startsWith("$")
+          && operator.matches("eq|starts-with")) {
+        covered.add(
+            require(
+                fields,
+                first.asText().substring(1),
+                value ->
+                    operator.equals("eq")
+                        ? value.equals(second.asText())
+                        : value.startsWith(second.asText())));
+      } else {
+        throw invalid("It has a condition that is not valid");
+      }
+    }
+    if (!expiration.isAfter(Instant.ofEpochMilli(nowMillis))) {
+      throw refused("Policy expired");
+    }
+    for (String name : fields.keySet()) {
+      if (!covered.contains(name) && !FREE.matcher(name).matches()) {
+        throw refused("Extra input fields: " + Text.printable(name));
+      }
+    }
+    return sizes;
+  }
+
+  private static String require(
+      Map<String, String> fields, String field, Predicate<String> condition) {
+    String name = field.toLowerCase(Locale.ROOT);
+    if (!condition.test(fields.getOrDefault(name, ""))) {
+      throw refused("Policy Condition failed: " + Text.printable(name));
+    }
+    return name;
+  }
+
+  /// The file, which fails before its end when it has another size.
+  InputStream limit(InputStream file) {
+    return new BlockInput() {
+      private long position;
+
+      @Override
+      public int read(byte[] target, int offset, int length) throws IOException {
+        int count = file.read(target, offset, length);
+        position += Math.max(count, 0);
+        if (position > mostBytes || (count < 0 && position < leastBytes)) {
+          throw (count < 0 ? S3Error.ENTITY_TOO_SMALL : S3Error.ENTITY_TOO_LARGE).exception();
+        }
+        return count;
+      }
+    };
+  }
+
+  private static S3Exception invalid(String why) {
+    return S3Error.INVALID_POLICY_DOCUMENT.exception("Invalid Policy: " + why);
+  }
+
+  private static S3Exception refused(String why) {
+    return S3Error.ACCESS_DENIED.exception("Invalid according to Policy: " + why);
+  }
+}

@@ -1,0 +1,185 @@
+package dev.millrace.s3.form;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.Text;
+import dev.millrace.http.Exchange;
+import dev.millrace.http.Response;
+import dev.millrace.s3.auth.Signatures;
+import dev.millrace.s3.auth.Signer;
+import dev.millrace.s3.protocol.HeaderText;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.S3Request;
+import dev.millrace.s3.protocol.UriCoding;
+import dev.millrace.s3.protocol.XmlElement;
+import dev.millrace.s3.protocol.XmlWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// An upload from a form, read as far as its file. It becomes a PutObject with the same checks.
+public final class FormUpload {
+  /// Of all fields before the file.
+  private static final int FIELDS_BYTES = 20 << 10;
+
+  private static final Pattern HEADER =
+      Pattern.compile(
+          "cache-control|content-(type|disposition|encoding|language|md5)|expires|x-amz-(?!(algorithm|credential|date|signature|content-sha256|trailer|copy-source)$).*");
+
+  private final Map<String, String> fields;
+  private final Signer signer;
+  private final S3Request request;
+  private final InputStream file;
+
+  private FormUpload(
+      Map<String, String> fields, Signer signer, S3Request request, InputStream file) {
+    this.fields = fields;
+    this.signer = signer;
+    this.request = request;
+    this.file = file;
+  }
+
+  public static boolean isForm(S3Request request) {
+    return request.method().equals("POST")
+        && !request.bucket().isEmpty()
+        && request.key().isEmpty()
+        && request.parameters().isEmpty();
+  }
+
+  /// Reads the fields, and verifies their signature and their policy.
+  public static FormUpload read(
+      Exchange exchange, S3Request post, Signatures signatures, Clock clock) {
+    var parts = new FormParts(exchange.body(), post.header("content-type").orElse(""));
+    Map<String, String> fields;
+    try {
+      fields = fields(parts);
+    } catch (IOException _) {
+      throw S3Error.INCOMPLETE_BODY.exception();
+    }
+    String key = fields.getOrDefault("key", "");
+    if (key.isEmpty()) {
+      throw S3Error.INVALID_ARGUMENT.exception("The form needs the field key before its file");
+    }
+    Signer signer = signatures.verifyForm(fields, exchange.clientAddress());
+    fields.put("bucket", post.bucket());
+    FormPolicy policy =
+        Optional.ofNullable(fields.get("policy"))
+            .map(it -> FormPolicy.check(it, fields, clock.currentMillis()))
+            .orElse(FormPolicy.NONE);
+    return new FormUpload(
+        fields,
+        signer,
+        new S3Request("PUT", post.rawPath(), post.bucket(), key, Map.of(), headers(post, fields)),
+        policy.limit(parts));
+  }
+
+  private static Map<String, String> fields(FormParts parts) throws IOException {
+    Map<String, String> fields = new HashMap<>();
+    int left = FIELDS_BYTES;
+    while (left >= 0) {
+      FormParts.Head head =
+          parts
+              .next()
+              .orElseThrow(
+                  () -> S3Error.INVALID_ARGUMENT.exception("The form needs the field file"));
+      if (head.name().equals("file")) {
+        fields.computeIfPresent("key", (_, key) -> key.replace("${filename}", head.fileName()));
+        return fields;
+      }
+      byte[] value = parts.readNBytes(left + 1);
+      left -= value.length + head.name().length() + 1;
+      if (fields.put(head.name(), new String(value, UTF_8)) != null) {
+        throw S3Error.INVALID_ARGUMENT.exception(
+            "The form has the field '" + Text.printable(head.name()) + "' twice");
+      }
+    }
+    throw S3Error.MAX_MESSAGE_LENGTH_EXCEEDED.exception(
+        "The fields before the file may have " + FIELDS_BYTES + " bytes");
+  }
+
+  /// The headers of the POST itself are not signed, so they do not describe the object.
+  private static Map<String, String> headers(S3Request post, Map<String, String> fields) {
+    Map<String, String> headers = new HashMap<>();
+    Stream.of("referer", "user-agent")
+        .forEach(name -> post.header(name).ifPresent(value -> headers.put(name, value)));
+    fields.forEach((name, value) -> {
+      if (name.equals("tagging")) {
+        headers.put("x-amz-tagging", tags(value));
+      } else if (name.equals("acl") || HEADER.matcher(name).matches()) {
+        if (!HeaderText.valid(name, value)) {
+          throw S3Error.INVALID_ARGUMENT.exception(
+              "The field '" + Text.printable(name) + "' is no valid header");
+        }
+        headers.put(name.equals("acl") ? "x-amz-acl" : name, UriCoding.bytesOf(value));
+      }
+    });
+    return headers;
+  }
+
+  private static String tags(String xml) {
+    return XmlElement.parse(xml.getBytes(UTF_8), "Tagging").required("TagSet").all("Tag").stream()
+        .map(tag ->
+            UriCoding.encode(tag.required("Key").text())
+                + "="
+                + UriCoding.encode(tag.required("Value").text()))
+        .collect(Collectors.joining("&"));
+  }
+
+  public Signer signer() {
+    return signer;
+  }
+
+  /// The PutObject that the form means.
+  public S3Request request() {
+    return request;
+  }
+
+  public InputStream file() {
+    return file;
+  }
+
+  /// The answer that the form asks for, after the object is stored.
+  ///
+  /// @param headers of the answer to the PutObject
+  public Response answer(Map<String, String> headers) {
+    String etag = headers.getOrDefault("ETag", "");
+    String redirect =
+        fields.getOrDefault("success_action_redirect", fields.getOrDefault("redirect", ""));
+    if (redirect.matches("https?://[!-~]+")) {
+      headers.put(
+          "Location",
+          redirect
+              + (redirect.contains("?") ? "&" : "?")
+              + "bucket="
+              + request.bucket()
+              + "&key="
+              + UriCoding.encode(request.key())
+              + "&etag="
+              + UriCoding.encode(etag));
+      return new Response(303, headers, new byte[0]);
+    }
+    String location =
+        request.rawPath().replaceFirst("/?$", "/") + UriCoding.encodePath(request.key());
+    headers.put("Location", location);
+    String status = fields.getOrDefault("success_action_status", "");
+    if (!status.equals("201")) {
+      return new Response(status.equals("200") ? 200 : 204, headers, new byte[0]);
+    }
+    headers.put("Content-Type", XmlWriter.MEDIA_TYPE);
+    return new Response(
+        201,
+        headers,
+        XmlWriter.withoutNamespace("PostResponse")
+            .add("Location", location)
+            .add("Bucket", request.bucket())
+            .add("Key", request.key())
+            .add("ETag", etag)
+            .bytes());
+  }
+}

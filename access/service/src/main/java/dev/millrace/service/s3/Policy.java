@@ -1,0 +1,217 @@
+package dev.millrace.service.s3;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.s3.S3Action;
+import dev.millrace.client.s3.Wildcards;
+import dev.millrace.model.BucketName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// A bucket policy in the language of AWS, parsed. Pure.
+record Policy(List<Statement> statements) {
+  static final Policy NONE = new Policy(List.of());
+
+  private static final String ARN = "arn:aws:s3:::";
+  private static final String USER_NAME = "${aws:username}";
+  private static final Pattern PRINCIPAL =
+      Pattern.compile("arn:aws:iam::[^:]*:user/(.+)|arn:aws:iam::([^:]+):root|([^:*]+)");
+  private static final Set<String> FIELDS =
+      Set.of(
+          "Sid",
+          "Effect",
+          "Principal",
+          "NotPrincipal",
+          "Action",
+          "NotAction",
+          "Resource",
+          "NotResource",
+          "Condition");
+
+  /// The values of a field such as `Action`, or of its opposite `NotAction`.
+  record Choice(List<String> values, boolean negated) {
+    boolean has(Predicate<String> matches) {
+      return values.stream().anyMatch(matches) != negated;
+    }
+  }
+
+  /// @param principals ids of accounts, or `*`
+  /// @param actions patterns in lower case
+  /// @param resources patterns of `BUCKET` or `BUCKET/KEY`
+  record Statement(
+      boolean allows,
+      Choice principals,
+      Choice actions,
+      Choice resources,
+      List<Condition> conditions) {
+    boolean isAbout(Caller caller, S3Action action) {
+      String name = action.policyName().toLowerCase(Locale.ROOT);
+      return principals.has(id -> id.equals("*") || id.equals(caller.id()))
+          && actions.has(pattern -> Wildcards.match(pattern, name));
+    }
+
+    boolean applies(
+        Caller caller, S3Action action, String resource, Function<String, List<String>> context) {
+      // No key has a NUL, so for an anonymous caller the variable matches nothing.
+      UnaryOperator<String> variables =
+          text -> text.replace(USER_NAME, caller.signedIn() ? caller.name() : "\0");
+      return isAbout(caller, action)
+          && resources.has(pattern -> Wildcards.match(variables.apply(pattern), resource))
+          && conditions.stream().allMatch(it -> it.holds(context.apply(it.key()), variables));
+    }
+
+    boolean isPublic() {
+      return allows
+          && principals.values.contains("*")
+          && conditions.stream().noneMatch(Condition::restricts);
+    }
+  }
+
+  /// Reads a policy.
+  ///
+  /// @param accounts the id of the account with a name
+  /// @throws MillraceException INVALID_ARGUMENT
+  static Policy parse(BucketName bucket, String json, Function<String, Optional<String>> accounts) {
+    JsonNode root;
+    try {
+      root =
+          JsonMapper.builder()
+              .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+              .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+              .build()
+              .readTree(json);
+    } catch (JsonProcessingException _) {
+      throw invalid("it is not JSON, or has a field twice");
+    }
+    requireFields(root, Set.of("Version", "Id", "Statement"));
+    if (!Set.of("2012-10-17", "2008-10-17").contains(root.path("Version").asText("2012-10-17"))) {
+      throw invalid("its Version is not 2012-10-17");
+    }
+    return new Policy(
+        oneOrMore(root.path("Statement"), "Statement").stream()
+            .map(it -> statement(bucket, it, accounts))
+            .toList());
+  }
+
+  private static Statement statement(
+      BucketName bucket, JsonNode node, Function<String, Optional<String>> accounts) {
+    requireFields(node, FIELDS);
+    String effect = node.path("Effect").asText();
+    if (!effect.equals("Deny") && (!effect.equals("Allow") || node.has("NotPrincipal"))) {
+      throw invalid("an Effect must be Allow or Deny, and Deny with NotPrincipal");
+    }
+    List<Condition> conditions = new ArrayList<>();
+    if (node.has("Condition")) {
+      for (var operator : fields(node.path("Condition"))) {
+        for (var key : fields(operator.getValue())) {
+          conditions.add(
+              Condition.parse(
+                  operator.getKey(), key.getKey(), texts(key.getValue(), "a condition")));
+        }
+      }
+    }
+    return new Statement(
+        effect.equals("Allow"),
+        choice(node, "Principal", text -> principal(text, accounts)),
+        choice(node, "Action", Policy::action),
+        choice(node, "Resource", text -> resource(bucket, text)),
+        conditions);
+  }
+
+  private static Choice choice(JsonNode statement, String field, UnaryOperator<String> parse) {
+    boolean negated = statement.has("Not" + field);
+    if (negated == statement.has(field)) {
+      throw invalid("a statement needs either " + field + " or Not" + field);
+    }
+    JsonNode value = statement.path(negated ? "Not" + field : field);
+    if (field.equals("Principal") && value.isObject()) {
+      requireFields(value, Set.of("AWS"));
+      value = value.path("AWS");
+    }
+    return new Choice(texts(value, field).stream().map(parse).toList(), negated);
+  }
+
+  /// The root of an unknown AWS account is no one. An unknown user is more likely a mistake.
+  private static String principal(String text, Function<String, Optional<String>> accounts) {
+    Matcher name = PRINCIPAL.matcher(text);
+    if (!name.matches()) {
+      if (text.equals("*")) {
+        return text;
+      }
+      throw invalid("the principal '" + Text.printable(text) + "' is not supported");
+    }
+    return name.group(2) != null
+        ? accounts.apply(name.group(2)).orElse("-")
+        : accounts
+            .apply(name.group(name.group(1) != null ? 1 : 3))
+            .orElseThrow(
+                () -> invalid("the principal '" + Text.printable(text) + "' is no account"));
+  }
+
+  private static String action(String text) {
+    if (!text.matches("(?i)\\*|s3:[a-z*?]+")) {
+      throw invalid("'" + Text.printable(text) + "' is no action of S3");
+    }
+    return text.toLowerCase(Locale.ROOT);
+  }
+
+  private static String resource(BucketName bucket, String text) {
+    String pattern =
+        text.startsWith(ARN) ? text.substring(ARN.length()) : text.equals("*") ? text : "";
+    if (!Wildcards.match(pattern.split("/", 2)[0], bucket.value())) {
+      throw invalid("the resource '" + Text.printable(text) + "' is not in this bucket");
+    }
+    return pattern;
+  }
+
+  private static List<String> texts(JsonNode node, String what) {
+    List<JsonNode> values = oneOrMore(node, what);
+    if (!values.stream()
+        .allMatch(it -> it.isValueNode() && !it.asText().replace(USER_NAME, "").contains("${"))) {
+      throw invalid(what + " must be texts, with no variable but " + USER_NAME);
+    }
+    return values.stream().map(JsonNode::asText).toList();
+  }
+
+  private static List<JsonNode> oneOrMore(JsonNode node, String what) {
+    if (node.isMissingNode() || node.isNull() || (node.isArray() && node.isEmpty())) {
+      throw invalid(what + " is missing or empty");
+    }
+    return node.isArray() ? node.valueStream().toList() : List.of(node);
+  }
+
+  private static Set<Map.Entry<String, JsonNode>> fields(JsonNode node) {
+    if (!node.isObject()) {
+      throw invalid("it has a value where an object must be");
+    }
+    return node.properties();
+  }
+
+  private static void requireFields(JsonNode node, Set<String> known) {
+    for (var field : fields(node)) {
+      if (!known.contains(field.getKey())) {
+        throw invalid("the field '" + Text.printable(field.getKey()) + "' is not supported");
+      }
+    }
+  }
+
+  static MillraceException invalid(String why) {
+    return new MillraceException(ErrorCode.INVALID_ARGUMENT, "policy: " + why + ": correct it");
+  }
+}
