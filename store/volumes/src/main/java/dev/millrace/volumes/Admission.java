@@ -88,7 +88,7 @@ final class Admission {
         if (next.number() < epoch.number()) {
           throw stale(volume.id, "is " + epoch + ", too late to be " + next);
         }
-        volume.changeFiles(
+        volume.figures.changeFiles(
             () -> DiskFolder.replace(volume.context.io(), volume.folder, NAME, next.encode()));
         epoch = next;
       } catch (IOException e) {

@@ -213,7 +213,7 @@ public final class DiskStore implements ChunkStore {
       return true; // A compaction deletes files on purpose.
     }
     try {
-      return volume.figures().files().stream().allMatch(context.io()::exists);
+      return volume.figures.read().files().stream().allMatch(context.io()::exists);
     } finally {
       volume.maintenance.unlock();
     }
@@ -449,7 +449,7 @@ public final class DiskStore implements ChunkStore {
     long appends = 0;
     long syncCount = 0;
     for (DiskVolume volume : volumes.values()) {
-      DiskVolume.Figures figures = volume.figures();
+      VolumeFigures.Figures figures = volume.figures.read();
       VolumeUsage usage = figures.usage();
       chunks += usage.chunks();
       live += usage.liveBytes();

@@ -4,7 +4,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.base.Waits;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.SealedChunk;
@@ -17,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -41,12 +39,12 @@ import org.slf4j.LoggerFactory;
 /// A failed write makes the volume read-only until it is opened again, unless the disk was full.
 final class DiskVolume {
   private static final Logger LOG = LoggerFactory.getLogger(DiskVolume.class);
-  private static final long LOOK_AGAIN_MILLIS = 50;
 
   final VolumeId id;
   final Path folder;
   final VolumeContext context;
   final ReentrantLock lock = new ReentrantLock();
+  final VolumeFigures figures = new VolumeFigures(this);
 
   /// A chunk that was on its way in is stored, or has failed.
   private final Condition arrived = lock.newCondition();
@@ -65,7 +63,6 @@ final class DiskVolume {
   private final Set<Long> damaged = ConcurrentHashMap.newKeySet();
   private final LongAdder appends = new LongAdder();
   private volatile @Nullable String readOnly;
-  private volatile @Nullable Figures beforeFileChange;
   private volatile boolean closed;
   private volatile boolean discarded;
 
@@ -523,55 +520,8 @@ final class DiskVolume {
     return readOnly == null;
   }
 
-  /// @param files of the segments
-  record Figures(VolumeUsage usage, long syncs, List<Path> files) {}
-
-  /// Does not wait for a disk that hangs, because the node reports all its disks at once.
-  Figures figures() {
-    while (true) {
-      Figures known = beforeFileChange;
-      if (known != null) {
-        return known;
-      }
-      boolean[] locked = {false};
-      Waits.uninterrupted(() -> locked[0] = lock.tryLock(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS));
-      if (locked[0]) {
-        try {
-          return currentFigures();
-        } finally {
-          lock.unlock();
-        }
-      }
-    }
-  }
-
-  @SuppressWarnings("GuardedBy") // Error Prone does not see a tryLock in a lambda.
-  private Figures currentFigures() {
-    return new Figures(
-        new VolumeUsage(
-            id,
-            index.table().size(),
-            index.liveBytes(),
-            segments.garbageBytes(),
-            damaged.size(),
-            writable(),
-            admission.epoch()),
-        segments.syncs(),
-        segments.all().stream().map(segment -> segment.path).toList());
-  }
-
-  /// Changes files while the caller holds the lock. Meanwhile, [#figures] are those from before.
-  void changeFiles(Write change) throws IOException {
-    beforeFileChange = currentFigures();
-    try {
-      change.run();
-    } finally {
-      beforeFileChange = null;
-    }
-  }
-
   VolumeUsage usage() {
-    return figures().usage();
+    return figures.read().usage();
   }
 
   long appends() {

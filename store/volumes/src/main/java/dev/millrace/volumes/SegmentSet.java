@@ -92,7 +92,7 @@ final class SegmentSet {
             volume.id.value(), number, volume.context.ids().random64(), volume.context.disk());
     Path unnamed = path.resolveSibling(path.getFileName() + Segment.NEW_SUFFIX);
     try {
-      volume.changeFiles(() -> {
+      volume.figures.changeFiles(() -> {
         writeHeader(unnamed, header);
         io.move(unnamed, path);
         io.syncFolder(volume.folder);
@@ -122,7 +122,7 @@ final class SegmentSet {
   /// Unlinks a segment that nothing needs any more.
   void drop(Segment segment) throws IOException {
     seal(segment);
-    volume.changeFiles(() -> {
+    volume.figures.changeFiles(() -> {
       volume.context.io().delete(segment.path);
       volume.context.io().syncFolder(volume.folder);
     });
