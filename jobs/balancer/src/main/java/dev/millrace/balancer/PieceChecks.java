@@ -63,8 +63,13 @@ final class PieceChecks {
   Optional<TaskResult> judge(TaskResult result, WorkerOffer worker) {
     Optional<Sha256> digest = result.evidence().map(Evidence::digest);
     if (worker.volunteer().isEmpty()) {
+      Optional<Evidence> confirmed =
+          votesOn(result.task()).stream()
+              .filter(vote -> digest.equals(Optional.of(vote.digest)))
+              .findFirst()
+              .map(vote -> new Evidence(vote.digest, Optional.of(vote.volunteer), false));
       digest.ifPresent(truth -> settle(result.task(), truth));
-      return Optional.of(result);
+      return Optional.of(confirmed.map(result::with).orElse(result));
     }
     VolunteerId volunteer = worker.volunteer().get();
     if (digest.isEmpty() || !trust.accepts(volunteer)) {

@@ -82,6 +82,7 @@ final class VolunteerChecksTest {
     assertThat(work.unchecked())
         .isPositive()
         .isEqualTo(Collections.frequency(verdicts(1), Verdict.Kind.UNCHECKED));
+    assertThat(work.pieces()).isEqualTo(verdicts(1).size());
   }
 
   @Test
