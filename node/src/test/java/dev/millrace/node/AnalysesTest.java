@@ -14,6 +14,7 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.operation.AnalysisOperations.Analysis;
 import dev.millrace.client.operation.AnalysisOperations.State;
+import dev.millrace.client.operation.VolunteerOperations;
 import dev.millrace.model.BucketName;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -84,6 +85,21 @@ final class AnalysesTest {
     analyses.delete(ANNA, "in/out/ward/b");
     assertThat(names("in/out/ward/")).containsExactly("notes.csv");
     assertThat(analyses.dependingOn(ANNA, "in/ward/b.csv")).isEmpty();
+  }
+
+  @Test
+  void aRecordingThatNoVolunteerGetsIsNamed() {
+    lab.asHome()
+        .call(VolunteerOperations.ALLOW_VOLUNTEERS, new VolunteerOperations.Allowance(ANNA, true));
+    Lab.put(anna, "anna/in/plain.csv", TABLE);
+    Lab.put(anna, "anna/in/ward.csv", "Time [s],HR,Patient\n0,60,Doe\n");
+    String analyse = "analyse --volunteers mr://anna/in/ -o out";
+
+    assertThat(run(0, analyse))
+        .contains("ward: it may identify a person", "2 done")
+        .doesNotContain("plain: it may");
+    assertThat(run(0, "analyse --volunteers mr://anna/in/plain.csv -o out --answer person=HR"))
+        .contains("plain: it may identify a person");
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.millrace.node;
 import static dev.millrace.model.VolunteerUse.ALL;
 import static dev.millrace.model.VolunteerUse.NONE;
 import static dev.millrace.model.VolunteerUse.SAMPLE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,6 +26,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,6 +71,25 @@ final class VolunteersTest {
     assertThat(lab.answer(job)).isEqualTo(counted);
     assertThat(lab.listed("liar").state()).isEqualTo(State.SUSPENDED);
     assertThat(lab.listed("honest").checkedPieces()).isPositive();
+  }
+
+  @Test
+  @Tag("full")
+  void aColumnThatTheTemplateMarksReachesNoVolunteer() {
+    var _ = lab.start(lab.invite("pc"), Instructions.load(), Optional.empty());
+    lab.put("a.csv", "Time [s],HR\n0,4711\n1,4711\n".getBytes(UTF_8));
+    String template =
+        "{\"version\":1,\"name\":\"t\",\"person\":[\"HR\"],\"columns\":[{\"name\":\"HR\"}]}";
+    List<JobId> jobs;
+    do { // The node's own slots are served first.
+      jobs =
+          Stream.generate(() -> lab.submit(SAMPLE, "a.csv", "recording", "--template", template))
+              .limit(32)
+              .toList();
+      assertThat(jobs).allMatch(job -> lab.ended(job).volunteers().orElseThrow().pieces() == 0);
+    } while (jobs.stream()
+        .flatMap(job -> details(job).stream())
+        .noneMatch(text -> text.contains("may identify a person")));
   }
 
   @Test

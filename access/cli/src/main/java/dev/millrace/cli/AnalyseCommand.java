@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.analysis.io.Json;
 import dev.millrace.analysis.io.Source;
+import dev.millrace.analysis.job.Redaction;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.report.Totals;
 import dev.millrace.analysis.run.Recordings;
@@ -84,6 +85,14 @@ final class AnalyseCommand implements Command {
     if (session.status() != 0) {
       session.remark("nothing was analysed");
       return;
+    }
+    if (volunteers.wanted()) {
+      recordings.stream()
+          .filter(one -> Redaction.staysInCluster(one.files(), template))
+          .forEach(one ->
+              session.remark(
+                  one.name()
+                      + ": it may identify a person, so no volunteer gets it: the cluster's own workers analyse it"));
     }
     try {
       for (Recordings.Found recording : recordings) {

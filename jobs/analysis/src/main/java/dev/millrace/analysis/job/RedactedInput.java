@@ -1,11 +1,6 @@
 package dev.millrace.analysis.job;
 
-import dev.millrace.analysis.io.BadRecording;
 import dev.millrace.analysis.io.Source;
-import dev.millrace.analysis.signal.SignalRedaction;
-import dev.millrace.analysis.signal.Signals;
-import dev.millrace.analysis.table.TableRedaction;
-import dev.millrace.analysis.template.OpenDoubts;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.program.PieceInput;
 import dev.millrace.program.Segment;
@@ -17,23 +12,12 @@ import java.util.Optional;
 ///
 /// @param files one for each segment
 record RedactedInput(List<Segment> segments, List<Source> files) implements PieceInput {
-  /// Absent when the recording must stay in the cluster, also when it can't be read.
+  /// Absent when the recording must stay in the cluster.
   static Optional<PieceInput> of(
       List<Segment> segments, List<Source> files, Template template, Runnable check)
       throws IOException {
-    if (!template.person().isEmpty()) {
-      return Optional.empty();
-    }
-    try {
-      if (Signals.isMain(files.getFirst().name())) {
-        return SignalRedaction.of(files).map(shown -> new RedactedInput(segments, shown));
-      }
-      return files.size() == 1 && TableRedaction.isAnonymous(files.getFirst(), template, check)
-          ? Optional.of(new RedactedInput(segments, files))
-          : Optional.empty();
-    } catch (BadRecording | OpenDoubts _) {
-      return Optional.empty();
-    }
+    return Redaction.of(files, template, Long.MAX_VALUE, check)
+        .map(shown -> new RedactedInput(segments, shown));
   }
 
   @Override

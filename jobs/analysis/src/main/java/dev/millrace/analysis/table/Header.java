@@ -98,7 +98,7 @@ record Header(
     return best;
   }
 
-  private static boolean isValue(String cell) {
+  static boolean isValue(String cell) {
     return Numbers.isNumber(cell) || DateText.timeOfDay(cell) >= 0 || DateText.parse(cell) != null;
   }
 

@@ -116,6 +116,20 @@ final class RedactedInputTest {
   }
 
   @Test
+  void aTableStaysWhenAnyRowIsNotAMeasurementOfItsHeader() throws IOException {
+    String start = "Time,HR,\n,bpm,\n" + ROWS.repeat(1500);
+    assertThat(shown(BuiltIn.STANDARD, file("a.csv", start + "Time,HR,\n" + ROWS))).isPresent();
+    for (String rest :
+        List.of("2025-01-01 09:00:00,70,Doe\n", "Export for Jane Doe\n", "Time,Patient\n")) {
+      assertThat(shown(BuiltIn.STANDARD, file("a.csv", start + rest + ROWS))).as(rest).isEmpty();
+    }
+    String tall = "Time,Parameter,Value\n" + ROWS.replace(",", ",HR,");
+    assertThat(shown(BuiltIn.STANDARD, file("a.csv", tall))).isPresent();
+    assertThat(shown(BuiltIn.STANDARD, file("a.csv", tall + "2025-01-01 09:00:00,Patient,Doe\n")))
+        .isEmpty();
+  }
+
+  @Test
   void whatCannotBeReadStays() throws IOException {
     assertThat(shown(BuiltIn.STANDARD, file("a.edf", "Jane Doe"))).isEmpty();
     assertThat(shown(BuiltIn.STANDARD, file("a.csv", "Jane Doe"))).isEmpty();

@@ -1,0 +1,51 @@
+package dev.millrace.analysis.job;
+
+import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.io.Source;
+import dev.millrace.analysis.signal.SignalRedaction;
+import dev.millrace.analysis.signal.Signals;
+import dev.millrace.analysis.table.TableRedaction;
+import dev.millrace.analysis.template.OpenDoubts;
+import dev.millrace.analysis.template.Template;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+
+/// Decides what a volunteer may see of a recording.
+public final class Redaction {
+  private static final int FIRST_LINES = 2000;
+
+  private Redaction() {}
+
+  /// Whether the beginning of a recording shows that no volunteer gets it. A gateway reads all of a
+  /// table, and so may keep further ones back.
+  ///
+  /// @param files the main one first
+  public static boolean staysInCluster(List<Source> files, Template template) {
+    try {
+      return of(files, template, FIRST_LINES, () -> {}).isEmpty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// The files as they may leave. Absent when they must stay, also when they can't be read.
+  static Optional<List<Source>> of(
+      List<Source> files, Template template, long mostLines, Runnable check) throws IOException {
+    if (!template.person().isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      if (Signals.isMain(files.getFirst().name())) {
+        return SignalRedaction.of(files);
+      }
+      return files.size() == 1
+              && TableRedaction.isAnonymous(files.getFirst(), template, mostLines, check)
+          ? Optional.of(files)
+          : Optional.empty();
+    } catch (BadRecording | OpenDoubts _) {
+      return Optional.empty();
+    }
+  }
+}
