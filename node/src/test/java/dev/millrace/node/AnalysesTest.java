@@ -91,14 +91,14 @@ final class AnalysesTest {
   void aRecordingThatNoVolunteerGetsIsNamed() {
     lab.asHome()
         .call(VolunteerOperations.ALLOW_VOLUNTEERS, new VolunteerOperations.Allowance(ANNA, true));
-    Lab.put(anna, "anna/in/plain.csv", TABLE);
+    Lab.put(anna, "anna/in/plain.csv", "Time [s],HR,SpO2\n0,60,97\n1,62,97\n");
     Lab.put(anna, "anna/in/ward.csv", "Time [s],HR,Patient\n0,60,Doe\n");
     String analyse = "analyse --volunteers mr://anna/in/ -o out";
 
     assertThat(run(0, analyse))
         .contains("ward: it may identify a person", "2 done")
         .doesNotContain("plain: it may");
-    assertThat(run(0, "analyse --volunteers mr://anna/in/plain.csv -o out --answer person=HR"))
+    assertThat(run(0, "analyse --volunteers mr://anna/in/plain.csv -o out --answer person=SpO2"))
         .contains("plain: it may identify a person");
   }
 

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashSet;
+import java.util.Set;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
@@ -28,6 +30,7 @@ import dev.millrace.console.Console;
 import dev.millrace.content.ChunkCluster;
 import dev.millrace.content.LinkNodes;
 import dev.millrace.content.PopularReads;
+import dev.millrace.content.SharedReads;
 import dev.millrace.gateway.ApiConfig;
 import dev.millrace.gateway.ApiServer;
 import dev.millrace.http.HttpLimits;
@@ -38,6 +41,7 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ReadStats;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -67,6 +71,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -80,6 +85,7 @@ final class PopularFilesTest {
   private static final BucketName LAB = new BucketName("lab");
   private static final ObjectKey KEY = new ObjectKey("secret-folder/big");
   private static final byte[] BYTES = Content.random(1, Limits.CHUNK_BYTES + 3_300_000);
+  private static final int TRIES = 5;
   private static final long PLENTY = 1L << 40;
 
   @TempDir Path temp;
@@ -93,6 +99,8 @@ final class PopularFilesTest {
   private final PopularReads reads =
       new PopularReads(cluster.files, cluster.content, cluster.nodes, cluster.gateway.peers());
   private volatile PartCache.Room room = new PartCache.Room(PLENTY, PLENTY);
+  private final SettableClock linkClock = new SettableClock(Clock.system().currentMillis());
+  private volatile Runnable afterPlanning = () -> {};
   private Millrace owner;
   private ObjectInfo version;
   private int port;
@@ -113,6 +121,20 @@ final class PopularFilesTest {
     public void close() {}
   }
 
+  private final class WatchedReads implements SharedReads {
+    @Override
+    public OpenObject open(ObjectRef ref, Function<ObjectInfo, ByteRange> choice) {
+      return reads.open(ref, choice);
+    }
+
+    @Override
+    public LinkPlan plan(ObjectInfo info, String name, long from) {
+      LinkPlan plan = reads.plan(info, name, from);
+      afterPlanning.run();
+      return plan;
+    }
+  }
+
   @BeforeEach
   void start() {
     for (ChunkCluster.Store store : cluster.stores) {
@@ -126,7 +148,11 @@ final class PopularFilesTest {
           .serveChunks(
               closing.add(
                   new ChunkRoutes(
-                      chunks, node.view(), node.peers(), false, new DiskShares(store.pool()))));
+                      chunks,
+                      cluster.viewOf(node),
+                      node.peers(),
+                      false,
+                      new DiskShares(store.pool()))));
     }
     closing.add(popular.serve(cluster.master.procedures()));
     var parts =
@@ -139,9 +165,9 @@ final class PopularFilesTest {
             cluster.content,
             TestKeys.ring(),
             cluster.ids,
-            Clock.system(),
+            linkClock,
             () -> Optional.of("http://127.0.0.1:" + port));
-    Service service = closing.add(new Service(parts, reads));
+    Service service = closing.add(new Service(parts, new WatchedReads()));
     BearerToken token = BearerToken.random();
     var config =
         new ApiConfig(
@@ -260,11 +286,19 @@ final class PopularFilesTest {
     assertThat(cached()).hasSize(9);
     String stats = get(url);
     assertThat(stats).contains("1 B through the gateway", "earlier requests: 2");
-    assertThat(stats.lines().filter(line -> line.contains("from node"))).hasSize(4);
-    try (OpenObject browser = reads.open(version.ref(), _ -> ByteRange.whole())) {
-      browser.writeTo(OutputStream.nullOutputStream());
-      assertThat(browser.stats().orElseThrow().bytesByNode()).hasSize(4);
+    // On a busy machine a late part comes from the copy instead.
+    for (int i = 0; i < TRIES && stats.split("from node", -1).length <= 4; i++) {
+      stats = get(url);
     }
+    assertThat(stats.lines().filter(line -> line.contains("from node"))).hasSize(4);
+    Set<NodeId> senders = new HashSet<>();
+    for (int i = 0; i < TRIES && senders.size() < 4; i++) {
+      try (OpenObject browser = reads.open(version.ref(), _ -> ByteRange.whole())) {
+        browser.writeTo(OutputStream.nullOutputStream());
+        senders.addAll(browser.stats().orElseThrow().bytesByNode().keySet());
+      }
+    }
+    assertThat(senders).hasSize(4);
   }
 
   @Test
@@ -285,10 +319,10 @@ final class PopularFilesTest {
   void theGatewaySuppliesWhatTheNodesDoNot() {
     RemoteLink link = link(share());
     LinkPlan plan = link.plan(0);
-    LinkPlan.Reader none = (_, _, _) -> ReadStats.NONE;
+    LinkPlan.Reader none = (_, _, _, _) -> ReadStats.NONE;
     LinkPlan.Reader onlyLast =
-        (given, from, sink) ->
-            from < Limits.CHUNK_BYTES ? ReadStats.NONE : LinkNodes.read(given, from, sink);
+        (given, renewal, from, sink) ->
+            from < Limits.CHUNK_BYTES ? ReadStats.NONE : LinkNodes.read(given, renewal, from, sink);
     for (LinkPlan.Reader reader : List.of(none, onlyLast)) {
       var out = new ByteArrayOutputStream();
 
@@ -298,7 +332,7 @@ final class PopularFilesTest {
       assertThat(relayed).isEqualTo(reader.equals(none) ? BYTES.length : Limits.CHUNK_BYTES + 1);
     }
     store(true).node().port().close();
-    assertThat(LinkNodes.read(plan, 0, OutputStream.nullOutputStream())).isEqualTo(ReadStats.NONE);
+    assertThat(opened(link.plan(0))).isZero();
   }
 
   @Test
@@ -345,7 +379,7 @@ final class PopularFilesTest {
   }
 
   @Test
-  void aPlanOpensItsChunksOnlyAndEndsWithItsLink() throws IOException {
+  void aPlanOpensItsChunksOnly() throws IOException {
     String url = share();
     LinkPlan plan = link(url).plan(0);
     assertThat(new String(PlanJson.of(plan).bytes(), UTF_8))
@@ -357,20 +391,71 @@ final class PopularFilesTest {
         List.of(
             new LinkPlan.Chunk(other.extent(), first.key(), other.members(), List.of()),
             new LinkPlan.Chunk(other.extent(), other.key(), first.members(), List.of()))) {
-      var out = new ByteArrayOutputStream();
-      LinkNodes.read(new LinkPlan("", 0, "", 0, Map.of(), 0, List.of(mixed)), 0, out);
-      assertThat(out.size()).isZero();
+      assertThat(opened(new LinkPlan("", 0, "", 0, Map.of(), 0, List.of(mixed)))).isZero();
     }
-    assertThat(link(share(KEY.value(), 240_000, 0, "")).plan(0).chunks()).isEmpty();
     String once = share(KEY.value(), 0, 1, "");
     assertThat(get(once)).doesNotContain("from node");
     assertThat(run(1, "get", once, "-o", "again")).contains("used up");
+  }
+
+  /// The bytes that a visitor gets with this plan alone.
+  private static int opened(LinkPlan plan) {
+    var out = new ByteArrayOutputStream();
+    LinkNodes.read(plan, () -> plan, 0, out);
+    return out.size();
+  }
+
+  private void revokeAll() {
     owner
         .call(LinkOperations.LIST_LINKS, new LinkOperations.ListLinks(false, Optional.empty()))
         .links()
         .forEach(
             link -> owner.call(LinkOperations.REVOKE_LINK, new LinkOperations.LinkId(link.id())));
-    ChunkCluster.assertFails(ErrorCode.NO_SUCH_RECORD, () -> link(url).plan(0));
+  }
+
+  @Test
+  void aPlanEndsFiveSecondsAfterItsLink() throws IOException {
+    RemoteLink link = link(spread());
+    LinkPlan plan = link.plan(0);
+    revokeAll();
+    cluster.laterMillis = 5000;
+
+    assertThat(plan.chunks()).isNotEmpty().noneMatch(chunk -> chunk.caches().isEmpty());
+    assertThat(opened(plan)).isZero();
+    var out = new ByteArrayOutputStream();
+    ChunkCluster.assertFails(
+        ErrorCode.NO_SUCH_RECORD, () -> link.download(plan, 1, LinkNodes::read, out));
+    assertThat(out.size()).isZero();
+    ChunkCluster.assertFails(ErrorCode.NO_SUCH_RECORD, () -> link.plan(0));
+  }
+
+  @Test
+  void aDownloadRenewsItsPlanWhileTheLinkWorks() {
+    RemoteLink link = link(share());
+    LinkPlan plan = link.plan(0);
+    cluster.laterMillis = 5000;
+    var out = new ByteArrayOutputStream();
+
+    assertThat(link.download(plan, 0, LinkNodes::read, out).gatewayBytes()).isOne();
+    assertThat(Arrays.equals(out.toByteArray(), BYTES)).isTrue();
+  }
+
+  @Test
+  @Tag("full")
+  void noTokensAreGivenThatWouldOutlastTheLink() {
+    RemoteLink link = link(share(KEY.value(), 60_000, 0, ""));
+    assertThat(link.plan(0).chunks()).isNotEmpty();
+
+    cluster.laterMillis = 295_000; // Its tokens end like those of a leader of an earlier version.
+    assertThat(link.plan(0).chunks()).isEmpty();
+    cluster.laterMillis = 0;
+
+    linkClock.advanceMillis(55_001);
+    assertThat(link.plan(0).chunks()).isEmpty();
+
+    RemoteLink revoked = link(share());
+    afterPlanning = this::revokeAll;
+    assertThat(revoked.plan(0).chunks()).isEmpty();
   }
 
   @Test

@@ -46,7 +46,7 @@ public interface NodeAccess {
 
   /// Reads shared files from storage nodes. The default leaves everything to the gateway.
   default LinkPlan.Reader linkReader() {
-    return (_, _, _) -> ReadStats.NONE;
+    return (_, _, _, _) -> ReadStats.NONE;
   }
 
   /// Runs nodes as processes of their own.

@@ -7,6 +7,7 @@ import dev.millrace.model.ReadStats;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /// What the visitor of a link is told before a download. It names no bucket and no key.
 ///
@@ -40,8 +41,9 @@ public record LinkPlan(
     /// Writes verified bytes from a position in the file up to [#end]. It stops early, and without
     /// a failure, when the nodes don't deliver.
     ///
+    /// @param renewal gives the plan again, with new passes. Any thread may call it
     /// @throws dev.millrace.base.MillraceException IO_ERROR when the sink fails
-    ReadStats read(LinkPlan plan, long from, OutputStream sink);
+    ReadStats read(LinkPlan plan, Supplier<LinkPlan> renewal, long from, OutputStream sink);
   }
 
   /// A plan without chunks.

@@ -24,7 +24,7 @@ import java.util.Set;
 /// cluster. A write plan is known only to the gateway that made it: elsewhere its calls fail with
 /// UNAVAILABLE.
 public interface Plans {
-  /// Permission to use one storage node for five minutes.
+  /// Permission to use one storage node: for five minutes, or in a [LinkPlan] for five seconds.
   ///
   /// @param silent whether the leading master does not hear the node
   /// @param proof the key that proves requests under the token

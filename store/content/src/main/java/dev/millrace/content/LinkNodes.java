@@ -1,5 +1,6 @@
 package dev.millrace.content;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
@@ -30,33 +31,38 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/// The storage nodes of a link's plan that accept a connection. Thread-safe.
+/// The storage nodes of a link's plan that accept a connection. When one of them refuses a pass,
+/// which lasts only seconds, all passes are renewed. Thread-safe.
 public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCloseable {
   private static final int CONNECTS_AT_A_TIME = 64;
+
+  /// A refusal this soon after a renewal is taken for that of an earlier pass.
+  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private record Scope(NodeId node, ChunkId chunk) {}
 
   private final Map<NodeId, RemoteChunks> services = new HashMap<>();
-  private final Map<Scope, Grant> grants = new HashMap<>();
   private final Map<VolumeId, Volume> rows = new HashMap<>();
   private final Map<ChunkId, Bytes> keys = new HashMap<>();
   private final CachedParts parts = new CachedParts();
+  private final Supplier<LinkPlan> renewal;
 
-  private LinkNodes(LinkPlan plan) {
+  @GuardedBy("this")
+  private final Map<Scope, Plans.Pass> passes;
+
+  private volatile long freshUntilNanos = Clock.system().nanoTime();
+  private volatile boolean stale;
+
+  private LinkNodes(LinkPlan plan, Supplier<LinkPlan> renewal) {
+    this.renewal = renewal;
+    this.passes = passesOf(plan);
     Map<NodeId, Endpoint> addresses = new HashMap<>();
-    for (LinkPlan.Chunk chunk : plan.chunks()) {
-      Stream.concat(chunk.members().stream(), chunk.caches().stream().map(LinkPlan.Cache::pass))
-          .filter(pass -> !pass.silent())
-          .forEach(pass -> {
-            addresses.put(pass.node(), pass.address());
-            grants.put(
-                new Scope(pass.node(), chunk.extent().chunk()),
-                new Grant(pass.token(), pass.proof()));
-          });
-    }
+    passes.values().forEach(pass -> addresses.put(pass.node(), pass.address()));
     addresses.entrySet().stream()
         .gather(
             Gatherers.mapConcurrent(
@@ -70,6 +76,16 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
                 node.getKey(),
                 new RemoteChunks(node.getKey(), node.getValue(), this, Optional.empty(), false)));
     plan.chunks().forEach(this::learn);
+  }
+
+  private static Map<Scope, Plans.Pass> passesOf(LinkPlan plan) {
+    Map<Scope, Plans.Pass> passes = new HashMap<>();
+    for (LinkPlan.Chunk chunk : plan.chunks()) {
+      Stream.concat(chunk.members().stream(), chunk.caches().stream().map(LinkPlan.Cache::pass))
+          .filter(pass -> !pass.silent())
+          .forEach(pass -> passes.put(new Scope(pass.node(), chunk.extent().chunk()), pass));
+    }
+    return passes;
   }
 
   private void learn(LinkPlan.Chunk chunk) {
@@ -88,8 +104,9 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
   }
 
   /// As [LinkPlan.Reader#read].
-  public static ReadStats read(LinkPlan plan, long from, OutputStream sink) {
-    try (LinkNodes nodes = new LinkNodes(plan)) {
+  public static ReadStats read(
+      LinkPlan plan, Supplier<LinkPlan> renewal, long from, OutputStream sink) {
+    try (LinkNodes nodes = new LinkNodes(plan, renewal)) {
       return nodes.services.isEmpty() ? ReadStats.NONE : nodes.transfer(plan, from, sink);
     }
   }
@@ -128,14 +145,37 @@ public final class LinkNodes implements StorageNodes, Grants, VolumeRows, AutoCl
   }
 
   @Override
-  public Grant grant(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
-    return Optional.ofNullable(grants.get(new Scope(node, chunk)))
+  public synchronized Grant grant(
+      NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
+    if (stale) {
+      renew();
+    }
+    return Optional.ofNullable(passes.get(new Scope(node, chunk)))
+        .map(pass -> new Grant(pass.token(), pass.proof()))
         .orElseThrow(() -> unreached(node));
   }
 
   @Override
   public void refused(NodeId node, Access.Operation operation, ChunkId chunk, long epoch) {
-    // The download goes on with the next plan.
+    if (Clock.system().nanoTime() - freshUntilNanos >= 0) {
+      stale = true;
+    }
+  }
+
+  /// It is a part of [#grant], whose time does not count against the node.
+  @GuardedBy("this")
+  private void renew() {
+    passes.clear();
+    try {
+      passes.putAll(passesOf(renewal.get()));
+    } catch (MillraceException e) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw e; // This request has lost against a hedge. The next one renews.
+      }
+      // Without passes the read stops. The gateway then sends the bytes, or says why not.
+    }
+    freshUntilNanos = Clock.system().nanoTime() + FRESH_NANOS;
+    stale = false;
   }
 
   private static MillraceException unreached(NodeId node) {

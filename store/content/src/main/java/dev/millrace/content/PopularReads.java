@@ -187,7 +187,7 @@ public final class PopularReads implements SharedReads {
   /// None for a node that has left the cluster.
   private Map<ChunkUse, Plans.Pass> passes(List<ChunkUse> uses) {
     Map<NodeId, Endpoint> addresses = nodes.addresses();
-    List<Grant> grants = nodes.grants(uses);
+    List<Grant> grants = nodes.visitorGrants(uses);
     Map<ChunkUse, Plans.Pass> passes = new HashMap<>();
     for (int i = 0; i < uses.size(); i++) {
       NodeId node = uses.get(i).node();

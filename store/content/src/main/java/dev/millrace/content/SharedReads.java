@@ -18,7 +18,8 @@ public interface SharedReads {
   /// As [dev.millrace.client.Files#openChosen]. Writing its first byte counts as a request.
   OpenObject open(ObjectRef ref, Function<ObjectInfo, ByteRange> choice);
 
-  /// A plan for an exact version, from a position on. Its passes last five minutes.
+  /// A plan for an exact version, from a position on. Its passes last
+  /// [dev.millrace.net.storage.Grants#VISITOR_LIFE].
   default LinkPlan plan(ObjectInfo version, String name, long from) {
     return LinkPlan.relayed(name, version.sizeBytes(), version.etag());
   }

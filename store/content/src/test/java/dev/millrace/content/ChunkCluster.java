@@ -73,7 +73,7 @@ public final class ChunkCluster implements AutoCloseable {
   public final LocalFiles files = new LocalFiles(catalog, content, leases, ids);
 
   /// Added to the leader's time, also as the storage nodes know it.
-  volatile long laterMillis;
+  public volatile long laterMillis;
 
   private Registration duty = () -> {};
 
@@ -102,6 +102,11 @@ public final class ChunkCluster implements AutoCloseable {
   static ClusterStorageNodes nodesOf(LoopbackCluster.Node node) {
     return new ClusterStorageNodes(
         node.view(), node.peers(), node.links(), Optional.empty(), false);
+  }
+
+  /// The view of a node, with [#laterMillis].
+  public ClusterView viewOf(LoopbackCluster.Node node) {
+    return new LaterView(node.view());
   }
 
   private TokenSecret secret() {

@@ -84,7 +84,7 @@ public final class RemoteLink implements AutoCloseable {
       long before = out.position;
       if (before >= plan.offset() && before < plan.end()) {
         reader
-            .read(plan, before, out)
+            .read(plan, () -> plan(first, before), before, out)
             .bytesByNode()
             .forEach((node, bytes) -> byNode.merge(node, bytes, Long::sum));
       }

@@ -155,14 +155,28 @@ final class LinkVisit implements PublicLinks.OpenLink {
   public LinkPlan plan(String path, String name, long from) {
     ObjectRef ref = ref(path);
     ObjectInfo info = Refusals.hidingNames(() -> files.stat(ref));
-    // Storage nodes count nothing, and believe a token until its end.
-    if (link.terms().limit().isPresent() || link.expired(now() + Grants.LIFE.toMillis())) {
-      audit("link-view", path);
-      return LinkPlan.relayed(name, info.sizeBytes(), info.etag());
+    LinkPlan relayed = LinkPlan.relayed(name, info.sizeBytes(), info.etag());
+    LinkPlan plan =
+        link.terms().limit().isPresent() // Storage nodes count nothing.
+            ? relayed
+            : Refusals.hidingNames(() -> reads.plan(info, name, from));
+    if (!plan.chunks().isEmpty() && !mayHaveTokens()) {
+      plan = relayed;
     }
-    LinkPlan plan = Refusals.hidingNames(() -> reads.plan(info, name, from));
     audit(plan.chunks().isEmpty() ? "link-view" : "link-plan", path);
     return plan;
+  }
+
+  /// Storage nodes believe a token until its end. This is asked after the tokens were made, which
+  /// can take as long as an election.
+  private boolean mayHaveTokens() {
+    return !link.expired(now() + Grants.VISITOR_LIFE.toMillis())
+        && Refusals.hidingNames(() ->
+            links
+                .find(id)
+                .filter(
+                    row -> row.value().terms().equals(link.terms()) && links.permitted(row.value()))
+                .isPresent());
   }
 
   private Usage.Request request(OpenObject object) {

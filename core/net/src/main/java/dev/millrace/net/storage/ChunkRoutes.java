@@ -89,7 +89,7 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
     ChunkToken token = request.admitted.token();
     SeenRequests.Verdict verdict =
         token.suits(view.generation())
-            ? seen.note(token.untilMillis(), request.asked.nonce())
+            ? seen.note(token.untilMillis(), Grants.lifeOf(token.access()), request.asked.nonce())
             : SeenRequests.Verdict.RETIRED; // Another process has seen its nonces.
     if (verdict != SeenRequests.Verdict.FIRST) {
       request.refuse(

@@ -16,6 +16,7 @@ import dev.millrace.net.StorageNodes;
 import dev.millrace.net.peer.DataLinks;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.wire.access.Access;
+import dev.millrace.wire.access.ChunkToken;
 import dev.millrace.wire.access.ChunkUse;
 import dev.millrace.wire.access.Grant;
 import java.util.List;
@@ -118,9 +119,21 @@ public final class ClusterStorageNodes implements StorageNodes, AutoCloseable {
     return grants.fetch(nodes.stream().map(node -> new ChunkUse(node, access)).toList());
   }
 
-  /// New grants, in the order of their uses.
-  public List<Grant> grants(List<ChunkUse> uses) {
-    return grants.fetch(uses);
+  /// New grants for the visitor of a link, in the order of their uses.
+  ///
+  /// @param uses each reads one single chunk
+  /// @throws MillraceException UNAVAILABLE when the leader is of an earlier version, whose grants
+  ///   all have the long life
+  public List<Grant> visitorGrants(List<ChunkUse> uses) {
+    List<Grant> made = grants.fetch(uses);
+    long latestMillis = view.leaderMillis() + Grants.LIFE.toMillis() / 2;
+    if (made.stream()
+        .map(grant -> ChunkToken.decode(grant.token().toArray()).orElseThrow())
+        .anyMatch(token -> token.untilMillis() > latestMillis)) {
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE, "leading master: its tokens would outlast the link: upgrade it");
+    }
+    return made;
   }
 
   private void closeEnded() {

@@ -12,6 +12,17 @@ public interface Grants {
   /// token was made, so all versions in a cluster must agree on it.
   Duration LIFE = Duration.ofMinutes(5);
 
+  /// How long a grant to read one single chunk lasts. The visitor of a link gets these, and they
+  /// must not outlast the link by more.
+  Duration VISITOR_LIFE = Duration.ofSeconds(5);
+
+  /// How long a grant of this access lasts.
+  static Duration lifeOf(Access access) {
+    return access.operation() == Access.Operation.READ && access.only().isPresent()
+        ? VISITOR_LIFE
+        : LIFE;
+  }
+
   /// A grant that permits this. May block.
   ///
   /// @param epoch of the chunk's volume; it matters only for a write

@@ -85,7 +85,12 @@ public final class LeaseDuty implements Registration {
     TokenMint mint = secret.get().mint(lineage, clock);
     return uses.stream()
         .map(use ->
-            mint.grant(use.node(), generation(use.node()), use.access(), caller, Grants.LIFE))
+            mint.grant(
+                use.node(),
+                generation(use.node()),
+                use.access(),
+                caller,
+                Grants.lifeOf(use.access())))
         .toList();
   }
 

@@ -3,6 +3,7 @@ package dev.millrace.net.storage;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Check;
 import dev.millrace.base.Clock;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -79,13 +80,14 @@ final class SeenRequests {
 
   /// Judges a request whose proof is good, and remembers it.
   ///
-  /// @param untilMillis the end of its token, which was made [Grants#LIFE] earlier
-  synchronized Verdict note(long untilMillis, long nonce) {
+  /// @param untilMillis the end of its token
+  /// @param life of its token
+  synchronized Verdict note(long untilMillis, Duration life, long nonce) {
     long nowMillis = leaderMillis.getAsLong();
     long ageMillis =
         TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - startNanos) + 1; // Rounded up.
     startMillis = Math.min(startMillis, nowMillis - ageMillis);
-    if (untilMillis <= floorMillis || untilMillis - Grants.LIFE.toMillis() < startMillis) {
+    if (untilMillis <= floorMillis || untilMillis - life.toMillis() < startMillis) {
       return Verdict.RETIRED;
     }
     Set<Long> seen = nonces.get(untilMillis);

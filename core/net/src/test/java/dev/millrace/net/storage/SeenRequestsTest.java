@@ -39,7 +39,7 @@ final class SeenRequestsTest {
 
   private void use(long token, int times) {
     for (int nonce = times; nonce > 0; nonce--) {
-      assertThat(seen.note(token, nonce)).isEqualTo(FIRST);
+      assertThat(seen.note(token, Grants.LIFE, nonce)).isEqualTo(FIRST);
     }
   }
 
@@ -49,9 +49,9 @@ final class SeenRequestsTest {
     long busy = newToken();
     use(quiet, 1);
     use(busy, NONCES);
-    assertThat(seen.note(busy, 1)).isEqualTo(RETIRED);
-    assertThat(seen.note(quiet, 1)).isEqualTo(REPEATED);
-    assertThat(seen.note(quiet, 2)).isEqualTo(FIRST);
+    assertThat(seen.note(busy, Grants.LIFE, 1)).isEqualTo(RETIRED);
+    assertThat(seen.note(quiet, Grants.LIFE, 1)).isEqualTo(REPEATED);
+    assertThat(seen.note(quiet, Grants.LIFE, 2)).isEqualTo(FIRST);
   }
 
   @Test
@@ -61,9 +61,9 @@ final class SeenRequestsTest {
     ageMillis += LIFE_MILLIS;
     long busy = newToken();
     use(busy, NONCES);
-    assertThat(seen.note(busy, 1)).isEqualTo(REPEATED);
+    assertThat(seen.note(busy, Grants.LIFE, 1)).isEqualTo(REPEATED);
     skewMillis = -30_000;
-    assertThat(seen.note(old, 1)).isEqualTo(RETIRED);
+    assertThat(seen.note(old, Grants.LIFE, 1)).isEqualTo(RETIRED);
     use(newToken(), 1);
   }
 
@@ -76,15 +76,15 @@ final class SeenRequestsTest {
     for (int i = 1; i < TOKENS; i++) {
       use(newToken(), 1);
     }
-    assertThat(seen.note(first, 1)).isEqualTo(RETIRED);
-    assertThat(seen.note(second, 1)).isEqualTo(REPEATED);
+    assertThat(seen.note(first, Grants.LIFE, 1)).isEqualTo(RETIRED);
+    assertThat(seen.note(second, Grants.LIFE, 1)).isEqualTo(REPEATED);
   }
 
   @Test
   void aTokenFromBeforeTheStartIsRetired() {
     long early = newToken() - 100;
     ageMillis += 60_000;
-    assertThat(seen.note(early, 1)).isEqualTo(RETIRED);
+    assertThat(seen.note(early, Grants.LIFE, 1)).isEqualTo(RETIRED);
     use(newToken(), 1);
   }
 
@@ -103,12 +103,13 @@ final class SeenRequestsTest {
     long[] held = new long[TOKENS + 3];
     for (int nonce = 0; nonce < 500; nonce++) {
       int caller = nonce % 3 == 0 ? nonce % held.length : nonce % 2;
-      if (seen.note(held[caller], nonce) != FIRST) {
+      if (seen.note(held[caller], Grants.LIFE, nonce) != FIRST) {
         held[caller] = newToken();
-        assertThat(seen.note(held[caller], nonce)).isEqualTo(FIRST);
+        assertThat(seen.note(held[caller], Grants.LIFE, nonce)).isEqualTo(FIRST);
       }
       passed.add(new Request(held[caller], nonce));
-      assertThat(passed).noneMatch(old -> seen.note(old.token(), old.nonce()) == FIRST);
+      assertThat(passed)
+          .noneMatch(old -> seen.note(old.token(), Grants.LIFE, old.nonce()) == FIRST);
       assertThat(seen.size()).isLessThanOrEqualTo(NONCES + TOKENS);
     }
   }
