@@ -7,6 +7,8 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.CommandId;
@@ -40,6 +42,10 @@ final class GoldenCallsTest {
   private static final Pattern UNSET =
       Pattern.compile(
           ", (?:owner=Optional.empty|recordStart=, recordLines=0|volunteers=NONE"
+              + "|nullVersion=false|"
+              + Pattern.quote("details=" + ObjectDetails.NONE)
+              + "|"
+              + Pattern.quote("settings=" + BucketSettings.VERSIONED)
               + "|volunteers=VolunteerWork\\[pieces=0, unchecked=0]|(?:volunteer|evidence)=Optional.empty)");
 
   /// @param text the value as text, so that the test detects two exchanged fields of the same type
