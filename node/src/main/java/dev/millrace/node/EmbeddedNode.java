@@ -154,14 +154,16 @@ public final class EmbeddedNode implements Millrace {
                 compute::checkup),
             compute.slots());
     this.newService =
-        () -> {
-          var made =
-              new Service(
-                  new Service.Parts(
-                      this, catalog, content, keys, ids, clock, this::publicUrl, requests));
-          made.s3IsAt(config.s3Url());
-          return made;
-        };
+        () ->
+            openService(
+                new Service.Parts(
+                    this, catalog, content, keys, ids, clock, this::publicUrl, requests));
+  }
+
+  private Service openService(Service.Parts parts) {
+    var made = new Service(parts);
+    made.s3IsAt(config.s3Url());
+    return made;
   }
 
   /// Before the node listens, the address at which `up` will.

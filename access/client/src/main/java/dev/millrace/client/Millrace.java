@@ -3,7 +3,6 @@ package dev.millrace.client;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.Operation;
-import dev.millrace.client.s3.BucketRules;
 
 /// Everything a person or a program can ask of Millrace: the same whether the node runs in this
 /// process or is reached over its API. Thread-safe. All failures are `MillraceException`.

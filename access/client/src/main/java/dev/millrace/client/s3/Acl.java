@@ -22,10 +22,10 @@ public record Acl(Grantee owner, List<Entry> entries) {
         new Grantee("signed-in", "http://acs.amazonaws.com/groups/global/AuthenticatedUsers");
 
     /// Stands for the owner of a bucket that was not made through S3.
-    public static final Grantee NOBODY = new Grantee("nobody", "millrace");
+    public static final Grantee NO_ACCOUNT = new Grantee("none", "millrace");
 
     public static Grantee of(Caller caller) {
-      return caller.signedIn() ? new Grantee(caller.id(), caller.name()) : NOBODY;
+      return caller.signedIn() ? new Grantee(caller.id(), caller.name()) : NO_ACCOUNT;
     }
 
     public boolean group() {

@@ -12,7 +12,7 @@ public record BucketAccess(
   /// That of a bucket that was never configured.
   public static final BucketAccess NONE =
       new BucketAccess(
-          Acl.ofOwner(Acl.Grantee.NOBODY), Optional.empty(), Optional.empty(), List.of());
+          Acl.ofOwner(Acl.Grantee.NO_ACCOUNT), Optional.empty(), Optional.empty(), List.of());
 
   /// A bucket policy.
   ///

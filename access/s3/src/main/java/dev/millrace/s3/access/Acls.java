@@ -184,7 +184,7 @@ public final class Acls {
               Optional.of(name)
                   .filter(_ -> call.caller().signedIn())
                   .flatMap(call.access()::account)
-                  .or(() -> Optional.of(Grantee.NOBODY).filter(it -> it.name().equals(name)));
+                  .or(() -> Optional.of(Grantee.NO_ACCOUNT).filter(it -> it.name().equals(name)));
           case "uri" ->
               Stream.of(Grantee.EVERYONE, Grantee.SIGNED_IN)
                   .filter(it -> it.name().equals(name))

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The body of a request, decoded and verified: its length, the signatures of its chunks, its
 /// SHA-256, its `Content-MD5` and its checksum. A body that is wrong never ends: the read that
-/// would give its last byte, or its end, fails. So whoever commits after the end commits only
-/// verified bytes. A client that expects `100 Continue` gets it at the first read. Not thread-safe.
+/// would give its last byte, or its end, fails. So a commit after the end takes only verified
+/// bytes. A client that expects `100 Continue` gets it at the first read. Not thread-safe.
 public final class Payload extends BlockInput {
   private static final int MD5_BYTES = 16;
   private static final Pattern SHA256 = Pattern.compile("[0-9a-fA-F]{64}");

@@ -1,6 +1,6 @@
 package dev.millrace.s3.objects;
 
-import dev.millrace.client.s3.LifecycleRule;
+import dev.millrace.client.LifecycleRule;
 import dev.millrace.client.serve.HttpDate;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.s3.call.S3Call;

@@ -1,6 +1,6 @@
 package dev.millrace.s3.objects;
 
-import dev.millrace.client.s3.BucketRules;
+import dev.millrace.client.BucketRules;
 import dev.millrace.model.catalog.Amendment;
 import dev.millrace.s3.call.S3Call;
 import dev.millrace.s3.protocol.S3Error;

@@ -1,10 +1,10 @@
 package dev.millrace.service.retention;
 
 import dev.millrace.base.Clock;
+import dev.millrace.client.BucketRules;
+import dev.millrace.client.LifecycleRule;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Permission;
-import dev.millrace.client.s3.BucketRules;
-import dev.millrace.client.s3.LifecycleRule;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;

@@ -4,12 +4,12 @@ import static dev.millrace.service.retention.MemoryStore.DAY;
 import static dev.millrace.service.retention.MemoryStore.LAB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.client.BucketRules;
+import dev.millrace.client.LifecycleRule;
 import dev.millrace.client.MultipartUpload;
 import dev.millrace.client.ObjectStore;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.RetentionOperations;
-import dev.millrace.client.s3.BucketRules;
-import dev.millrace.client.s3.LifecycleRule;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ObjectDetails;

@@ -1,4 +1,4 @@
-package dev.millrace.client.s3;
+package dev.millrace.client;
 
 import dev.millrace.model.BucketName;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.millrace.client.s3;
+package dev.millrace.client;
 
 import java.util.List;
 import java.util.Map;
