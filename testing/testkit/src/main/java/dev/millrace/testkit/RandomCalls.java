@@ -74,6 +74,27 @@ public final class RandomCalls {
 
   /// One command of each kind.
   public List<CatalogCommand<?>> commands() {
+    List<CatalogCommand<?>> all = new ArrayList<>(plainCommands());
+    all.addAll(objectCommands());
+    return all;
+  }
+
+  private List<CatalogCommand<?>> objectCommands() {
+    return List.of(
+        new ObjectCommand.MakeBucket(nouns.bucketName(), nouns.policy(), settings()),
+        new ObjectCommand.Configure(nouns.bucketName(), settings(), settings()),
+        new ObjectCommand.Put(
+            nouns.bucketName(),
+            nouns.key(),
+            nouns.versionId(),
+            nouns.stored().with(details()),
+            condition(),
+            nouns.maybe(nouns::ref)),
+        new ObjectCommand.Delete(nouns.ref(), nouns.versionId(), condition(), random.nextBoolean()),
+        new ObjectCommand.Amend(nouns.ref(), amendment()));
+  }
+
+  private List<CatalogCommand<?>> plainCommands() {
     return List.of(
         new CatalogCommand.CreateBucket(nouns.bucketName(), nouns.policy()),
         new CatalogCommand.DeleteBucket(nouns.bucketName()),
@@ -94,17 +115,6 @@ public final class RandomCalls {
             nouns.pick(List.of(StoragePolicy.AUTO, nouns.policy())),
             random.nextBoolean()),
         new CatalogCommand.SealVolume(nouns.volumeId()),
-        new ObjectCommand.MakeBucket(nouns.bucketName(), nouns.policy(), settings()),
-        new ObjectCommand.Configure(nouns.bucketName(), settings(), settings()),
-        new ObjectCommand.Put(
-            nouns.bucketName(),
-            nouns.key(),
-            nouns.versionId(),
-            nouns.stored().with(details()),
-            condition(),
-            nouns.maybe(nouns::ref)),
-        new ObjectCommand.Delete(nouns.ref(), nouns.versionId(), condition(), random.nextBoolean()),
-        new ObjectCommand.Amend(nouns.ref(), amendment()),
         new CatalogCommand.ForgetChunks(nouns.some(4, nouns::chunk)),
         new CatalogCommand.CondemnChunks(nouns.some(4, nouns::chunk)),
         new CatalogCommand.SetRegistry(nouns.smallNatural(), registry()),
