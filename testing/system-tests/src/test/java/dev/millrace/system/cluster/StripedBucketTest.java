@@ -40,7 +40,7 @@ final class StripedBucketTest {
         -H "Upload-Metadata: bucket $(printf cold | base64),key $(printf resumed | base64)" \\
         $api/api/v1/uploads | grep -io '/api/v1/uploads/[0-9a-z_-]*') &&
       part() {
-        tail -c +$(($1 + 1)) in/numbers | head -c $2 | tus -X PATCH -H "Upload-Offset: $1" \\
+        head -c $(($1 + $2)) in/numbers | tail -c +$(($1 + 1)) | tus -X PATCH -H "Upload-Offset: $1" \\
           -H 'Content-Type: application/offset+octet-stream' --data-binary @- $api$place
       } &&
       part 0 100 && part 100 3000000 && part 3000100 9000000 &&
