@@ -108,8 +108,9 @@ final class StripedBucketTest {
         """
         set -e -o pipefail
         cat in/numbers | $MILLRACE put - cold/piped
+        first=$($MILLRACE stat cold/piped --json | grep -oP '"version" *: *"\\K[0-9a-f]+')
         $MILLRACE put in/4097 cold/piped
-        $MILLRACE restore cold/piped
+        $MILLRACE restore cold/piped --version $first
         $MILLRACE get cold/piped --range 4194000-8400000 | cmp - <(head -c 8400001 in/numbers | tail -c +4194001)
         $MILLRACE cp cold/in/262145 other/copied
         $MILLRACE cat other/copied | cmp - in/262145
