@@ -90,15 +90,15 @@ final class CheckpointTransferTest {
     CompletableFuture<Void> resume = new CompletableFuture<>();
     try {
       startAndHoldInTransfer(masters.add(), resume);
-      assertFails(
-          ErrorCode.UNAVAILABLE,
-          "the change of voters is still under way",
-          () -> leader.catalog().voters().remove(leader.id));
       for (String name : List.of("first", "second")) {
         masters.client.execute(bucket(name));
         leader.replica().catalog().checkpoint();
       }
       assertThat(names(leader.path("checkpoints"))).containsAll(sent);
+      assertFails(
+          ErrorCode.UNAVAILABLE,
+          "the change of voters is still under way",
+          () -> leader.catalog().voters().remove(leader.id));
     } finally {
       resume.complete(null);
     }
