@@ -1,14 +1,21 @@
 package dev.millrace.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
 import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.s3.S3Access;
+import dev.millrace.client.s3.S3Action;
 import dev.millrace.http.Proxies;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectDetails;
 import dev.millrace.s3.S3Server;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -319,6 +326,35 @@ final class S3AccessTest {
     assertThat(outcome(bert, "PUT /again", "")).isEqualTo("200");
     assertThat(request("GET /again").outcome()).isEqualTo(DENIED);
     assertThat(outcome(anna, "GET /again", "")).isEqualTo(DENIED);
+  }
+
+  @Test
+  void theAclOfTheVersionThatWasReadDecides() {
+    bucket("replaced");
+    assertThat(
+            request("PUT /replaced/open/a?acl")
+                .with("x-amz-acl", "public-read")
+                .signed(anna)
+                .outcome())
+        .isEqualTo("200");
+    S3Access guard = lab.node().service().s3();
+    Caller reader = guard.key(bert.accessKey(), "127.0.0.1").caller();
+    Function<Optional<ObjectDetails>, Object> read =
+        found ->
+            guard.permit(
+                reader,
+                new S3Access.Attempt(
+                    S3Action.GET_OBJECT,
+                    new BucketName("replaced"),
+                    "open/a",
+                    Optional.empty(),
+                    _ -> List.of(),
+                    found));
+
+    assertThat(read.apply(Optional.empty())).isNotNull();
+    assertThatThrownBy(() -> read.apply(Optional.of(ObjectDetails.NONE)))
+        .isInstanceOfSatisfying(
+            MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.ACCESS_DENIED));
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.VersionId;
 import java.util.List;
 import java.util.Optional;
@@ -26,12 +27,23 @@ public interface S3Access {
   /// @param key of the object; for a listing its prefix; otherwise empty
   /// @param version absent for the current one
   /// @param context the value of each condition key of policies, by its name in lower case
+  /// @param found of the version that was read. Without them the guard looks the object up
   record Attempt(
       S3Action action,
       BucketName bucket,
       String key,
       Optional<VersionId> version,
-      Function<String, List<String>> context) {}
+      Function<String, List<String>> context,
+      Optional<ObjectDetails> found) {
+    public Attempt(
+        S3Action action,
+        BucketName bucket,
+        String key,
+        Optional<VersionId> version,
+        Function<String, List<String>> context) {
+      this(action, bucket, key, version, context, Optional.empty());
+    }
+  }
 
   /// Finds an access key. The door must verify a signature with the secret before it uses the
   /// caller.

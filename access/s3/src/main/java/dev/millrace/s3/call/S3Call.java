@@ -12,6 +12,7 @@ import dev.millrace.http.BodyWriter;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
 import dev.millrace.s3.auth.Payload;
@@ -140,6 +141,38 @@ public final class S3Call {
   /// @param version as the request names it. With one, the action is [S3Action#onVersion]
   /// @throws MillraceException ACCESS_DENIED, NO_SUCH_BUCKET
   public Millrace permit(S3Action action, BucketName bucket, String key, Optional<String> version) {
+    return permit(action, bucket, key, version, Optional.empty());
+  }
+
+  /// Asks the guard again, about the version that was read. The key may have got a version with
+  /// another ACL or other tags since the guard looked.
+  public void confirm(ObjectDetails found) {
+    var _ =
+        permit(
+            action.orElseThrow(),
+            bucket(),
+            key().value(),
+            parameter("versionId"),
+            Optional.of(found));
+  }
+
+  /// The same for the source of a copy.
+  public void confirm(CopySource source, ObjectDetails found) {
+    var _ =
+        permit(
+            S3Action.GET_OBJECT,
+            source.bucket,
+            source.key.value(),
+            source.version,
+            Optional.of(found));
+  }
+
+  private Millrace permit(
+      S3Action action,
+      BucketName bucket,
+      String key,
+      Optional<String> version,
+      Optional<ObjectDetails> found) {
     var context = new ConditionKeys(exchange, request, signer, version);
     return access.permit(
         caller(),
@@ -148,7 +181,8 @@ public final class S3Call {
             bucket,
             key,
             version.map(S3Call::versionId),
-            context::values));
+            context::values,
+            found));
   }
 
   /// The object in `x-amz-copy-source`, once the guard has allowed the caller to read it.
@@ -203,8 +237,7 @@ public final class S3Call {
   ///
   /// @param headers are left out when the answer becomes that of a failure
   public void answer(int status, Map<String, String> headers, long length, BodyWriter writer) {
-    // The key may have got a version with another ACL or other tags since the guard looked.
-    action.ifPresent(this::begin);
+
     Map<String, String> all = new HashMap<>(answerHeaders);
     all.putAll(headers);
     all.put("Content-Security-Policy", "sandbox");

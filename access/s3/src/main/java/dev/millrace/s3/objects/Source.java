@@ -30,6 +30,7 @@ record Source(ObjectStore.Found found, ObjectInfo info, Optional<Bytes> key) {
           ? S3Error.INVALID_REQUEST.exception("The source of a copy can't be a delete marker")
           : S3Error.NO_SUCH_KEY.exception();
     }
+    call.confirm(named, info.details());
     Optional<Bytes> key =
         Encryptions.keyFor(call, Encryptions.SOURCE_CUSTOMER, info.details().encryption());
     if (!Conditions.wanted(call, "x-amz-copy-source-", info)) {

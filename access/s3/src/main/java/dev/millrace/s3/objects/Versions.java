@@ -50,6 +50,9 @@ public final class Versions {
       }
       throw e;
     }
+    if (found.info() instanceof ObjectInfo info) {
+      call.confirm(info.details());
+    }
     announce(call, found.info());
     if (found.info() instanceof DeleteMarker) {
       call.answerHeader("x-amz-delete-marker", "true");

@@ -90,8 +90,8 @@ public final class S3Guard implements S3Access {
   }
 
   private Optional<ObjectDetails> object(Attempt attempt) {
-    if (!attempt.action().need().onObject()) {
-      return Optional.empty();
+    if (attempt.found().isPresent() || !attempt.action().need().onObject()) {
+      return attempt.found();
     }
     try {
       var ref = new ObjectRef(attempt.bucket(), new ObjectKey(attempt.key()), attempt.version());
