@@ -14,7 +14,6 @@ import dev.millrace.service.records.Kind;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 
 /// Keeps the lifecycle rules and the tags of buckets as general records. Thread-safe.
 public final class StoredBucketRules {
