@@ -27,7 +27,7 @@ public final class BlockCache {
   static final int BLOCK_BYTES = Limits.FRAME_BYTES;
 
   /// The most blocks ahead of one reader. They come in two requests.
-  private static final int MOST_AHEAD = 64;
+  private static final int MOST_AHEAD = 192;
 
   /// The kernel sends several reads at once, so they arrive out of order by up to this many blocks.
   private static final int DISORDER = 4;

@@ -88,7 +88,7 @@ final class SupervisionTest {
     Path copy = work.resolve("copy");
     LoopDisk.run("cp", "-a", cli.home().toString(), copy.toString());
     try (Server local = new Server("copied", Cli.of(copy, work), three)) {
-      local.awaitOutput("waiting: catalog " + copy);
+      local.awaitOutput("waiting: catalog log " + copy);
       assertThat(local.output()).contains("a copy", "'millrace masters recover --only-me'");
     }
   }
