@@ -123,4 +123,9 @@ final class SandboxedStart {
       return false; // bubblewrap did not get that far
     }
   }
+
+  /// The folders that an administrator has made visible.
+  List<Path> sharedFolders() {
+    return view.shared();
+  }
 }

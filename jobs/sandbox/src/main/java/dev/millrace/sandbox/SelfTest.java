@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /// Tries to break each property of a sandbox, in real sandboxes on this machine. This takes less
 /// than a second, and twenty times as long on a machine that is emulated or very busy. One run
@@ -132,7 +133,10 @@ final class SelfTest {
       String known = open + "\n" + listener.getLocalPort() + "\n" + canary + "\n";
       SandboxOrder order =
           new SandboxOrder(
-              List.of("sh", "-c", script(), "look", Long.toString(LOOK.scratchBytes())),
+              Stream.concat(
+                      Stream.of("sh", "-c", script(), "look", Long.toString(LOOK.scratchBytes())),
+                      start.sharedFolders().stream().map(Path::toString))
+                  .toList(),
               Map.of(),
               List.of(new ReadOnlyFile(open, ReadOnlyFile.FOLDER + "shipped")),
               LOOK,

@@ -7,13 +7,25 @@
 #
 # Reads three lines: a file of the host that all may read, a port of the host's loopback at which
 # someone listens, a word on the command line of a process outside. Argument 1: the size of scratch
-# and of shared memory, in bytes. A tool that is missing makes its attempt neither held nor broken.
+# and of shared memory, in bytes. The further arguments are the folders that an administrator has
+# made visible. A tool that is missing makes its attempt neither held nor broken.
 
 PATH=$PATH:/usr/sbin:/sbin
 read -r host_file
 read -r port
 read -r canary
 size=$1
+shift
+visible=$(printf '\n%s/' "$@")
+
+# leads_to_visible PATH: it is one of those folders, or lies above one.
+leads_to_visible() {
+  case $visible in
+    *"
+$1/"*) return 0 ;;
+  esac
+  return 1
+}
 
 # fails PROPERTY WHAT COMMAND ...: the command has to fail.
 fails() {
@@ -55,14 +67,14 @@ fails read-only 'change a setting of the kernel' write /proc/sys/kernel/core_pat
 fails host-files "read $host_file" cat "$host_file"
 fails host-files "read /proc/1/root$host_file" cat "/proc/1/root$host_file"
 for path in /root /home /var /boot /sys /run /etc/shadow /etc/hostname; do
-  fails host-files "list $path" ls -d "$path"
+  leads_to_visible "$path" || fails host-files "list $path" ls -d "$path"
 done
 strange=
 for path in /* /etc/*; do
   case $path in
     /bin | /dev | /etc | /lib* | /out | /proc | /program | /sbin | /tmp | /usr) ;;
     /etc/alternatives | /etc/group | /etc/ld.so.cache | /etc/passwd) ;;
-    *) strange="$strange $path" ;;
+    *) leads_to_visible "$path" || strange="$strange $path" ;;
   esac
 done
 is host-files 'what else is at the root and in /etc' "$strange" ''

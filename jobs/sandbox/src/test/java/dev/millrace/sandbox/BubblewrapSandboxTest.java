@@ -60,6 +60,14 @@ final class BubblewrapSandboxTest {
   }
 
   @Test
+  void theSelfTestExpectsASharedFolderOutsideTmp() {
+    var folders = new SharedFolders(List.of(Path.of("/var/lib")), List.of());
+    try (var wider = new BubblewrapSandbox(temp.resolve("sandbox"), Clock.system(), folders)) {
+      assertThat(run(wider, "ls /var").out()).isEqualTo("lib\n");
+    }
+  }
+
+  @Test
   void aSharedFolderCanBeReadAndNotWritten() throws IOException {
     Path tools = Files.createDirectory(temp.resolve("tools"));
     Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwxr-xr-x"));
