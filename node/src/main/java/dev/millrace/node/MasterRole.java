@@ -1,5 +1,7 @@
 package dev.millrace.node;
 
+import java.util.Map;
+import dev.millrace.cluster.volume.Replacements;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.catalog.raft.ReplicatedCatalog;
@@ -164,11 +166,7 @@ final class MasterRole implements AutoCloseable {
             () -> holder.tokenSecret(secret, nodes.keyInUse().number()),
             procedures,
             clock));
-    ChunkRewriter rewriter =
-        new ChunkRewriter(
-            term.catalog(), holder.content(), repair.bytesPerSecond(), clock, copier::hurry);
-    duties.add(
-        new Periodic("rewrites", ChunkRewriter.PAUSE, () -> rewriter.step(volumes::displaced)));
+    duties.add(rewriteChunks(term, volumes, copier));
     duties.add(
         new PopularFiles(term.catalog(), membership, network.peers(), clock).start(procedures));
     MonitorDesk monitors = duties.add(new MonitorDesk(term, membership, procedures, clock));
@@ -185,6 +183,19 @@ final class MasterRole implements AutoCloseable {
         raft.voters(),
         new LeaderAdmin.Desks(monitors, balancers),
         () -> List.of(KEEP_KEYS));
+  }
+
+  private Registration rewriteChunks(Term term, VolumeKeeper volumes, CatalogCopier copier) {
+    Replacements replacements = new Replacements(term, raft.voters()::list, volumes);
+    ChunkRewriter rewriter =
+        new ChunkRewriter(
+            term.catalog(), holder.content(), basis.config().cluster().repairBytesPerSecond(), basis.clock(),
+            old -> {
+              copier.hurry();
+              replacements.awaitMasters(old);
+            });
+    return new Periodic("rewrites", ChunkRewriter.PAUSE,
+        () -> rewriter.step(() -> replacements.allowed() ? volumes.displaced() : Map.of()));
   }
 
   private CatalogCopier copier(CountedTerm term, HomeTime time) {

@@ -1,5 +1,6 @@
 package dev.millrace.content;
 
+import java.util.function.Consumer;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
@@ -67,14 +68,14 @@ public final class ChunkRewriter {
   private final ContentStore content;
   private final long bytesPerSecond;
   private final Clock clock;
-  private final Runnable replaced;
+  private final Consumer<List<ChunkId>> replaced;
   private final Map<Group, Long> restingUntilNanos = new HashMap<>();
   private long dueNanos;
 
   /// @param bytesPerSecond 0 for no limit
-  /// @param replaced is run after each command. The old chunks are freed a minute later
+  /// @param replaced gets the old chunks after each command, and may block
   public ChunkRewriter(
-      Catalog catalog, ContentStore content, long bytesPerSecond, Clock clock, Runnable replaced) {
+      Catalog catalog, ContentStore content, long bytesPerSecond, Clock clock, Consumer<List<ChunkId>> replaced) {
     this.catalog = catalog;
     this.content = content;
     this.bytesPerSecond = bytesPerSecond;
@@ -190,7 +191,7 @@ public final class ChunkRewriter {
       List<ChunkId> old = batch.stream().map(index -> extents.get(index).chunk()).toList();
       // The chunks of a command that fails are swept later.
       catalog.execute(new CatalogCommand.ReplaceChunks(versions, old, write(version, batch)));
-      replaced.run();
+      replaced.accept(old);
     }
     LOG.info("event=version-rewritten version={} chunks={}", version.id(), due.size());
   }

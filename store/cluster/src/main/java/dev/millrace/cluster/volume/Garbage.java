@@ -1,5 +1,7 @@
 package dev.millrace.cluster.volume;
 
+import java.util.concurrent.ConcurrentHashMap;
+import dev.millrace.net.Registration;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// Frees the chunks that nothing names: garbage after a minute, and orphans after a day. A member
 /// that is lost keeps them, and the census finds them as orphans when it is back.
 ///
-/// Not thread-safe.
+/// Not thread-safe, except for [#keep].
 final class Garbage {
   /// A reader that began just before the last version was destroyed still gets its bytes.
   static final Duration GRACE = Duration.ofSeconds(60);
@@ -42,6 +44,7 @@ final class Garbage {
   private final OrphanAges orphans;
   private final Clock clock;
   private final Sightings listed = new Sightings(MAX_NOTED);
+  private final Set<ChunkId> kept = ConcurrentHashMap.newKeySet();
 
   Garbage(Catalog catalog, VolumeBook book, Fleet fleet, OrphanAges orphans, Clock clock) {
     this.catalog = catalog;
@@ -49,6 +52,12 @@ final class Garbage {
     this.fleet = fleet;
     this.orphans = orphans;
     this.clock = clock;
+  }
+
+  /// Leaves these chunks alone until the result is closed.
+  Registration keep(List<ChunkId> chunks) {
+    kept.addAll(chunks);
+    return () -> chunks.forEach(kept::remove);
   }
 
   void step() {
@@ -59,6 +68,7 @@ final class Garbage {
       after = page.size() < Limits.PAGE_ENTRIES ? Optional.empty() : Optional.of(page.getLast());
       page.stream()
           .filter(chunk -> listed.nanosSince(chunk, clock.nanoTime()) >= GRACE.toNanos())
+.filter(chunk -> !kept.contains(chunk))
           .collect(Collectors.groupingBy(ChunkId::volume))
           .forEach(this::collect);
     } while (after.isPresent() && !Thread.currentThread().isInterrupted());

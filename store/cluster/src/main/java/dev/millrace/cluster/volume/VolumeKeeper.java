@@ -1,5 +1,6 @@
 package dev.millrace.cluster.volume;
 
+import dev.millrace.model.ChunkId;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -225,6 +226,11 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
     book.all().forEach(facts -> displaced.put(facts.id(), facts.displaced(sites)));
     displaced.values().removeIf(Set::isEmpty);
     return displaced;
+  }
+
+  /// As [Garbage#keep].
+  Registration keep(List<ChunkId> chunks) {
+    return garbage.keep(chunks);
   }
 
   @Override
