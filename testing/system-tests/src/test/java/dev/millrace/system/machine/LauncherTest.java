@@ -45,6 +45,16 @@ final class LauncherTest {
         .containsPattern(" AOTStubCaching += false .*command line");
   }
 
+  /// Without the optimizing compiler, AES is 50 times slower.
+  @ParameterizedTest
+  @CsvSource({"lab/file, 1", "http://localhost/s/link, 4", "https://localhost/s/link, 4"})
+  void aCommandThatOpensFramesGetsTheOptimizingCompiler(String source, int level) throws Exception {
+    Files.createDirectories(temp.resolve("home"));
+    Files.writeString(temp.resolve("home/node"), ProcessHandle.current().pid() + "\n");
+
+    assertThat(flags("", "get", source)).containsPattern(" TieredStopAtLevel += " + level + " ");
+  }
+
   @Test
   void slotsFollowTheHeap() throws Exception {
     Cli.Result nodes = run("-XX:ActiveProcessorCount=64 -XX:MaxRAM=2g", "nodes", "--json");
@@ -58,8 +68,8 @@ final class LauncherTest {
     assertThat(new ObjectMapper().readTree(advised.out()).findValue("slots").asInt()).isEqualTo(64);
   }
 
-  private String flags(String options) throws Exception {
-    Cli.Result result = run(options + " -XX:+PrintFlagsFinal -version");
+  private String flags(String options, String... arguments) throws Exception {
+    Cli.Result result = run(options + " -XX:+PrintFlagsFinal -version", arguments);
     assertThat(result.status()).as(result.err()).isZero();
     return result.err();
   }
