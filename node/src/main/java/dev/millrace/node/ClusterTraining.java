@@ -5,7 +5,9 @@ import dev.millrace.cli.CommandLine;
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
+import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.node.home.RunningNode;
 import java.net.URI;
@@ -48,8 +50,23 @@ public final class ClusterTraining {
               Set.of(Role.MASTER, Role.STORAGE, Role.GATEWAY), 1, Duration.ofMinutes(1));
       var _ = start(first.resolveSibling("second"), "--join=" + token);
       var _ = await(() -> cluster.status().filter(status -> status.masters().size() == 2));
+      int status = Training.run(sample);
+      return status == CommandLine.DONE ? getLink(client, first.resolveSibling("linked")) : status;
     }
-    return Training.run(sample);
+  }
+
+  /// Shares the file that [Training] has stored, and downloads it as a visitor.
+  private static int getLink(Millrace client, Path target) {
+    var request =
+        new LinkOperations.CreateLink(
+            new BucketName("training"),
+            "sample",
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    String url = client.call(LinkOperations.CREATE_LINK, request).url().orElseThrow();
+    return Main.run(new String[] {"get", url, "-o", target.toString()});
   }
 
   /// Starts a node that runs until the process ends, and returns the address of its API.

@@ -1,7 +1,5 @@
 package dev.millrace.node;
 
-import java.util.Map;
-import dev.millrace.cluster.volume.Replacements;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.catalog.raft.ReplicatedCatalog;
@@ -14,6 +12,7 @@ import dev.millrace.cluster.lease.MonitorDesk;
 import dev.millrace.cluster.member.NodeKeeper;
 import dev.millrace.cluster.popular.PopularFiles;
 import dev.millrace.cluster.volume.RepairSettings;
+import dev.millrace.cluster.volume.Replacements;
 import dev.millrace.cluster.volume.VolumeKeeper;
 import dev.millrace.content.ChunkRewriter;
 import dev.millrace.gateway.PeerApi;
@@ -30,6 +29,7 @@ import dev.millrace.node.home.HomeTime;
 import dev.millrace.node.recovery.CatalogCopier;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -189,12 +189,17 @@ final class MasterRole implements AutoCloseable {
     Replacements replacements = new Replacements(term, raft.voters()::list, volumes);
     ChunkRewriter rewriter =
         new ChunkRewriter(
-            term.catalog(), holder.content(), basis.config().cluster().repairBytesPerSecond(), basis.clock(),
+            term.catalog(),
+            holder.content(),
+            basis.config().cluster().repairBytesPerSecond(),
+            basis.clock(),
             old -> {
               copier.hurry();
               replacements.awaitMasters(old);
             });
-    return new Periodic("rewrites", ChunkRewriter.PAUSE,
+    return new Periodic(
+        "rewrites",
+        ChunkRewriter.PAUSE,
         () -> rewriter.step(() -> replacements.allowed() ? volumes.displaced() : Map.of()));
   }
 

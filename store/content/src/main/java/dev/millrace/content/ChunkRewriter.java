@@ -1,6 +1,5 @@
 package dev.millrace.content;
 
-import java.util.function.Consumer;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -75,7 +75,11 @@ public final class ChunkRewriter {
   /// @param bytesPerSecond 0 for no limit
   /// @param replaced gets the old chunks after each command, and may block
   public ChunkRewriter(
-      Catalog catalog, ContentStore content, long bytesPerSecond, Clock clock, Consumer<List<ChunkId>> replaced) {
+      Catalog catalog,
+      ContentStore content,
+      long bytesPerSecond,
+      Clock clock,
+      Consumer<List<ChunkId>> replaced) {
     this.catalog = catalog;
     this.content = content;
     this.bytesPerSecond = bytesPerSecond;

@@ -1,7 +1,5 @@
 package dev.millrace.cluster.volume;
 
-import java.util.concurrent.ConcurrentHashMap;
-import dev.millrace.net.Registration;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
@@ -12,12 +10,14 @@ import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.Registration;
 import dev.millrace.wire.volume.ChunkSet;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,7 +68,7 @@ final class Garbage {
       after = page.size() < Limits.PAGE_ENTRIES ? Optional.empty() : Optional.of(page.getLast());
       page.stream()
           .filter(chunk -> listed.nanosSince(chunk, clock.nanoTime()) >= GRACE.toNanos())
-.filter(chunk -> !kept.contains(chunk))
+          .filter(chunk -> !kept.contains(chunk))
           .collect(Collectors.groupingBy(ChunkId::volume))
           .forEach(this::collect);
     } while (after.isPresent() && !Thread.currentThread().isInterrupted());

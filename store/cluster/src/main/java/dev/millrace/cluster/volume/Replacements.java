@@ -1,9 +1,9 @@
 package dev.millrace.cluster.volume;
 
-import dev.millrace.net.Registration;
 import dev.millrace.base.Waits;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.cluster.MasterStatus;
+import dev.millrace.net.Registration;
 import dev.millrace.net.Term;
 import java.time.Duration;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.millrace.cluster.volume;
 
-import dev.millrace.model.ChunkId;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cluster.Copies;
 import dev.millrace.cluster.Roster;
+import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.PolicyAdvice;
 import dev.millrace.model.Shortfall;

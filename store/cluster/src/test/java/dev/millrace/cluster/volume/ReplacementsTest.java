@@ -18,7 +18,9 @@ final class ReplacementsTest {
 
   private Replacements with(Supplier<MasterStatus> follower) {
     return new Replacements(
-        new MemoryTerm(world.catalog), () -> List.of(status(true, 0), follower.get()), world.keeper);
+        new MemoryTerm(world.catalog),
+        () -> List.of(status(true, 0), follower.get()),
+        world.keeper);
   }
 
   private static MasterStatus status(boolean answers, long missingEntries) {
@@ -41,11 +43,12 @@ final class ReplacementsTest {
     world.destroy(world.commit(old));
     List<Integer> copies = new ArrayList<>();
 
-    with(() -> {
-          world.run(100);
-          copies.add(world.holders(old).size());
-          return status(false, copies.size() < 3 ? Integer.MAX_VALUE : 0);
-        })
+    with(
+            () -> {
+              world.run(100);
+              copies.add(world.holders(old).size());
+              return status(false, copies.size() < 3 ? Integer.MAX_VALUE : 0);
+            })
         .awaitMasters(List.of(old));
 
     assertThat(copies).containsExactly(3, 3, 3);
