@@ -83,7 +83,7 @@ public final class HttpServer implements AutoCloseable {
         tls.map(detector -> new Listener(server, detector, factory))
             .orElseGet(() -> new Listener(server, factory));
     if (tls.isPresent()) {
-      SilentConnections silent = new SilentConnections();
+      SilentConnections silent = new SilentConnections(limits.connections());
       connector.addBean(silent);
       http.addCustomizer(silent);
     }

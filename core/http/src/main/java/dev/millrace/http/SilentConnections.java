@@ -15,16 +15,23 @@ import org.eclipse.jetty.server.Request;
 final class SilentConnections implements Connection.Listener, HttpConfiguration.Customizer {
   private static final int MOST = 1024;
 
+  private final int most;
+
   /// The sockets, oldest first.
   @GuardedBy("this")
   private final LinkedHashSet<EndPoint> silent = new LinkedHashSet<>();
+
+  /// @param connections the server's limit. It accepts no more there, so this one must be lower
+  SilentConnections(int connections) {
+    this.most = Math.clamp(connections * 3L / 4, 1, MOST);
+  }
 
   @Override
   public void onOpened(Connection connection) {
     EndPoint oldest;
     synchronized (this) {
       silent.add(socket(connection));
-      oldest = silent.size() > MOST ? silent.removeFirst() : null;
+      oldest = silent.size() > most ? silent.removeFirst() : null;
     }
     if (oldest != null) {
       oldest.close();

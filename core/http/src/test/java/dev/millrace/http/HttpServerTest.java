@@ -21,6 +21,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -141,6 +143,44 @@ class HttpServerTest {
             (_, _, _, _) -> {})) {
       assertThat(server.port()).isPositive();
       assertThat(deep).doesNotExist();
+    }
+  }
+
+  @Test
+  void connectionsThatNeverEndTheirHeadLockNoOneOut() throws IOException {
+    Duration never = Duration.ofHours(1);
+    var limits = new HttpLimits(4096, 8, 8, never, never, 0, never, Duration.ZERO);
+    Supplier<SSLContext> unused =
+        () -> {
+          throw new AssertionError("no client speaks TLS");
+        };
+    List<SocketChannel> stalled = new ArrayList<>();
+    try (HttpServer server =
+        HttpServer.start(
+            new HttpConfig(
+                "127.0.0.1",
+                0,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(unused),
+                Proxies.NONE,
+                limits),
+            exchange -> exchange.respond(new Response(200, Map.of(), new byte[0])),
+            (status, _, _) -> new Response(status, Map.of(), new byte[0]),
+            (_, _, _, _) -> {})) {
+      var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port());
+      for (int i = 0; i < limits.connections(); i++) {
+        stalled.add(SocketChannel.open(address));
+        stalled.getLast().write(ByteBuffer.wrap(REQUEST, 0, 10));
+      }
+      ByteBuffer answer = ByteBuffer.allocate(12);
+      call(address, answer);
+      assertThat(new String(answer.array(), ISO_8859_1)).isEqualTo("HTTP/1.1 200");
+    } finally {
+      for (SocketChannel channel : stalled) {
+        channel.close();
+      }
     }
   }
 }
