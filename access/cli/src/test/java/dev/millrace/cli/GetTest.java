@@ -199,17 +199,20 @@ final class GetTest {
     shell.store("evil", "a//b", "1");
     shell.store("evil", "a/../../up", "1");
     shell.store("evil", "./c", "1");
+    shell.store("evil", "../marker/", "");
+    shell.store("evil", "end/", "1");
     shell.store("evil", "fine", "1");
     Outcome outcome = shell.run("get", "evil", "-o", "work/out");
     assertThat(outcome.status()).isEqualTo(1);
     assertThat(outcome.err().lines())
-        .hasSize(5)
+        .hasSize(7)
         .contains(
             "millrace: key '../up': '..' would lead out of the folder: get it with -o FILE",
             "millrace: key 'a//b': an empty name between slashes can't be a path: get it with -o"
                 + " FILE");
-    assertThat(outcome.out()).isEqualTo("read 1 file, 1 B; 5 failed\n");
+    assertThat(outcome.out()).isEqualTo("read 1 file, 1 B; 7 failed\n");
     assertThat(left("work")).containsExactly("out/fine");
+    assertThat(folder.resolve("work/marker")).doesNotExist();
     shell.store("evil", "x/..", "1");
     assertThat(shell.run("get", "evil/x/..", "-o", "work").err()).contains("would lead out");
   }

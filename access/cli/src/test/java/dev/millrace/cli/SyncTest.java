@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -221,5 +222,26 @@ final class SyncTest {
 
     assertThat(shell.run("sync", "--delete", "dir", "lab/p").err()).contains("lab/p/a", "stays");
     assertThat(shell.stored("lab", "p/a")).isEqualTo("n");
+  }
+
+  @Test
+  void keysNeverLeadOutOfTheFolder() throws IOException {
+    for (String key : List.of("../up", "/root", "a//b", "a/../../kept", "end/", "fine")) {
+      shell.store("odd", key, "stored");
+    }
+    shell.store("odd", "../marker/", "");
+    shell.write("work/kept", "mine");
+    shell.write("work/out/extra", "mine");
+
+    assertThat(shell.run("sync", "--delete", "mr://odd", "work/out").err())
+        .contains(
+            "key '../up': '..' would lead out of the folder",
+            "key 'a//b': an empty name",
+            "key 'end/': an empty name",
+            "key '/root'",
+            "nothing was removed");
+    assertThat(local("work")).containsExactly("kept", "out/extra", "out/fine");
+    assertThat(folder.resolve("work/kept")).hasContent("mine");
+    assertThat(folder.resolve("work/marker")).doesNotExist();
   }
 }
