@@ -14,9 +14,12 @@
         <option value="${policy.toString()}" selected="${policy.equals(bucket.policy())}">${copies == 1 ? "1 copy: it is lost with its machine" : copies + " copies: it survives the loss of " + visit.formats().count(copies - 1, "machine")}</option>
       @endfor
       @for(var policy : SettingsPages.stripes(view))
-        <option value="${policy.toString()}" selected="${policy.equals(bucket.policy())}">${policy.members()} shards, ${policy.toString()}: it ${PolicyAdvice.describe(policy)}</option>
+        <option value="${policy.toString()}" selected="${policy.equals(bucket.policy())}">${policy.members()} shards, ${policy.toString()}</option>
       @endfor
     </select>
+    @for(var policy : SettingsPages.stripes(view))
+      <p class="field__hint">${policy.toString()} ${PolicyAdvice.describe(policy)}${PolicyAdvice.warning(policy, (int) view.domains()).map(text -> "; " + text).orElse("")}.</p>
+    @endfor
   </div>
   <label class="check"><input type="checkbox" name="full-writes" checked="${bucket.fullWrites()}">Refuse files that can’t get all copies</label>
 `)

@@ -1,4 +1,5 @@
 @import dev.millrace.console.admin.SettingsPages
+@import dev.millrace.model.BucketSettings
 @import dev.millrace.model.PolicyAdvice
 @import dev.millrace.model.StoragePolicy
 @param dev.millrace.console.frame.Visit visit
@@ -28,7 +29,7 @@
                 <td>${policy.target(view.domains().orElse(1L).intValue())}${policy.equals(StoragePolicy.AUTO) ? ", follows the machines" : ""}</td>
               @endif
               <td>${entry.rule().byRequests() ? SettingsPages.period(entry.rule().periodMillis()) + " for each download" : "For ever"}</td>
-              <td>${entry.rule().oldVersionsMillis().map(SettingsPages::period).orElse(entry.rule().byRequests() ? "Like files" : "For ever")}</td>
+              <td>${entry.bucket().settings().versioning() == BucketSettings.Versioning.OFF ? "Not kept" : entry.rule().oldVersionsMillis().map(SettingsPages::period).orElse(entry.rule().byRequests() ? "Like files" : "For ever")}</td>
               <td class="num">
                 @if(view.domains().isPresent())
                   <button class="button" type="button" hx-get="${url}/copies" aria-label="Copies of ${name}">Copies</button>

@@ -19,6 +19,16 @@
     </div>
   </li>
 </template>
+<template id="tray-replacing">
+  <li class="is-asking" data-kind="replacing">
+    <span></span><span class="is-warn"></span>
+    <div class="row">
+      <label class="check"><input type="checkbox">For all</label>
+      <button class="button button--danger" type="button" data-upload="replace">Replace for good</button>
+      <button class="button button--quiet" type="button" data-upload="skip">Skip</button>
+    </div>
+  </li>
+</template>
 <template id="tray-failed">
   <li class="is-asking" data-kind="failed">
     <span></span><span class="is-warn"></span>

@@ -185,8 +185,15 @@ final class ConsoleFilesTest {
     console.put("plain", "a", "A");
     ConsoleUser admin = console.add("plain-admin", Role.ADMINISTRATOR);
 
+    assertThat(
+            admin
+                .post(new Folder(plain, "").url("/existing"), "file", "a")
+                .header("Millrace-Replaces"))
+        .isEqualTo("true");
+    assertThat(admin.get("/settings").text()).contains("Not kept");
+
     Answer asked = admin.post(new Folder(plain, "").url("/delete"), "file", "a");
-    assertThat(asked.text()).contains("can’t be undone", "Delete for good");
+    assertThat(asked.text()).contains("Delete a for good?", "can’t be undone");
     assertThat(console.node().files().list(ListRequest.all(plain, "")).entries()).hasSize(1);
 
     assertThat(admin.submit(asked.one("form")).body()).doesNotContain("Undo");

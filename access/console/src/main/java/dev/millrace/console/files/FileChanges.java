@@ -33,11 +33,9 @@ public final class FileChanges {
       boolean automatic) {
     /// The text of its button.
     public String button() {
-      return automatic ? "Go on" : fields.containsKey(CONFIRMED) ? "Delete for good" : "Undo";
+      return automatic ? "Go on" : "Undo";
     }
   }
-
-  private static final String CONFIRMED = "confirmed";
 
   private FileChanges() {}
 
@@ -55,19 +53,9 @@ public final class FileChanges {
     Selection selection = Selection.of(visit);
     Files files = visit.millrace().files();
     BucketName bucket = selection.folder().bucket();
-    boolean forGood =
-        files.buckets().stream()
-            .anyMatch(it -> it.name().equals(bucket) && it.settings().replaces());
-    if (forGood && !visit.form().checked(CONFIRMED) && visit.form().number("done").isEmpty()) {
-      String warning = "This bucket does not keep versions, so deleting can’t be undone.";
-      var ask =
-          new FollowUp(
-              warning,
-              selection.folder().url("/delete"),
-              selection,
-              Map.of(CONFIRMED, "on"),
-              false);
-      visit.done("files/follow-up", ask, "");
+    boolean forGood = keepsNoVersions(files, bucket);
+    if (forGood && !visit.form().checked("confirmed") && visit.form().number("done").isEmpty()) {
+      visit.dialog("files/delete-for-good", selection);
       return;
     }
     Batch batch = Batch.read(files, selection, visit.form(), false);
@@ -94,6 +82,11 @@ public final class FileChanges {
       var undo = new FollowUp(text, folder.url("/undelete"), selection, period, false);
       visit.done("files/follow-up", undo, folder.url());
     }
+  }
+
+  static boolean keepsNoVersions(Files files, BucketName bucket) {
+    return files.buckets().stream()
+        .anyMatch(it -> it.name().equals(bucket) && it.settings().replaces());
   }
 
   /// Removes delete markers, so that the files are again the versions that they were.

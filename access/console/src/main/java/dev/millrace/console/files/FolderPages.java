@@ -15,6 +15,7 @@ import dev.millrace.http.Response;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -144,6 +145,12 @@ public final class FolderPages {
             .map(key -> Listing.newest(files, bucket, key, false).isPresent())
             .map(String::valueOf)
             .collect(Collectors.joining(",", "[", "]"));
-    visit.exchange().respond(Response.of(200, "application/json", json.getBytes(UTF_8)));
+    var headers =
+        Map.of(
+            "Content-Type",
+            "application/json",
+            "Millrace-Replaces",
+            Boolean.toString(FileChanges.keepsNoVersions(files, bucket)));
+    visit.exchange().respond(new Response(200, headers, json.getBytes(UTF_8)));
   }
 }

@@ -18,6 +18,7 @@ const DRAW_MILLIS = 500;
  * @typedef {object} Item
  * @property {string} path
  * @property {Transfer} transfer
+ * @property {"add" | "replace"} [effect] of storing it under a name that exists
  */
 
 /** The uploads from the first file until the tray is closed. A file is in one of the lists. */
@@ -27,7 +28,7 @@ class Queue {
   /** @type {Item[]} */ ready = [];
   /** @type {Map<Item, HTMLElement>} with their rows */ active = new Map();
   /** @type {{path: string, why: string, item?: Item}[]} */ failed = [];
-  /** @type {"add" | "skip" | null} the answer for all names that exist */ answer = null;
+  /** @type {"add" | "replace" | "skip" | null} the answer for all names that exist */ answer = null;
   /** Aborts all requests, for a pause or for good. */ abort = new AbortController();
   /** Drops that are still being read. */ reading = 0;
   checking = false;
@@ -68,10 +69,12 @@ class Queue {
     const { signal } = this.abort;
     try {
       const call = { method: "POST", url: `/files/${bucket}/existing`, headers: { "HX-Request": "true" }, body };
+      const reply = await persist(signal, () => request(call, signal));
       /** @type {boolean[]} */
-      const exists = JSON.parse((await persist(signal, () => request(call, signal))).responseText);
+      const exists = JSON.parse(reply.responseText);
+      const effect = reply.getResponseHeader("Millrace-Replaces") === "true" ? "replace" : "add";
       this.unchecked.splice(0, items.length);
-      items.forEach((item, i) => (exists[i] ? this.decide(item, this.answer) : this.ready.push(item)));
+      items.forEach((item, i) => (exists[i] ? this.decide({ ...item, effect }, this.answer) : this.ready.push(item)));
     } catch (error) {
       if (!signal.aborted) {
         this.unchecked.splice(0, items.length).forEach((item) => this.fail(item, error));
@@ -90,7 +93,7 @@ class Queue {
       this.count--;
       this.totalBytes -= item.transfer.file.size;
     } else {
-      (answer === "add" ? this.ready : this.existing).push(item);
+      (answer === item.effect ? this.ready : this.existing).push(item);
     }
   }
 
@@ -229,7 +232,10 @@ function draw() {
       list.prepend(row);
     }
   }
-  drawQuestion(list, "existing", existing[0]?.path, "This name exists already");
+  const asked = existing[0]?.path;
+  const replaces = existing[0]?.effect === "replace";
+  drawQuestion(list, "existing", replaces ? undefined : asked, "This name exists already");
+  drawQuestion(list, "replacing", replaces ? asked : undefined, "This name exists, and the bucket keeps no versions");
   drawQuestion(list, "failed", failed[0]?.path, failed[0]?.why);
 }
 
@@ -259,7 +265,7 @@ function fill(row, ...texts) {
 
 on("click", "[data-upload]", (button) => {
   const action = button.dataset.upload;
-  if (action === "add" || action === "skip") {
+  if (action === "add" || action === "replace" || action === "skip") {
     queue.answer = button.parentElement?.querySelector(":checked") ? action : null;
     queue.existing.splice(0, queue.answer ? Infinity : 1).forEach((item) => queue.decide(item, action));
   } else if (action === "retry") {
