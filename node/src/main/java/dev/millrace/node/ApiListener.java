@@ -20,6 +20,7 @@ import dev.millrace.http.tls.OwnCertificate;
 import dev.millrace.http.tls.ServerCertificates;
 import dev.millrace.http.tls.ServerKey;
 import dev.millrace.model.Endpoint;
+import dev.millrace.node.config.S3Config;
 import dev.millrace.node.config.SiteConfig;
 import dev.millrace.node.home.Home;
 import dev.millrace.node.home.RunningNode;
@@ -94,7 +95,7 @@ final class ApiListener implements AutoCloseable {
     access.volunteers().showCertificate(certificates::fingerprint);
     List<Route> further = new ArrayList<>(Console.routes(access, Clock.system()));
     further.add(volunteers.route());
-    this.s3 = new S3Listener(place, certificates, access);
+    this.s3 = new S3Listener(place, certificates, access, S3Config.USUAL_PORT);
     try {
       this.server = ApiServer.start(config, access, further, notReady);
     } catch (RuntimeException e) {

@@ -3,7 +3,6 @@ package dev.millrace.node;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.http.tls.ServerCertificates;
-import dev.millrace.node.config.S3Config;
 import dev.millrace.s3.S3Server;
 import dev.millrace.service.Service;
 import java.net.URI;
@@ -21,14 +20,18 @@ final class S3Listener implements AutoCloseable {
 
   private final S3Server server;
   private final URI url;
+  private final int usualPort;
   private final boolean moved;
 
+  /// @param usualPort tried first when `s3.port` is not set
   /// @throws MillraceException UNAVAILABLE when `s3.port` is set and can't be bound
-  S3Listener(ApiListener.Place place, ServerCertificates certificates, Service service) {
+  S3Listener(
+      ApiListener.Place place, ServerCertificates certificates, Service service, int usualPort) {
+    this.usualPort = usualPort;
     OptionalInt port = place.web().s3().port();
     S3Server started;
     try {
-      started = start(place, port.orElse(S3Config.USUAL_PORT), certificates, service);
+      started = start(place, port.orElse(usualPort), certificates, service);
     } catch (MillraceException e) {
       if (port.isPresent()) {
         throw new MillraceException(e.code(), "s3.port: " + e.getMessage(), e);
@@ -36,7 +39,7 @@ final class S3Listener implements AutoCloseable {
       started = start(place, 0, certificates, service);
     }
     this.server = started;
-    this.moved = port.isEmpty() && server.port() != S3Config.USUAL_PORT;
+    this.moved = port.isEmpty() && server.port() != usualPort;
     this.url = place.web().s3Url(place.advertised(), server.port());
     service.s3IsAt(url);
     LOG.info("event=s3-up endpoint={} usual-port-taken={}", url, moved);
@@ -69,9 +72,7 @@ final class S3Listener implements AutoCloseable {
   String describe() {
     return "S3 is at "
         + url
-        + (moved
-            ? ", because port " + S3Config.USUAL_PORT + " is taken; set s3.port to keep one port"
-            : "")
+        + (moved ? ", because port " + usualPort + " is taken; set s3.port to keep one port" : "")
         + "; 'millrace users key NAME' makes an access key";
   }
 

@@ -1,6 +1,7 @@
 package dev.millrace.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.Text;
@@ -9,7 +10,6 @@ import dev.millrace.model.Sha256;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -29,6 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import javax.net.SocketFactory;
 
 /// Builds and signs one S3 request byte by byte, so that a test can also make it wrong.
 final class S3Requests {
@@ -55,6 +57,7 @@ final class S3Requests {
   private final SortedMap<String, String> query = new TreeMap<>();
   private final SortedMap<String, String> headers = new TreeMap<>();
   private String time = TIME.format(Instant.ofEpochMilli(Clock.system().currentMillis()));
+  private SocketFactory sockets = SocketFactory.getDefault();
   private String secret = "";
   private String signature = "";
 
@@ -73,6 +76,11 @@ final class S3Requests {
 
   S3Requests with(String name, String value) {
     headers.put(name, value);
+    return this;
+  }
+
+  S3Requests over(SocketFactory other) {
+    sockets = other;
     return this;
   }
 
@@ -214,10 +222,20 @@ final class S3Requests {
         .collect(Collectors.joining(between));
   }
 
+  /// Holds the body back until the server asks for it, and `between` has run.
+  Answer sendAfter(Runnable between, String body) {
+    headers.put("expect", "100-continue");
+    return send(body, Optional.of(between));
+  }
+
   Answer send(String body) {
+    return send(body, Optional.empty());
+  }
+
+  private Answer send(String body, Optional<Runnable> between) {
     headers.putIfAbsent("content-length", Integer.toString(body.length()));
     String target = path + (query.isEmpty() ? "" : "?" + joined(query, "=", "&"));
-    try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+    try (var socket = sockets.createSocket(InetAddress.getLoopbackAddress(), port)) {
       socket
           .getOutputStream()
           .write(
@@ -227,8 +245,16 @@ final class S3Requests {
                       + " HTTP/1.1\r\nconnection: close\r\n"
                       + joined(headers, ": ", "\r\n")
                       + "\r\n\r\n"
-                      + body)
+                      + (between.isPresent() ? "" : body))
                   .getBytes(UTF_8));
+      if (between.isPresent()) {
+        String asked = "HTTP/1.1 100 Continue\r\n\r\n";
+        assertThat(socket.getInputStream().readNBytes(asked.length()))
+            .asString(UTF_8)
+            .isEqualTo(asked);
+        between.get().run();
+        socket.getOutputStream().write(body.getBytes(UTF_8));
+      }
       if (Integer.parseInt(Objects.requireNonNull(headers.get("content-length"))) > body.length()) {
         socket.shutdownOutput();
       }
