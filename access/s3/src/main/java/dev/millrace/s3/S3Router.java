@@ -2,6 +2,7 @@ package dev.millrace.s3;
 
 import dev.millrace.base.Check;
 import dev.millrace.base.Text;
+import dev.millrace.client.s3.S3Action;
 import dev.millrace.s3.protocol.ChecksumAlgorithm;
 import dev.millrace.s3.protocol.S3Error;
 import dev.millrace.s3.protocol.S3Exception;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -100,6 +102,10 @@ final class S3Router {
     }
     if (!reads && subresource.isEmpty() && request.parameter("partNumber").isPresent()) {
       throw S3Error.INVALID_ARGUMENT.exception("partNumber needs an uploadId");
+    }
+    if (request.parameter("versionId").isPresent()
+        && operation.action().equals(Optional.of(S3Action.PUT_OBJECT))) {
+      throw S3Error.INVALID_ARGUMENT.exception(operation.name() + " takes no versionId");
     }
     checkHeaders(request, operation);
     return operation;

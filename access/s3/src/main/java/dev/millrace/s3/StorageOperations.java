@@ -221,8 +221,7 @@ final class StorageOperations {
     return List.of(
         operation(
             "GetObjectTagging", "GET /bucket/key?tagging", S3Action.GET_OBJECT_TAGGING, Tags::get),
-        operation(
-            "PutObjectTagging", "PUT /bucket/key?tagging", S3Action.PUT_OBJECT_TAGGING, Tags::put),
+        operation("PutObjectTagging", "PUT /bucket/key?tagging", null, Tags::put),
         operation(
             "DeleteObjectTagging",
             "DELETE /bucket/key?tagging",

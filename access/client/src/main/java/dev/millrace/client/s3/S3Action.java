@@ -39,12 +39,16 @@ public enum S3Action {
   GET_OBJECT_LEGAL_HOLD("GetObjectLegalHold", Need.READ),
   PUT_OBJECT("PutObject", Need.WRITE),
   PUT_OBJECT_TAGGING("PutObjectTagging", Need.WRITE),
+  /// Tags that come with a put. The ACL of a bucket allows them to its writers.
+  TAG_NEW_OBJECT("PutObjectTagging", Need.WRITE),
   PUT_OBJECT_VERSION_TAGGING("PutObjectVersionTagging", Need.WRITE),
   DELETE_OBJECT_TAGGING("DeleteObjectTagging", Need.WRITE),
   DELETE_OBJECT_VERSION_TAGGING("DeleteObjectVersionTagging", Need.WRITE),
   PUT_OBJECT_RETENTION("PutObjectRetention", Need.WRITE),
   PUT_OBJECT_LEGAL_HOLD("PutObjectLegalHold", Need.OBJECT_OWNER),
   PUT_OBJECT_ACL("PutObjectAcl", Need.SHARE),
+  /// Grants to others that come with a put. The ACL of a bucket allows them to its writers.
+  SHARE_NEW_OBJECT("PutObjectAcl", Need.SHARE),
   PUT_OBJECT_VERSION_ACL("PutObjectVersionAcl", Need.SHARE),
   ABORT_MULTIPART_UPLOAD("AbortMultipartUpload", Need.WRITE),
   LIST_MULTIPART_UPLOAD_PARTS("ListMultipartUploadParts", Need.WRITE),

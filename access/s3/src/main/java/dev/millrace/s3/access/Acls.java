@@ -15,6 +15,7 @@ import dev.millrace.s3.call.S3Call;
 import dev.millrace.s3.protocol.S3Error;
 import dev.millrace.s3.protocol.XmlElement;
 import dev.millrace.s3.protocol.XmlWriter;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -48,9 +49,15 @@ public final class Acls {
         .map(Entry::grantee)
         .anyMatch(to -> !to.equals(owner) && !to.equals(bucket.acl().owner()))) {
       var _ =
-          call.permit(S3Action.PUT_OBJECT_ACL, call.bucket(), call.key().value(), Optional.empty());
+          call.permit(
+              S3Action.SHARE_NEW_OBJECT, call.bucket(), call.key().value(), Optional.empty());
     }
     return acl.map(Acl::text).orElse("");
+  }
+
+  /// The same for a multipart upload, whose list always names who began it.
+  public static String ofNewUpload(S3Call call, String asked) {
+    return asked.isEmpty() ? Acl.ofOwner(Grantee.of(call.caller())).text() : asked;
   }
 
   /// The list of a version. Without one of its own it belongs to the bucket's owner.
@@ -90,10 +97,13 @@ public final class Acls {
   }
 
   private static ObjectInfo version(S3Call call) {
-    return call.files()
-        .stat(
-            new ObjectRef(
-                call.bucket(), call.key(), call.parameter("versionId").map(S3Call::versionId)));
+    ObjectInfo version =
+        call.files()
+            .stat(
+                new ObjectRef(
+                    call.bucket(), call.key(), call.parameter("versionId").map(S3Call::versionId)));
+    call.confirm(version.details());
+    return version;
   }
 
   private static void refuseBlocked(BucketAccess bucket, Acl acl) {
@@ -105,7 +115,7 @@ public final class Acls {
   private static Acl requested(S3Call call, Grantee owner) {
     Optional<Acl> inHeaders =
         inHeaders(call, owner, call.access().access(call.bucket()).acl().owner());
-    byte[] body = call.body().bytes(XML_BYTES);
+    byte[] body = call.bytes(XML_BYTES);
     if (inHeaders.isPresent() == (body.length > 0)) {
       throw S3Error.INVALID_REQUEST.exception("Give the ACL either in headers or in the body");
     }
@@ -226,7 +236,9 @@ public final class Acls {
     var xml = new XmlWriter("AccessControlPolicy");
     xml.open("Owner").add("ID", acl.owner().name()).add("DisplayName", acl.owner().name()).close();
     xml.open("AccessControlList");
-    for (Entry entry : acl.entries()) {
+    // Groups come first, as in the canned ACLs.
+    for (Entry entry :
+        acl.entries().stream().sorted(Comparator.comparing(it -> !it.grantee().group())).toList()) {
       Grantee to = entry.grantee();
       xml.open("Grant")
           .open("Grantee")

@@ -47,7 +47,7 @@ public final class Cors {
 
   public static void put(S3Call call) {
     List<CorsRule> rules =
-        XmlElement.parse(call.body().bytes(XML_BYTES), ROOT).only("CORSRule").children().stream()
+        XmlElement.parse(call.bytes(XML_BYTES), ROOT).only("CORSRule").children().stream()
             .map(Cors::rule)
             .toList();
     if (rules.isEmpty()) {

@@ -47,8 +47,7 @@ public final class Policies {
 
   private static BucketAccess.Policy parse(S3Call call) {
     try {
-      return call.access()
-          .policy(call.bucket(), new String(call.body().bytes(POLICY_BYTES), UTF_8));
+      return call.access().policy(call.bucket(), new String(call.bytes(POLICY_BYTES), UTF_8));
     } catch (MillraceException e) {
       throw e.code() == ErrorCode.INVALID_ARGUMENT
           ? S3Error.MALFORMED_POLICY.exception(String.valueOf(e.getMessage()))

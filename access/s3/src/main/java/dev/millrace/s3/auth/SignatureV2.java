@@ -52,7 +52,9 @@ final class SignatureV2 {
     SortedMap<String, String> signed = new TreeMap<>();
     sent.parameters()
         .forEach((name, value) -> {
-          if (SIGNED.contains(name)) {
+          // Values are signed without encoding, so one could swallow the next parameter.
+          if (SIGNED.contains(name)
+              && SIGNED.stream().noneMatch(next -> value.contains("&" + next))) {
             signed.put(name, value.isEmpty() ? name : name + "=" + UriCoding.bytesOf(value));
           } else if (!OWN.contains(name)
               && !AS_HEADERS.contains(name)

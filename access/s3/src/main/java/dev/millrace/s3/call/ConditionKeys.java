@@ -1,20 +1,38 @@
 package dev.millrace.s3.call;
 
+import dev.millrace.client.s3.S3Action;
 import dev.millrace.http.Exchange;
 import dev.millrace.s3.auth.Signer;
 import dev.millrace.s3.protocol.S3Request;
 import dev.millrace.s3.protocol.UriCoding;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
-/// What the conditions of a bucket policy can know of a request.
+/// What the conditions of a bucket policy can know of a request. A key has a value only for the
+/// actions that obey it. Otherwise a client could meet a condition by adding a parameter.
 record ConditionKeys(
-    Exchange exchange, S3Request request, Signer signer, Optional<String> version) {
+    Exchange exchange,
+    S3Request request,
+    Signer signer,
+    S3Action action,
+    Optional<String> version) {
+
+  private static final Set<S3Action> LISTINGS =
+      EnumSet.of(
+          S3Action.LIST_BUCKET,
+          S3Action.LIST_BUCKET_VERSIONS,
+          S3Action.LIST_BUCKET_MULTIPART_UPLOADS);
+  private static final Set<S3Action> CONDITIONAL =
+      EnumSet.of(S3Action.PUT_OBJECT, S3Action.DELETE_OBJECT);
+
   /// The values of a condition key, whose name is in lower case.
   List<String> values(String key) {
     if (key.startsWith("s3:requestobjecttag")) {
-      Map<String, String> tags = S3Request.parameters(request.header("x-amz-tagging").orElse(""));
+      Map<String, String> tags =
+          S3Request.parameters(UriCoding.textOf(request.header("x-amz-tagging").orElse("")));
       return key.contains("/")
           ? Optional.ofNullable(tags.get(key.substring(key.indexOf('/') + 1))).stream().toList()
           : List.copyOf(tags.keySet());
@@ -26,12 +44,14 @@ record ConditionKeys(
           case "aws:useragent" -> request.header("user-agent");
           case "s3:authtype" -> Optional.of(signer.kind().authType());
           case "s3:versionid" -> version;
-          case "s3:if-match", "s3:if-none-match" -> request.header(key.substring(3));
+          case "s3:if-match", "s3:if-none-match" ->
+              request.header(key.substring(3)).filter(_ -> CONDITIONAL.contains(action));
           case "s3:x-amz-copy-source" ->
               request
                   .header(key.substring(3))
-                  .map(it -> UriCoding.decode(it).replaceFirst("^/", ""));
-          case "s3:prefix", "s3:delimiter", "s3:max-keys" -> request.parameter(key.substring(3));
+                  .map(it -> UriCoding.decode(UriCoding.textOf(it)).replaceFirst("^/", ""));
+          case "s3:prefix", "s3:delimiter", "s3:max-keys" ->
+              request.parameter(key.substring(3)).filter(_ -> LISTINGS.contains(action));
           default ->
               key.startsWith("s3:x-amz-") ? request.header(key.substring(3)) : Optional.empty();
         };

@@ -1,8 +1,5 @@
 package dev.millrace.s3.call;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.client.Files;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
@@ -37,6 +34,10 @@ public final class S3Call {
   /// Enough for 10,000 parts, and for 1,000 keys of the greatest length.
   private static final int XML_BYTES = 4 << 20;
 
+  /// For a caller without an account whom the guard has not allowed anything yet. Anyone can fill
+  /// all connections with such requests.
+  private static final int ANONYMOUS_XML_BYTES = 64 << 10;
+
   private static final byte[] EMPTY = {};
 
   /// The object that a copy reads.
@@ -50,6 +51,11 @@ public final class S3Call {
   private final Payload body;
   private final S3Access access;
   private final Map<String, String> answerHeaders;
+  private Caller caller;
+
+  /// The request as the conditions of policies see it.
+  private S3Request judged;
+
   private @Nullable Millrace permitted;
   private Optional<S3Action> action = Optional.empty();
   private Optional<Function<Map<String, String>, Response>> ownAnswer = Optional.empty();
@@ -65,6 +71,8 @@ public final class S3Call {
     this.exchange = exchange;
     this.request = request;
     this.signer = signer;
+    this.caller = signer.caller();
+    this.judged = request;
     this.body = body;
     this.access = access;
     this.answerHeaders = answerHeaders;
@@ -80,7 +88,7 @@ public final class S3Call {
   }
 
   public Caller caller() {
-    return signer.caller();
+    return caller;
   }
 
   public S3Access access() {
@@ -115,7 +123,31 @@ public final class S3Call {
 
   /// The body as XML with this root element.
   public XmlElement xml(String root) {
-    return XmlElement.parse(body.bytes(XML_BYTES), root);
+    boolean known = caller.signedIn() || action.isPresent();
+    return XmlElement.parse(bytes(known ? XML_BYTES : ANONYMOUS_XML_BYTES), root);
+  }
+
+  /// The whole body, after which the guard decides again. See [Payload#bytes].
+  public byte[] bytes(int limitBytes) {
+    byte[] bytes = body.bytes(limitBytes);
+    confirm();
+    return bytes;
+  }
+
+  /// Shows policies the value that takes effect, where that does not come from this header.
+  public void judgeBy(String header, Optional<String> value) {
+    Map<String, String> headers = new HashMap<>(judged.headers());
+    headers.compute(header, (_, _) -> value.orElse(null));
+    judged = judged.with(headers);
+  }
+
+  /// Asks the guard again, with the present rights of the access key. A client can hold a body back
+  /// until its key is revoked, or until another user has a bucket of this name.
+  public void confirm() {
+    if (caller.signedIn()) {
+      caller = access.key(caller.credential(), caller.address()).caller();
+    }
+    action.ifPresent(this::begin);
   }
 
   /// Asks the guard for the action of the operation, before its handler runs.
@@ -173,7 +205,7 @@ public final class S3Call {
       String key,
       Optional<String> version,
       Optional<ObjectDetails> found) {
-    var context = new ConditionKeys(exchange, request, signer, version);
+    var context = new ConditionKeys(exchange, judged, signer, action, version);
     return access.permit(
         caller(),
         new S3Access.Attempt(
@@ -188,7 +220,7 @@ public final class S3Call {
   /// The object in `x-amz-copy-source`, once the guard has allowed the caller to read it.
   public CopySource copySource() {
     String text = header("x-amz-copy-source").orElse("");
-    String[] parts = new String(text.getBytes(ISO_8859_1), UTF_8).split("\\?versionId=", 2);
+    String[] parts = UriCoding.textOf(text).split("\\?versionId=", 2);
     String[] names = UriCoding.decode(parts[0]).replaceFirst("^/", "").split("/", 2);
     if (names.length < 2 || names[1].isEmpty()) {
       throw S3Error.INVALID_ARGUMENT.exception("x-amz-copy-source must be BUCKET/KEY");

@@ -56,7 +56,7 @@ public final class Buckets {
     if (call.bucket().value().matches("(\\d+\\.){3}\\d+")) {
       throw S3Error.INVALID_BUCKET_NAME.exception("The name of a bucket can't be an IP address");
     }
-    byte[] body = call.body().bytes(Limits.FRAME_BYTES);
+    byte[] body = call.bytes(Limits.FRAME_BYTES);
     if (body.length > 0
         && !XmlElement.parse(body, "CreateBucketConfiguration").children().stream()
             .allMatch(it -> it.name().equals("LocationConstraint"))) {

@@ -27,14 +27,13 @@ public final class Deletes {
   private Deletes() {}
 
   public static void one(S3Call call) {
+    Optional<String> named = call.parameter("versionId");
+    ObjectCondition condition = Conditions.ofDelete(call);
+    Conditions.permitDelete(call, call.key().value(), named, condition);
     ObjectStore.Deleted deleted =
         call.files()
             .objects()
-            .delete(
-                Versions.ref(call),
-                Conditions.ofDelete(call),
-                Locks.bypasses(call, call.key().value()));
-    Optional<String> named = call.parameter("versionId");
+            .delete(Versions.ref(call), condition, Locks.bypasses(call, call.key().value()));
     Optional<String> marker = marker(deleted, named);
     marker.ifPresent(_ -> call.answerHeader("x-amz-delete-marker", "true"));
     marker.or(() -> named).ifPresent(id -> call.answerHeader("x-amz-version-id", id));
@@ -95,11 +94,14 @@ public final class Deletes {
         object.only("Key", "VersionId", "ETag", "Size", "LastModifiedTime").required("Key").text();
     Optional<String> version = version(object);
     ObjectCondition condition = Conditions.of(object);
+    call.judgeBy("if-match", object.text("ETag"));
+    call.judgeBy("if-none-match", Optional.empty());
     try {
       var ref =
           new ObjectRef(call.bucket(), S3Request.objectKey(name), version.map(Versions::parse));
       ObjectStore objects =
           call.permit(S3Action.DELETE_OBJECT, ref.bucket(), name, version).files().objects();
+      Conditions.permitDelete(call, name, version, condition);
       boolean bypass = Locks.bypasses(call, name);
       return () -> {
         try {

@@ -18,6 +18,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
 import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.model.catalog.Page;
+import dev.millrace.s3.access.Acls;
 import dev.millrace.s3.call.S3Call;
 import dev.millrace.s3.protocol.ChecksumAlgorithm;
 import dev.millrace.s3.protocol.Hasher;
@@ -52,7 +53,10 @@ public final class Multiparts {
                     asked.bucket(),
                     asked.key(),
                     asked.metadata(),
-                    asked.details().withContent(kind, List.of()),
+                    asked
+                        .details()
+                        .withContent(kind, List.of())
+                        .withAcl(Acls.ofNewUpload(call, asked.details().acl())),
                     asked.customerKey()));
     Encryptions.announce(call, upload.details().encryption());
     kind.ifPresent(it -> {

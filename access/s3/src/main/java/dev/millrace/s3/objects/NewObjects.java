@@ -1,8 +1,5 @@
 package dev.millrace.s3.objects;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.base.Limits;
 import dev.millrace.client.ObjectStore;
 import dev.millrace.client.s3.S3Action;
@@ -64,7 +61,7 @@ public final class NewObjects {
     }
     Map<String, String> tags = call.header("x-amz-tagging").map(Tags::ofHeader).orElse(Map.of());
     if (!tags.isEmpty()) {
-      permit(call, S3Action.PUT_OBJECT_TAGGING);
+      permit(call, S3Action.TAG_NEW_OBJECT);
     }
     var details =
         new ObjectDetails(
@@ -111,7 +108,7 @@ public final class NewObjects {
     for (Map.Entry<String, String> header : call.request().headers().entrySet()) {
       if (header.getKey().startsWith(METADATA)) {
         String name = header.getKey().substring(METADATA.length());
-        metadata.put(name, text(header.getValue()));
+        metadata.put(name, UriCoding.textOf(header.getValue()));
         sizeBytes += name.length() + header.getValue().length();
       }
     }
@@ -121,23 +118,20 @@ public final class NewObjects {
     return metadata;
   }
 
-  /// The text of a header: UTF-8 where it is valid, otherwise Latin-1.
-  static String text(String header) {
-    String text = new String(header.getBytes(ISO_8859_1), UTF_8);
-    return UriCoding.bytesOf(text).equals(header) ? text : header;
-  }
-
-  /// The body of a request, with the checksum that comes with it.
+  /// The body of a request, with the checksum that comes with it. The store asks for that between
+  /// the last byte and the commit, so this is where the guard decides again.
   static ObjectStore.Body body(S3Call call) {
     Payload body = call.body();
     return new ObjectStore.Body(
         body,
         body.length().stream().boxed().findFirst(),
         body.takeMd5(),
-        () ->
-            body.checksumAlgorithm()
-                .flatMap(algorithm ->
-                    body.checksum().map(value -> new Checksum(algorithm.name(), value))));
+        () -> {
+          call.confirm();
+          return body.checksumAlgorithm()
+              .flatMap(
+                  algorithm -> body.checksum().map(value -> new Checksum(algorithm.name(), value)));
+        });
   }
 
   /// Adds the headers that describe a version which was just stored.

@@ -1,6 +1,7 @@
 package dev.millrace.s3.objects;
 
 import dev.millrace.client.ObjectStore;
+import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.Encryption;
 import dev.millrace.model.ObjectDetails;
@@ -11,6 +12,7 @@ import dev.millrace.s3.protocol.ChecksumAlgorithm;
 import dev.millrace.s3.protocol.S3Error;
 import dev.millrace.s3.protocol.XmlWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Stores and copies objects.
@@ -76,6 +78,9 @@ public final class ObjectWrites {
       throw S3Error.INVALID_REQUEST.exception(
           "A copy of an object onto itself must change its metadata or its encryption");
     }
+    if (!newTags) {
+      permitTags(call, source.details().tags());
+    }
     return new ObjectStore.NewObject(
         asked.bucket(),
         asked.key(),
@@ -89,6 +94,19 @@ public final class ObjectWrites {
             details.lock(),
             details.acl()),
         asked.customerKey());
+  }
+
+  /// To copy tags is to read and to set them.
+  private static void permitTags(S3Call call, Map<String, String> tags) {
+    Tags.judgeBy(call, tags);
+    call.confirm();
+    if (!tags.isEmpty()) {
+      S3Call.CopySource from = call.copySource();
+      var _ =
+          call.permit(
+              S3Action.GET_OBJECT_TAGGING, from.bucket(), from.key().value(), from.version());
+      NewObjects.permit(call, S3Action.TAG_NEW_OBJECT);
+    }
   }
 
   private static boolean replaces(S3Call call, String directive) {

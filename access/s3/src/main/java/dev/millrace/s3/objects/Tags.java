@@ -1,16 +1,20 @@
 package dev.millrace.s3.objects;
 
 import dev.millrace.client.BucketRules;
+import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.catalog.Amendment;
 import dev.millrace.s3.call.S3Call;
 import dev.millrace.s3.protocol.S3Error;
 import dev.millrace.s3.protocol.S3Request;
+import dev.millrace.s3.protocol.UriCoding;
 import dev.millrace.s3.protocol.XmlElement;
 import dev.millrace.s3.protocol.XmlWriter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// The tags of objects and buckets.
 public final class Tags {
@@ -24,7 +28,7 @@ public final class Tags {
   /// Reads `x-amz-tagging`.
   public static Map<String, String> ofHeader(String header) {
     return check(
-        S3Request.parameters(NewObjects.text(header)).entrySet().stream()
+        S3Request.parameters(UriCoding.textOf(header)).entrySet().stream()
             .map(tag -> new BucketRules.Tag(tag.getKey(), tag.getValue()))
             .toList(),
         OF_OBJECT);
@@ -76,8 +80,22 @@ public final class Tags {
                 .toList());
   }
 
+  /// Shows policies the tags that a version gets, where they are not those of `x-amz-tagging`.
+  static void judgeBy(S3Call call, Map<String, String> tags) {
+    call.judgeBy(
+        "x-amz-tagging",
+        Optional.of(
+            tags.entrySet().stream()
+                .map(tag -> UriCoding.encode(tag.getKey()) + "=" + UriCoding.encode(tag.getValue()))
+                .collect(Collectors.joining("&"))));
+  }
+
+  /// The guard decides after the body, because a policy can limit the tags.
   public static void put(S3Call call) {
-    set(call, check(body(call), OF_OBJECT));
+    Map<String, String> tags = check(body(call), OF_OBJECT);
+    judgeBy(call, tags);
+    call.begin(S3Action.PUT_OBJECT_TAGGING);
+    set(call, tags);
     call.answer(200);
   }
 

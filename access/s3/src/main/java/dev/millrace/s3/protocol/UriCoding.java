@@ -43,6 +43,12 @@ public final class UriCoding {
     return new String(text.getBytes(UTF_8), ISO_8859_1);
   }
 
+  /// The text of a header: UTF-8 where it is valid, otherwise Latin-1.
+  public static String textOf(String header) {
+    String text = new String(header.getBytes(ISO_8859_1), UTF_8);
+    return bytesOf(text).equals(header) ? text : header;
+  }
+
   /// Decodes a part of a query, in which `+` is a space.
   public static String decodeQuery(String text) {
     return decode(text.replace('+', ' '));

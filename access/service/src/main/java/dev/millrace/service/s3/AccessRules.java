@@ -107,8 +107,10 @@ public final class AccessRules {
         .orElse(BucketAccess.NONE);
   }
 
-  /// Commits a change together with its entry in the audit log.
-  void change(BucketName bucket, UnaryOperator<BucketAccess> change, RecordChange auditEntry) {
+  /// Commits a change together with its entry in the audit log. Those of one gateway take turns, so
+  /// that they don't use up each other's attempts.
+  synchronized void change(
+      BucketName bucket, UnaryOperator<BucketAccess> change, RecordChange auditEntry) {
     try {
       var _ =
           Records.retrying(() -> {

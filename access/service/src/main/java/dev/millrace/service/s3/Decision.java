@@ -124,7 +124,7 @@ final class Decision {
     return switch (attempt.action()) {
       case LIST_BUCKET, LIST_BUCKET_VERSIONS, LIST_BUCKET_MULTIPART_UPLOADS ->
           grants(bucket, Acl.Permission.READ);
-      case PUT_OBJECT, DELETE_OBJECT, ABORT_MULTIPART_UPLOAD ->
+      case PUT_OBJECT, TAG_NEW_OBJECT, SHARE_NEW_OBJECT, DELETE_OBJECT, ABORT_MULTIPART_UPLOAD ->
           grants(bucket, Acl.Permission.WRITE);
       case GET_BUCKET_ACL -> grants(bucket, Acl.Permission.READ_ACP);
       case PUT_BUCKET_ACL -> grants(bucket, Acl.Permission.WRITE_ACP);
