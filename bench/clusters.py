@@ -43,13 +43,13 @@ class Cluster(contextlib.ExitStack):
         self.folder = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory(prefix="bench-")))
         self.nodes = {}
 
-    def home(self, number):
+    def home(self, number: int) -> pathlib.Path:
         return self.folder / str(number)
 
-    def env(self, number, **more):
+    def env(self, number: int, **more: str) -> dict[str, str]:
         return dict(os.environ, MILLRACE_HOME=str(self.home(number)), **more)
 
-    def spawn(self, number, command):
+    def spawn(self, number: int, command: list[str]) -> tuple[subprocess.Popen[bytes], pathlib.Path]:
         """Starts a process, and returns it with the file of its output."""
         log = self.folder / f"{number}.log"
         with open(log, "wb") as out:

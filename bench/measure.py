@@ -146,7 +146,7 @@ class Node:
         return resident_bytes_of(self.pid)
 
 
-def cpu_of(pid):
+def cpu_of(pid: int) -> float:
     """CPU seconds of a process and of its ended children."""
     text = pathlib.Path(f"/proc/{pid}/stat").read_text()
     fields = text.rpartition(")")[2].split()

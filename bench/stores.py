@@ -1,0 +1,232 @@
+"""The object stores that bench/peers compares: how each starts, and how it is called through S3."""
+
+import contextlib
+import json
+import os
+import pathlib
+import secrets
+import subprocess
+import time
+
+from clusters import LAUNCHER, PATIENCE_SECONDS, Cluster
+from measure import Failed, cpu_of
+
+PACKAGES = ("minio-server=2025.01.20.14.49.07", "seaweedfs=4.18", "garage=2.2.0")
+REGION = "us-east-1"
+BUCKET = "bench"
+HOST = "127.0.0.1"
+START_SECONDS = 90
+
+
+def call(*command: object, env: dict[str, str] | None = None) -> str:
+    """Runs a command, and returns its output."""
+    words = list(map(str, command))
+    ended = subprocess.run(words, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+    if ended.returncode != 0:
+        said = (ended.stderr + ended.stdout).strip()[-400:]
+        raise Failed(f"{pathlib.Path(words[0]).name}: exit status {ended.returncode}: {said}")
+    return ended.stdout
+
+
+def insist(*command: object, env: dict[str, str] | None = None) -> str:
+    """Repeats a command until a server that is starting accepts it."""
+    deadline = time.monotonic() + START_SECONDS
+    while True:
+        try:
+            return call(*command, env=env)
+        except Failed:
+            if time.monotonic() > deadline:
+                raise
+            time.sleep(0.1)
+
+
+class Store:
+    """One or three nodes with a bucket, until `cluster` is closed. All requests go to the first node."""
+
+    name = ""
+    # Seconds of load before a row is measured, unless the command line says more for Millrace.
+    warm_up = 1
+
+    def __init__(self, cluster: Cluster, nodes: int, programs: pathlib.Path) -> None:
+        self.cluster = cluster
+        self.numbers = range(1, nodes + 1)
+        self.programs = programs
+        self.endpoint = f"http://{HOST}:9001"
+        self.access_key = "GK" + secrets.token_hex(12)
+        self.secret_key = secrets.token_hex(32)
+        self.pids: list[int] = []
+
+    def start(self) -> None:
+        """Starts the servers, and makes the access key and the bucket."""
+        raise NotImplementedError
+
+    def erasure_bucket(self) -> str:
+        """A bucket with two data shards and one of parity, if the store has that."""
+        return BUCKET
+
+    def synced_puts(self) -> str | None:
+        """Where puts are synced, if S3 does not sync them: a URL whose path comes before the bucket."""
+        return None
+
+    def spawn(self, number: int, *command: object) -> None:
+        process, _ = self.cluster.spawn(number, list(map(str, command)))
+        self.pids.append(process.pid)
+        if not isinstance(self, Millrace):  # which has to end its own nodes
+            self.cluster.callback(process.kill)
+
+    def curl(self, path: str, *options: object) -> list[object]:
+        signature = ["--aws-sigv4", f"aws:amz:{REGION}:s3", "--user", f"{self.access_key}:{self.secret_key}"]
+        headers = ["-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD"]
+        url = path if path.startswith("http:") else self.endpoint + path
+        return ["curl", "-sS", "--fail-with-body", "--noproxy", "*", "-m", PATIENCE_SECONDS, *signature, *headers, *options, url]
+
+    def make_bucket(self) -> None:
+        insist(*self.curl(f"/{BUCKET}", "-X", "PUT", "-H", "Content-Length: 0"))
+
+    def last_words(self) -> str:
+        return (self.cluster.folder / "1.log").read_text(errors="replace")[-1500:]
+
+    def cpu(self) -> float:
+        """Processor seconds of the servers, and of all processes that they started."""
+        seconds, pids = 0.0, list(self.pids)
+        for pid in pids:
+            for children in pathlib.Path(f"/proc/{pid}/task").glob("*/children"):
+                with contextlib.suppress(OSError):  # the thread has ended
+                    pids.extend(map(int, children.read_text().split()))
+            with contextlib.suppress(OSError):
+                seconds += cpu_of(pid)
+        return seconds
+
+
+class Millrace(Store):
+    name = "Millrace"
+
+    def command(self, *words: str) -> str:
+        return insist(LAUNCHER, *words, env=self.cluster.env(1, MILLRACE_JAVA_OPTS=""))
+
+    def start(self) -> None:
+        alone = len(self.numbers) == 1
+        self.spawn(1, LAUNCHER, *(("up", "--port", 0) if alone else ("local", len(self.numbers))))
+        log = self.cluster.folder / "1.log"
+        insist("grep", "-q", "http://", log)
+        self.command("users", "add", "bench")
+        key = json.loads(self.command("users", "key", "bench", "--json"))
+        self.endpoint, self.access_key, self.secret_key = key["endpoint"], key["accessKey"], key["secretKey"]
+        self.make_bucket()
+
+    def erasure_bucket(self) -> str:
+        if "erasure" not in self.command("ls"):
+            self.command("mb", "erasure", "--policy", "erasure(2,1)")
+            self.command("users", "grant", "bench", "erasure", "read,write")
+            time.sleep(1)  # A gateway keeps the rights of an account for a second.
+        return "erasure"
+
+
+class Minio(Store):
+    name = "MinIO"
+
+    def start(self) -> None:
+        drives = [f"http://{HOST}:{9000 + n}{self.cluster.home(n)}" for n in self.numbers]
+        for n in self.numbers:
+            settings = {
+                "MINIO_ROOT_USER": self.access_key,
+                "MINIO_ROOT_PASSWORD": self.secret_key,
+                "MINIO_UPDATE": "off",
+                "MINIO_CALLHOME_ENABLE": "off",
+                "MINIO_BROWSER": "off",
+                # Without these two, it refuses a cluster on one machine and on the disk of the system.
+                "MINIO_ROOTDRIVE_THRESHOLD_SIZE": "1MiB",
+                "_MINIO_SERVER_LOCAL": f"{HOST}:{9000 + n}",
+            }
+            env = ["env", *(f"{name}={value}" for name, value in settings.items())]
+            options = ["--address", f"{HOST}:{9000 + n}", "--certs-dir", self.cluster.folder / "certs"]
+            places = drives if len(drives) > 1 else [str(self.cluster.home(n))]
+            self.spawn(n, *env, self.programs / "minio", "server", *options, *places)
+        self.make_bucket()
+
+
+class Seaweed(Store):
+    name = "SeaweedFS"
+
+    def start(self) -> None:
+        identities = self.cluster.folder / "s3.json"
+        credentials = [{"accessKey": self.access_key, "secretKey": self.secret_key}]
+        identity = {"name": "bench", "credentials": credentials, "actions": ["Admin", "Read", "Write", "List"]}
+        identities.write_text(json.dumps({"identities": [identity]}))
+        masters = ",".join(f"{HOST}:{9100 + n}" for n in self.numbers)
+        for n in self.numbers:
+            self.cluster.home(n).mkdir()
+            options = {
+                "dir": self.cluster.home(n),
+                "ip": HOST,
+                "ip.bind": HOST,
+                "master.port": 9100 + n,
+                "master.peers": masters if len(self.numbers) > 1 else "none",
+                "master.defaultReplication": f"00{len(self.numbers) - 1}",
+                "master.telemetry": "false",
+                "volume.port": 9200 + n,
+                "volume.max": 100,
+                "filer.port": 9300 + n,
+                "filer.localSocket": self.cluster.home(n) / "filer.sock",
+                "s3.port": 9000 + n,
+                "s3.port.iceberg": 0,
+                "s3.localSocket": self.cluster.home(n) / "s3.sock",
+                "s3.config": identities,
+            }
+            words = [f"-{name}={value}" for name, value in options.items()]
+            self.spawn(n, self.programs / "weed", f"-logdir={self.cluster.home(n)}", "server", "-filer", "-s3", *words)
+        self.make_bucket()
+
+    def synced_puts(self) -> str | None:
+        return f"http://{HOST}:9301/buckets?fsync=true"
+
+
+class Garage(Store):
+    name = "Garage"
+
+    def garage(self, number: int, *words: str) -> list[object]:
+        return [self.programs / "garage", "-c", self.cluster.folder / f"{number}.toml", *words]
+
+    def start(self) -> None:
+        secret = secrets.token_hex(32)
+        for n in self.numbers:
+            (self.cluster.folder / f"{n}.toml").write_text(
+                f"""metadata_dir = "{self.cluster.home(n)}/meta"
+                data_dir = "{self.cluster.home(n)}/data"
+                replication_factor = {len(self.numbers)}
+                data_fsync = true
+                metadata_fsync = true
+                rpc_bind_addr = "{HOST}:{9100 + n}"
+                rpc_public_addr = "{HOST}:{9100 + n}"
+                rpc_secret = "{secret}"
+                [s3_api]
+                s3_region = "{REGION}"
+                api_bind_addr = "{HOST}:{9000 + n}"
+                """
+            )
+            self.spawn(n, "env", "RUST_LOG=warn", *self.garage(n, "server"))
+        for n in self.numbers:
+            address = insist(*self.garage(n, "node", "id", "-q")).strip()
+            if n > 1:
+                insist(*self.garage(1, "node", "connect", address))
+            insist(*self.garage(1, "layout", "assign", "-z", f"z{n}", "-c", "100G", address.split("@")[0]))
+        for words in (
+            "layout apply --version 1",
+            f"key import --yes {self.access_key} {self.secret_key}",
+            f"bucket create {BUCKET}",
+            f"bucket allow --read --write {BUCKET} --key {self.access_key}",
+        ):
+            insist(*self.garage(1, *words.split()))
+
+
+STORES = {store.name.lower(): store for store in (Millrace, Minio, Seaweed, Garage)}
+
+
+def install(folder: pathlib.Path) -> pathlib.Path:
+    """Installs the peers from conda-forge unless `folder` has them. Returns the folder of the programs."""
+    if not all(os.access(folder / "bin" / name, os.X_OK) for name in ("minio", "weed", "garage")):
+        try:
+            call("micromamba", "create", "-qy", "-p", folder, "--override-channels", "-c", "conda-forge", *PACKAGES)
+        except FileNotFoundError:
+            raise Failed(f"micromamba: not found: install it, or put minio, weed and garage in {folder}/bin") from None
+    return folder / "bin"
