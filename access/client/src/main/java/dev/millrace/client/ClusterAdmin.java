@@ -50,7 +50,7 @@ public interface ClusterAdmin {
   void addMasters(List<NodeId> nodes);
 
   /// Takes a node's seat and the role of a master away. PRECONDITION_FAILED for the last master,
-  /// and when no majority would be left. UNAVAILABLE when another change does not end in time.
+  /// when no majority would be left, and when another change does not end in time.
   void removeMaster(NodeId node);
 
   /// Begins to move all volumes off a node. PRECONDITION_FAILED when its data fit nowhere else.

@@ -40,6 +40,9 @@ final class Seats implements Voters {
   /// A master that was removed gets no seat for so long, unless it has lost its role meanwhile.
   private static final Duration REMOVED_FOR = Duration.ofSeconds(30);
 
+  /// How long a removal waits for another change. A gateway asks a second time.
+  private static final Duration CHANGE_WAIT = Duration.ofSeconds(4);
+
   private final LeaderTerm term;
   private final Replica replica;
   private final Colleagues colleagues;
@@ -160,7 +163,7 @@ final class Seats implements Voters {
   @Override
   public void remove(NodeId node) {
     // The node that replaces this one may be getting its vote.
-    Colleagues.await("the change of voters", lastChangeEnded, replica.patience());
+    requireNoChange(!lastChangeEndsInTime());
     term.confirm();
     Electorate voters = replica.electorate();
     if (voters.of(node).isEmpty()) {
@@ -187,6 +190,17 @@ final class Seats implements Voters {
     }
     removedNanos.put(node, clock.nanoTime());
     change(voters, rest);
+  }
+
+  private boolean lastChangeEndsInTime() {
+    try {
+      return Colleagues.await("the change of voters", lastChangeEnded, clock.stretch(CHANGE_WAIT));
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.UNAVAILABLE) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   private void change(Electorate voters, List<Master> next) {

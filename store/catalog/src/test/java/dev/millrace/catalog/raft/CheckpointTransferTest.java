@@ -96,8 +96,8 @@ final class CheckpointTransferTest {
       }
       assertThat(names(leader.path("checkpoints"))).containsAll(sent);
       assertFails(
-          ErrorCode.UNAVAILABLE,
-          "the change of voters is still under way",
+          ErrorCode.PRECONDITION_FAILED,
+          "another change is under way",
           () -> leader.catalog().voters().remove(leader.id));
     } finally {
       resume.complete(null);
