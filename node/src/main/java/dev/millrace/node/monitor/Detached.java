@@ -39,10 +39,14 @@ public final class Detached {
     this.output = new Output(home);
   }
 
-  /// Returns 0 when the node runs or waits for its cluster, and else its exit status
+  /// Returns 0 when the node runs, or is a member that waits for its cluster, and else its exit
+  /// status
   int start(List<String> options, Stop stop) {
     List<String> command = new ArrayList<>(List.of("setsid"));
     command.addAll(Launcher.of(terminal.surroundings(), Map.of()).command("up", home, options));
+    // A node that founds or joins a cluster has its masters, even if it is slow enough to say that
+    // it waits for them.
+    boolean member = Files.exists(home.resolve("gateways"));
     output.bound();
     shownBytes = output.file().toFile().length();
     Process node = output.start(command, Map.of(LogSetup.TO_STANDARD_ERROR, ""));
@@ -50,7 +54,8 @@ public final class Detached {
       while (true) {
         boolean alive = node.isAlive();
         if (showNewLines()
-                .anyMatch(line -> line.startsWith(LAST_LINE) || line.startsWith(WAITING_LINE))
+                .anyMatch(
+                    line -> line.startsWith(LAST_LINE) || (member && line.startsWith(WAITING_LINE)))
             && alive) {
           return 0;
         }
