@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
 final class UpService {
   private static final Logger LOG = LoggerFactory.getLogger(UpService.class);
 
+  /// The variable that names the unit of systemd that runs this node, or is about to.
+  private static final String UNIT = "MILLRACE_UNIT";
+
   private UpService() {}
 
   static void run(EmbeddedNode node, Terminal terminal) {
@@ -64,11 +67,13 @@ final class UpService {
 
   /// `up --detach` waits for this line.
   static void sayLast(Terminal terminal, Home home) {
-    say(
-        terminal,
-        Detached.LAST_LINE
-            + LogSetup.file(home.folder())
-            + ". 'millrace status' shows the node, and 'millrace down' stops it");
+    String hint =
+        terminal
+            .surroundings()
+            .variable(UNIT)
+            .map(unit -> "'sudo systemctl stop " + unit + "' stops its service")
+            .orElse("'millrace status' shows the node, and 'millrace down' stops it");
+    say(terminal, Detached.LAST_LINE + LogSetup.file(home.folder()) + ". " + hint);
   }
 
   static void say(Terminal terminal, String line) {

@@ -146,7 +146,8 @@ public final class NodeService {
   public SystemTools.Result millrace(List<String> words) {
     List<String> command = new ArrayList<>(List.of("runuser", "-u", user, "--", "env"));
     command.addAll(
-        List.of("MILLRACE_HOME=" + home, "XDG_CACHE_HOME=" + caches(), launcher.toString()));
+        List.of("MILLRACE_HOME=" + home, "XDG_CACHE_HOME=" + caches(), "MILLRACE_UNIT=" + UNIT));
+    command.add(launcher.toString());
     command.addAll(words);
     return tools.run(command);
   }
