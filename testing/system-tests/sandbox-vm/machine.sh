@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154
 # The virtual machine of `campaign` and `service`: Debian 12, which at each boot runs the script `guest` of
-# its second disk. Needs the variables `here`, `folder` and `most_seconds`. Sets `scratch`, and `emulated`
-# where KVM does not work.
+# its second disk. Needs the variables `here`, `folder`, `processors` and `most_seconds`. Sets `scratch`,
+# and `emulated` where KVM does not work.
 
 fail() {
   echo "sandbox-vm: $*" >&2
@@ -58,15 +58,16 @@ else
 fi
 
 # boot OPTION…: runs the machine with the folder `payload` of `scratch` until it switches itself off.
+# The console gets no login prompt, which would hang up on those who write there.
 boot() {
   chmod -R a+rX "$scratch/payload"
   mke2fs -q -t ext4 -d "$scratch/payload" "$scratch/payload.img" 1500M
   echo "Booting …" >&2
   : > "$folder/results"
-  timeout --foreground "$most_seconds" qemu-system-x86_64 "${machine[@]}" -smp 2 -m 2048 \
+  timeout --foreground "$most_seconds" qemu-system-x86_64 "${machine[@]}" -smp "$processors" -m 2048 \
     -display none -monitor none -nic none "$@" \
     -kernel "$made/kernel" -initrd "$made/initrd" \
-    -append "root=/dev/vda rw console=ttyS0 quiet" \
+    -append "root=/dev/vda rw console=ttyS0 quiet systemd.mask=serial-getty@ttyS0.service" \
     -drive "file=$made/system.img,format=raw,if=virtio,snapshot=on" \
     -drive "file=$scratch/payload.img,format=raw,if=virtio,readonly=on" \
     -serial "file:$folder/console" -serial "file:$folder/results" < /dev/null ||
