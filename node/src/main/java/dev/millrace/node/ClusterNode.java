@@ -1,6 +1,7 @@
 package dev.millrace.node;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MachineLoad;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin.KeyRotation;
 import dev.millrace.client.Jobs;
@@ -97,6 +98,7 @@ final class ClusterNode implements AutoCloseable {
   /// @param refused told when the cluster refuses this node for good
   static ClusterNode open(
       NodeBasis basis, MemberSettings settings, Consumer<MillraceException> refused) {
+    MachineLoad.watch();
     Closing closing = new Closing();
     try {
       return new ClusterNode(basis, settings, refused, closing);

@@ -1,7 +1,10 @@
 package dev.millrace.base;
 
+import java.time.Duration;
+
 enum SystemClock implements Clock {
-  INSTANCE;
+  INSTANCE,
+  PACED;
 
   @Override
   public long currentMillis() {
@@ -10,6 +13,16 @@ enum SystemClock implements Clock {
 
   @Override
   public long nanoTime() {
-    return System.nanoTime();
+    return this == PACED ? MachineLoad.pace().paced(System.nanoTime()) : System.nanoTime();
+  }
+
+  @Override
+  public Duration stretch(Duration time) {
+    return MachineLoad.pace().stretch(time);
+  }
+
+  @Override
+  public Clock paced() {
+    return PACED;
   }
 }

@@ -37,7 +37,7 @@ public final class CommandSender {
   /// @param pause before a command is sent again
   CommandSender(CatalogMaster master, Clock clock, IdSource ids, Duration pause) {
     this.master = master;
-    this.clock = clock;
+    this.clock = clock.paced();
     this.ids = ids;
     this.pause = pause;
   }

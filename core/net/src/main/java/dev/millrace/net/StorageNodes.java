@@ -3,6 +3,7 @@ package dev.millrace.net;
 import dev.millrace.base.Clock;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Volume;
+import java.time.Duration;
 
 /// The storage nodes that can be reached. Thread-safe.
 @FunctionalInterface
@@ -44,8 +45,9 @@ public interface StorageNodes {
   ///
   /// @param patienceNanos how long it may take unless the node is [Reach#SELF]
   default ChunkContext context(NodeId node, long epoch, long patienceNanos) {
+    Duration patience = Clock.system().stretch(Duration.ofNanos(patienceNanos));
     return reach(node) == Reach.SELF
         ? ChunkContext.of(epoch)
-        : new ChunkContext(Clock.system().nanoTime() + patienceNanos, epoch);
+        : new ChunkContext(Clock.system().nanoTime() + patience.toNanos(), epoch);
   }
 }

@@ -15,6 +15,7 @@ import dev.millrace.model.catalog.CommandId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,7 @@ final class CommandSenderTest {
     private final List<CommandId> ids = new ArrayList<>();
     private final List<Duration> waits = new ArrayList<>();
     private int sessions = 4;
+    private int slowdown = 1;
 
     @Override
     @SuppressWarnings("unchecked") // the one command returns this
@@ -68,6 +70,21 @@ final class CommandSenderTest {
     @Override
     public long nanoTime() {
       return Duration.ofSeconds(ids.size()).toNanos();
+    }
+
+    @Override
+    public Clock paced() {
+      return new Clock() {
+        @Override
+        public long currentMillis() {
+          return 0;
+        }
+
+        @Override
+        public long nanoTime() {
+          return Master.this.nanoTime() / slowdown;
+        }
+      };
     }
 
     @Override
@@ -116,6 +133,14 @@ final class CommandSenderTest {
       assertFails(code);
     }
     assertThat(master.ids).hasSize(3);
+  }
+
+  @Test
+  void anOverloadedNodeWaitsLongerForTheOutcome() {
+    master.slowdown = 4;
+    master.failures.addAll(Collections.nCopies(50, ErrorCode.TIMEOUT));
+
+    assertThat(sender.execute(COMMAND)).isEqualTo(Done.DONE);
   }
 
   @Test

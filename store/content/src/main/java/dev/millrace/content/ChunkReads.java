@@ -95,7 +95,7 @@ final class ChunkReads {
           timedOut
               || codes.contains(ErrorCode.BUSY)
               || (first && codes.contains(ErrorCode.UNAVAILABLE));
-      Optional<Duration> pause = retries.failed(Clock.system().nanoTime(), timedOut);
+      Optional<Duration> pause = retries.failed(Clock.system().paced().nanoTime(), timedOut);
       if (!hope || pause.isEmpty()) {
         throw row.striped()
             ? stripe.failure(row)

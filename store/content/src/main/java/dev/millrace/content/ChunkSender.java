@@ -53,7 +53,7 @@ final class ChunkSender {
         return new Extent(place.id(), plainBytes);
       }
       giveUp(place, failures);
-      Waits.pause("write", write.failed(Clock.system().nanoTime(), failures));
+      Waits.pause("write", write.failed(Clock.system().paced().nanoTime(), failures));
       cipher.openInPlace(parcel.buffer());
     }
   }

@@ -82,14 +82,14 @@ final class Members {
   }
 
   private void put(NodeId member, Volume volume, SealedChunk chunk, long leastNanos) {
-    long startNanos = Clock.system().nanoTime();
+    long startNanos = Clock.system().paced().nanoTime();
     RecentMaximum recent =
         slowest.computeIfAbsent(member, _ -> new RecentMaximum(RECENT, startNanos));
     long observedNanos = Math.min(SLOWDOWN * recent.nanos(startNanos), LONGEST_PATIENCE_NANOS);
     nodes
         .chunks(member)
         .put(nodes.context(member, volume.epoch(), Math.max(leastNanos, observedNanos)), chunk);
-    long endNanos = Clock.system().nanoTime();
+    long endNanos = Clock.system().paced().nanoTime();
     recent.add(endNanos, endNanos - startNanos);
   }
 

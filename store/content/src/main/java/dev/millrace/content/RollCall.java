@@ -59,7 +59,7 @@ final class RollCall {
         return found.get();
       }
       Optional<Duration> pause =
-          retries.failed(Clock.system().nanoTime(), failures.contains(ErrorCode.TIMEOUT));
+          retries.failed(Clock.system().paced().nanoTime(), failures.contains(ErrorCode.TIMEOUT));
       if (pause.isEmpty() || failures.stream().noneMatch(ChunkReads::mayChange)) {
         throw new MillraceException(
             ErrorCode.CHUNK_GONE,

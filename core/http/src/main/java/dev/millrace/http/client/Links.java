@@ -99,12 +99,12 @@ public final class Links implements AutoCloseable {
   }
 
   public Link connect() throws IOException {
-    return connect(CONNECT);
+    return connect(Clock.system().stretch(CONNECT));
   }
 
   /// A new connection.
   ///
-  /// @param atMost how long to wait for it; five seconds at most
+  /// @param atMost how long to wait for it; five seconds at most, unless the machine is overloaded
   public Link connect(Duration atMost) throws IOException {
     synchronized (this) {
       checkOpen();
@@ -112,7 +112,8 @@ public final class Links implements AutoCloseable {
         throw new ConnectException("it has just been silent for too long");
       }
     }
-    Link link = reach(atMost.compareTo(CONNECT) < 0 ? atMost : CONNECT);
+    Duration longest = Clock.system().stretch(CONNECT);
+    Link link = reach(atMost.compareTo(longest) < 0 ? atMost : longest);
     synchronized (this) {
       if (!closed) {
         lent.add(link);

@@ -105,8 +105,8 @@ final class Attendance implements Registration {
     this.port = port;
     this.facts = facts;
     this.refused = refused;
-    this.clock = clock;
-    this.lastProbeNanos = clock.nanoTime();
+    this.clock = clock.paced();
+    this.lastProbeNanos = this.clock.nanoTime();
     this.lastRoundNanos = lastProbeNanos;
     // The first subscription waits for a round, so that its handshake does not slow the start.
     this.subscribedNanos = new AtomicLong(lastProbeNanos);

@@ -52,9 +52,9 @@ public final class ZmqMessenger implements Messenger {
       Members members,
       Receiver receiver,
       Clock clock) {
-    this.clock = clock;
+    this.clock = clock.paced();
     this.nextSession = Self.firstSession(self.generation());
-    this.desk = new Desk(self.identity().node(), receiver, clock, inbox);
+    this.desk = new Desk(self.identity().node(), receiver, this.clock, inbox);
     this.sockets = new Sockets(self, inbox.bell());
     try {
       this.door =
@@ -183,7 +183,7 @@ public final class ZmqMessenger implements Messenger {
   public Message ask(Identity peer, Message request, Duration within) {
     Question question = new Question(request, clock.nanoTime() + within.toNanos());
     send(peer, question);
-    return question.await(peer.node().toString(), within.toNanos());
+    return question.await(peer.node().toString(), clock.stretch(within).toNanos());
   }
 
   @Override

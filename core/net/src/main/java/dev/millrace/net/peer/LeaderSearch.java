@@ -41,7 +41,7 @@ public final class LeaderSearch {
   private record Found(NodeId master, long mapEpoch) {}
 
   private final ClusterView view;
-  private final Clock clock = Clock.system();
+  private final Clock clock = Clock.system().paced();
   private volatile @Nullable Found found;
 
   public LeaderSearch(ClusterView view) {
@@ -50,6 +50,7 @@ public final class LeaderSearch {
 
   /// Makes a call at the leading master.
   ///
+  /// @param within by the [paced][Clock#paced] clock
   /// @throws MillraceException what the leader threw; UNAVAILABLE when no master took the call in
   ///   time; TIMEOUT when one may have taken it
   public <A> A call(Duration within, Attempt<A> attempt) {
@@ -72,7 +73,8 @@ public final class LeaderSearch {
           continue;
         }
         try {
-          A answer = attempt.at(master, Duration.ofNanos(Math.min(leftNanos, patienceNanos)));
+          Duration atMost = Duration.ofNanos(Math.min(leftNanos, patienceNanos));
+          A answer = attempt.at(master, clock.stretch(atMost));
           found = new Found(master, map.epoch());
           return answer;
         } catch (MillraceException e) {

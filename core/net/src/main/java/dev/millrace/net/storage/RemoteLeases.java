@@ -66,7 +66,7 @@ public final class RemoteLeases implements VolumeLeases {
     Kept known = kept.get(slot);
     if (known != null
         && known.mapEpoch() == mapEpoch
-        && now - known.askedNanos() < KEPT_FOR.toNanos()
+        && now - known.askedNanos() < clock.stretch(KEPT_FOR).toNanos()
         && Collections.disjoint(avoid, known.lease().volume().members())) {
       return known.lease();
     }
@@ -77,7 +77,7 @@ public final class RemoteLeases implements VolumeLeases {
 
   /// Asks until a volume takes writes: a new leader has none before it has heard the nodes.
   private VolumeLease ask(TransferCalls.LeaseRequest request) {
-    long endNanos = clock.nanoTime() + LeaseDuty.PATIENCE.toNanos();
+    long endNanos = clock.paced().nanoTime() + LeaseDuty.PATIENCE.toNanos();
     while (true) {
       LeaseAnswer answer = peers.callLeader(TransferCalls.LEASE, request, LeaseDuty.PATIENCE);
       if (answer.volume().isPresent()) {
@@ -87,7 +87,7 @@ public final class RemoteLeases implements VolumeLeases {
             answer.shortfall(),
             OptionalLong.of(answer.logMillis()));
       }
-      if (clock.nanoTime() - endNanos >= 0) {
+      if (clock.paced().nanoTime() - endNanos >= 0) {
         throw new MillraceException(ErrorCode.UNAVAILABLE, answer.reason());
       }
       Waits.pause("write", PAUSE);

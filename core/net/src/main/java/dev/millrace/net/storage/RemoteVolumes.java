@@ -1,5 +1,6 @@
 package dev.millrace.net.storage;
 
+import dev.millrace.base.Clock;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.VolumeId;
@@ -103,6 +104,7 @@ public final class RemoteVolumes implements VolumeService {
   }
 
   private <B, A> A order(Procedure<Ordered<B>, A> procedure, B body, Duration within) {
-    return peers.call(node, procedure, new Ordered<>(mandate, body), within);
+    return peers.call(
+        node, procedure, new Ordered<>(mandate, body), Clock.system().stretch(within));
   }
 }

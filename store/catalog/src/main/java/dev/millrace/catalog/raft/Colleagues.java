@@ -25,16 +25,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /// This master's questions to the other masters. Each of them has at most one question about its
 /// state under way, however many queries wait and however slow it is. Thread-safe.
 final class Colleagues {
   private final ClusterView view;
   private final Peers peers;
-  private final Duration patience;
+  private final Supplier<Duration> patience;
   private final Map<NodeId, Rounds<Optional<State>>> states = new ConcurrentHashMap<>();
 
-  Colleagues(ClusterView view, Peers peers, Duration patience) {
+  Colleagues(ClusterView view, Peers peers, Supplier<Duration> patience) {
     this.view = view;
     this.peers = peers;
     this.patience = patience;
@@ -57,12 +58,12 @@ final class Colleagues {
   }
 
   <Q, A> A ask(NodeId node, Procedure<Q, A> procedure, Q request) {
-    return peers.call(node, procedure, request, patience);
+    return peers.call(node, procedure, request, patience.get());
   }
 
   /// Waits long enough to get past one master that is silent.
   <Q, A> A askLeader(Procedure<Q, A> procedure, Q request) {
-    return peers.callLeader(procedure, request, patience.multipliedBy(2));
+    return peers.callLeader(procedure, request, patience.get().multipliedBy(2));
   }
 
   /// A master's state at a moment after this call; empty when it does not answer in time.

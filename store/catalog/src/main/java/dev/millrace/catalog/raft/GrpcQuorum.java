@@ -145,11 +145,10 @@ final class GrpcQuorum implements Quorum {
     RaftServerConfigKeys.Rpc.setTimeoutMax(
         properties, time(replication.electionTimeout().multipliedBy(2)));
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-    // A leader that has lost its majority does not stand again for this long, by default for 10 s.
-    // When its log is the longest of those who are left, no one else can be elected meanwhile. A
-    // leader whose JVM pauses for this long steps down, too.
+    // A leader whose JVM has paused steps down only if it has lost its majority. RatisTimeouts
+    // undoes the other effect of this setting.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
-        properties, time(replication.electionTimeout().multipliedBy(4)));
+        properties, RaftSettings.PAUSE_MAX);
     RaftServerConfigKeys.setStagingCatchupGap(properties, JOINER_GAP_ENTRIES);
     RaftServerConfigKeys.setStagingTimeout(properties, time(JOINER_SILENCE));
   }

@@ -1,5 +1,6 @@
 package dev.millrace.catalog.raft;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.state.Queries;
@@ -49,6 +50,7 @@ final class Replica implements AutoCloseable {
   private final Seat seat;
   private final Master self;
   private final Replication replication;
+  private final Clock clock;
   private final VoteFiles votes;
   private final CommitHistory history;
   private final RaftCatalog catalog;
@@ -69,6 +71,7 @@ final class Replica implements AutoCloseable {
       Runnable onRoleChange) {
     this.seat = seat;
     this.replication = replication;
+    this.clock = config.clock();
     this.votes = votes;
     this.history = divergence.history();
     self =
@@ -85,6 +88,7 @@ final class Replica implements AutoCloseable {
     }
     raft = division.raft();
     info = raft.getInfo();
+    RatisTimeouts.install(raft, replication.electionTimeout(), clock);
     gate.started(raft);
     division
         .checkpoints()
@@ -109,7 +113,7 @@ final class Replica implements AutoCloseable {
   }
 
   Duration patience() {
-    return replication.patience();
+    return replication.patience(clock);
   }
 
   long term() {
@@ -190,7 +194,7 @@ final class Replica implements AutoCloseable {
       followers.add(
           new Follower(
               MasterId.parse(heard.get(i).getId().getId().toStringUtf8()),
-              heard.get(i).getLastRpcElapsedTimeMs() < 2 * replication.electionTimeout().toMillis(),
+              heard.get(i).getLastRpcElapsedTimeMs() < raft.properties().maxRpcTimeoutMs(),
               matches[i]));
     }
     return followers;

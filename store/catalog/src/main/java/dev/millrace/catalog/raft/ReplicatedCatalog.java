@@ -79,7 +79,7 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
         new ReplicatedCatalog(
             config.withRecordedVoters(),
             replication,
-            new Colleagues(view, peers, replication.patience()),
+            new Colleagues(view, peers, () -> replication.patience(config.clock())),
             procedures);
     try {
       catalog.seat.open();

@@ -1,6 +1,7 @@
 package dev.millrace.catalog.raft;
 
 import dev.millrace.base.Check;
+import dev.millrace.base.Clock;
 import dev.millrace.model.cluster.Addresses;
 import dev.millrace.net.trust.OwnKey;
 import dev.millrace.net.trust.PeerTrust;
@@ -11,7 +12,7 @@ import java.time.Duration;
 /// @param bindHost the address that the Raft port listens on
 /// @param addresses where the others reach this node
 /// @param electionTimeout a follower that hears no leader for one to two of these stands for
-///   election
+///   election, unless [ElectionTimeout] makes it longer
 /// @param trust anchored at the masters' authority
 public record Replication(
     String bindHost, Addresses addresses, Duration electionTimeout, OwnKey key, PeerTrust trust) {
@@ -22,8 +23,8 @@ public record Replication(
   }
 
   /// How long a master waits for another one's answer.
-  Duration patience() {
+  Duration patience(Clock clock) {
     Duration election = electionTimeout.multipliedBy(2);
-    return election.compareTo(LEAST_PATIENCE) > 0 ? election : LEAST_PATIENCE;
+    return clock.stretch(election.compareTo(LEAST_PATIENCE) > 0 ? election : LEAST_PATIENCE);
   }
 }

@@ -61,6 +61,9 @@ final class TestMasters implements AutoCloseable {
   final Catalog client;
   Duration electionTimeout = Duration.ofMillis(400);
 
+  /// Of the masters that are added from now on.
+  Clock clock = CLOCK;
+
   private final Path folder;
   private final IdSource ids = new IdSource(CLOCK, new SecureRandom());
   private final List<Node> nodes = new ArrayList<>();
@@ -95,7 +98,7 @@ final class TestMasters implements AutoCloseable {
       identity = Identity.of(clusterId, member);
       key = new OwnKey(authority.newCredential(identity));
       config =
-          CatalogConfig.embedded(folder.resolve("master" + number), id, CLOCK, ids)
+          CatalogConfig.embedded(folder.resolve("master" + number), id, clock, ids)
               .withFreeReserve(0);
     }
 

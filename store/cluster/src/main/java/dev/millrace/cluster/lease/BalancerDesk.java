@@ -129,7 +129,7 @@ public final class BalancerDesk implements Registration {
   }
 
   private synchronized Verdict decide(NodeId caller, Bid bid) {
-    succession.heard(caller, bid, clock.nanoTime());
+    succession.heard(caller, bid, clock.paced().nanoTime());
     Optional<Member> next = auxiliary();
     if (hasLease(caller, bid)) {
       if (next.isPresent()
@@ -190,7 +190,7 @@ public final class BalancerDesk implements Registration {
   }
 
   private synchronized Optional<Member> auxiliary() {
-    Optional<Member> next = succession.next(view.map(), this::hasLease, clock.nanoTime());
+    Optional<Member> next = succession.next(view.map(), this::hasLease, clock.paced().nanoTime());
     if (!next.map(Member::id).equals(lastAuxiliary)) {
       lastAuxiliary = next.map(Member::id);
       auxiliarySinceMillis = clock.currentMillis();

@@ -32,7 +32,7 @@ final class Leases {
 
   Leases(Catalog catalog, Clock clock) {
     this.catalog = catalog;
-    this.clock = clock;
+    this.clock = clock.paced();
     catalog.query(new CatalogQuery.ListLeases()).forEach(lease -> note(lease, true));
   }
 

@@ -19,7 +19,8 @@ import java.util.function.BooleanSupplier;
 ///    ended           the lease went to another node, or this node stops
 /// ```
 public final class Tenure {
-  /// Two thirds of the lease, so that the holder pauses before the leader may replace it.
+  /// Two thirds of the lease, so that the holder pauses before the leader may replace it. An
+  /// overloaded holder may be later, and is then refused for its epoch.
   static final Duration VALID = BalancerDesk.LEASE.multipliedBy(2).dividedBy(3);
 
   /// How long a command waits for the end of a pause. It covers an election of the masters.
@@ -57,7 +58,7 @@ public final class Tenure {
   }
 
   public synchronized boolean valid() {
-    return !ended && clock.nanoTime() - renewedNanos < VALID.toNanos();
+    return !ended && clock.nanoTime() - renewedNanos < clock.stretch(VALID).toNanos();
   }
 
   public synchronized boolean ended() {
@@ -94,7 +95,7 @@ public final class Tenure {
     return new Catalog() {
       @Override
       public <R> R execute(CatalogCommand<R> command) {
-        if (!await(() -> valid() || ended(), PATIENCE)) {
+        if (!await(() -> valid() || ended(), clock.stretch(PATIENCE))) {
           throw new MillraceException(
               ErrorCode.UNAVAILABLE,
               "balancer: the leading master has not renewed its lease: see 'millrace masters'");

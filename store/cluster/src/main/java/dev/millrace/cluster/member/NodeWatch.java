@@ -96,7 +96,7 @@ final class NodeWatch implements Registration {
     this.self = self;
     this.reception = reception;
     this.clock = clock;
-    this.table = new NodeTable(lostAfter, clock.nanoTime());
+    this.table = new NodeTable(lostAfter, clock.paced().nanoTime());
     this.notice = reception.notice();
     long first = term.number() << Integer.SIZE;
     ClusterMap last = notice.map();
@@ -154,7 +154,7 @@ final class NodeWatch implements Registration {
   void step() {
     Map<NodeId, Liveness> changes;
     synchronized (this) {
-      changes = table.step(clock.nanoTime());
+      changes = table.step(clock.paced().nanoTime());
       if (!changes.isEmpty()) {
         draw(
             notice.map().members(),

@@ -54,7 +54,7 @@ final class Fleet {
     this.book = book;
     this.services = services;
     this.clock = clock;
-    this.table = new SiteTable(repairAfter);
+    this.table = new SiteTable(repairAfter, clock::stretch);
   }
 
   /// The storage nodes now. A node that is still joining raises no target yet.

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /// Decides how far each storage node can be relied on, from its liveness and its answers to orders.
@@ -43,9 +44,12 @@ final class SiteTable {
   }
 
   private final Duration repairAfter;
+  private final UnaryOperator<Duration> stretch;
   private final Map<NodeId, Row> rows = new HashMap<>();
 
-  SiteTable(Duration repairAfter) {
+  /// @param stretch makes a wait longer on an overloaded machine
+  SiteTable(Duration repairAfter, UnaryOperator<Duration> stretch) {
+    this.stretch = stretch;
     this.repairAfter = repairAfter;
   }
 
@@ -80,7 +84,8 @@ final class SiteTable {
       row.readyNanos = now;
       return Presence.READY;
     }
-    boolean brief = now - row.readyNanos < DOUBT.toNanos() && rest(row).compareTo(DOUBT) < 0;
+    boolean brief =
+        now - row.readyNanos < stretch.apply(DOUBT).toNanos() && rest(row).compareTo(DOUBT) < 0;
     return brief ? Presence.DOUBTFUL : Presence.AWAY;
   }
 

@@ -34,7 +34,12 @@ public final class Server implements AutoCloseable {
 
   public Server(String name, Cli cli, List<String> arguments) throws IOException {
     List<String> words = new ArrayList<>(arguments);
-    SETTINGS.forEach(setting -> words.addAll(List.of("--set", setting)));
+    for (String setting : SETTINGS) {
+      String key = setting.substring(0, setting.indexOf('=') + 1);
+      if (arguments.stream().noneMatch(word -> word.startsWith(key))) {
+        words.addAll(List.of("--set", setting));
+      }
+    }
     Path logs = Path.of("target", "cluster-logs", Long.toString(ProcessHandle.current().pid()));
     log = Files.createDirectories(logs).resolve(name + ".log").toAbsolutePath();
     localHomes = cli.home().resolve("local");
