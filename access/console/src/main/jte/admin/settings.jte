@@ -24,7 +24,7 @@
             <tr>
               <th scope="row"><a href="/files/${name}">${name}</a></th>
               @if(policy instanceof StoragePolicy.Erasure)
-                <td>${policy.members()} shards: it ${PolicyAdvice.describe(policy)}</td>
+                <td>${policy.members()} shards: <br><span class="muted small">it ${PolicyAdvice.describe(policy)}</span></td>
               @else
                 <td>${policy.target(view.domains().orElse(1L).intValue())}${policy.equals(StoragePolicy.AUTO) ? ", follows the machines" : ""}</td>
               @endif
