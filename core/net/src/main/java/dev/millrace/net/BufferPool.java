@@ -9,11 +9,14 @@ import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The memory that all readers and writers of a process share: buffers of three sizes within one
+/// The memory that all readers and writers of a process share: buffers of a few sizes within one
 /// budget of bytes. Thread-safe.
 ///
 /// A large buffer is lent only while three quarters of the budget are not exceeded by it, a medium
@@ -27,6 +30,10 @@ public final class BufferPool {
   public enum Size {
     SMALL(1, 10),
     MEDIUM(8, 9),
+    /// For shards and short chunks, like [#HALF]. Both count as large, and no stream grows into
+    /// them.
+    QUARTER(16, 7.5),
+    HALF(32, 7.5),
     LARGE(64, 7.5);
 
     private final int frames;
@@ -48,14 +55,14 @@ public final class BufferPool {
     Size smaller() {
       return switch (this) {
         case SMALL, MEDIUM -> SMALL;
-        case LARGE -> MEDIUM;
+        case QUARTER, HALF, LARGE -> MEDIUM;
       };
     }
 
     public Size larger() {
       return switch (this) {
         case SMALL -> MEDIUM;
-        case MEDIUM, LARGE -> LARGE;
+        case MEDIUM, QUARTER, HALF, LARGE -> LARGE;
       };
     }
 
@@ -92,13 +99,7 @@ public final class BufferPool {
   private final Condition freed = lock.newCondition();
 
   @GuardedBy("lock")
-  private final Deque<SoftReference<byte[]>> idleSmall = new ArrayDeque<>();
-
-  @GuardedBy("lock")
-  private final Deque<SoftReference<byte[]>> idleMedium = new ArrayDeque<>();
-
-  @GuardedBy("lock")
-  private final Deque<SoftReference<byte[]>> idleLarge = new ArrayDeque<>();
+  private final Map<Size, Deque<SoftReference<byte[]>>> idle = new EnumMap<>(Size.class);
 
   @GuardedBy("lock")
   private long lentBytes;
@@ -116,11 +117,7 @@ public final class BufferPool {
 
   @GuardedBy("lock")
   private Deque<SoftReference<byte[]>> idle(Size size) {
-    return switch (size) {
-      case SMALL -> idleSmall;
-      case MEDIUM -> idleMedium;
-      case LARGE -> idleLarge;
-    };
+    return idle.computeIfAbsent(size, _ -> new ArrayDeque<>());
   }
 
   /// A buffer for so many frames, or a smaller one when memory is short. Waits while there is not
@@ -189,11 +186,9 @@ public final class BufferPool {
       }
     }
     // Idle buffers of other sizes make room, the largest first.
-    for (Size other = Size.LARGE; lentBytes + idleBytes > budgetBytes; ) {
-      if (idle(other).poll() != null) {
+    for (Size other : List.of(Size.values()).reversed()) {
+      while (lentBytes + idleBytes > budgetBytes && idle(other).poll() != null) {
         idleBytes -= other.bytes();
-      } else {
-        other = other.smaller();
       }
     }
     return Optional.of(new byte[size.bytes()]);

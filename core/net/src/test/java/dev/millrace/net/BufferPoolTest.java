@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class BufferPoolTest {
@@ -22,7 +23,9 @@ final class BufferPoolTest {
       lent.add(buffer);
       sizes.add(Size.of(buffer));
     }
-    assertThat(sizes).isSortedAccordingTo((a, b) -> b.compareTo(a)).contains(Size.values());
+    assertThat(sizes)
+        .isSortedAccordingTo((a, b) -> b.compareTo(a))
+        .containsOnly(Size.LARGE, Size.MEDIUM, Size.SMALL);
     lent.forEach(pool::release);
     assertThat(pool.lentBytes()).isZero();
     assertThat(pool.mostLentBytes()).isLessThanOrEqualTo(BufferPool.MIN_BUDGET_BYTES);
@@ -40,6 +43,16 @@ final class BufferPoolTest {
       lent.forEach(turn::release);
       assertThat(turn.lentBytes()).isZero();
     }
+  }
+
+  @Test
+  void shardsTakeNoMoreMemoryThanTheyNeed() {
+    List<byte[]> shards = Stream.generate(() -> pool.acquire(16)).limit(8).toList();
+
+    assertThat(shards).allMatch(shard -> Size.of(shard) == Size.QUARTER);
+    shards.forEach(pool::release);
+    assertThat(pool.acquire(17)).hasSize(Size.HALF.bytes());
+    assertThat(pool.acquire(33)).hasSize(Size.LARGE.bytes());
   }
 
   @Test

@@ -53,7 +53,7 @@ final class Members {
       return put(volume, Collections.nCopies(volume.members().size(), chunk), patienceNanos);
     }
     int shardBytes = StripeCoder.shardBytes(new Stripe(policy, chunk.plainBytes()));
-    try (ShardBuffers buffers = new ShardBuffers(policy.members(), shardBytes)) {
+    try (ShardBuffers buffers = new ShardBuffers(policy.members() - 1, shardBytes)) {
       return put(volume, StripeCoder.cut(chunk, policy, buffers.arrays()), patienceNanos);
     }
   }

@@ -45,21 +45,29 @@ public final class StripeCoder {
 
   /// All shards of a chunk, in new arrays.
   public static List<SealedChunk> cut(SealedChunk chunk, StoragePolicy.Erasure policy) {
-    return cut(
-        chunk,
-        policy,
-        new byte[policy.members()][shardBytes(new Stripe(policy, chunk.plainBytes()))]);
+    int longest = shardBytes(new Stripe(policy, chunk.plainBytes()));
+    byte[][] buffers = new byte[policy.members()][longest];
+    System.arraycopy(chunk.buffer(), 0, buffers[0], 0, longest);
+    return cutInto(chunk, policy, buffers);
   }
 
-  /// All shards of a chunk, by position.
+  /// All shards of a chunk, by position. The first one stays in the chunk's buffer.
   ///
-  /// @param buffers take the shards: one for each, of at least [#shardBytes]
+  /// @param others take the other shards: one for each, of at least [#shardBytes]
   public static List<SealedChunk> cut(
+      SealedChunk chunk, StoragePolicy.Erasure policy, byte[][] others) {
+    byte[][] buffers = new byte[policy.members()][];
+    Arrays.setAll(buffers, index -> index == 0 ? chunk.buffer() : others[index - 1]);
+    return cutInto(chunk, policy, buffers);
+  }
+
+  /// @param buffers the first one begins with the first shard
+  private static List<SealedChunk> cutInto(
       SealedChunk chunk, StoragePolicy.Erasure policy, byte[][] buffers) {
     Stripe stripe = new Stripe(policy, chunk.plainBytes());
     int longest = shardBytes(stripe);
-    int at = 0;
-    for (int index = 0; index < policy.data(); index++) {
+    int at = longest;
+    for (int index = 1; index < policy.data(); index++) {
       int length = SealedChunk.sealedLength(stripe.shardBytes(index));
       System.arraycopy(chunk.buffer(), at, buffers[index], 0, length);
       Arrays.fill(buffers[index], length, longest, (byte) 0);

@@ -27,6 +27,25 @@ final class StripeCoderTest {
   }
 
   @ParameterizedTest
+  @ValueSource(ints = {1, 131_073, 4 * 131_072 + 5})
+  void usedBuffersGiveTheSameShardsAndLeaveTheChunkAlone(int plainBytes) {
+    SealedChunk chunk = chunk(plainBytes);
+    byte[][] used = new byte[POLICY.members() - 1][chunk.sealedBytes()];
+    Arrays.stream(used).forEach(buffer -> Arrays.fill(buffer, (byte) 7));
+
+    List<SealedChunk> shards = StripeCoder.cut(chunk, POLICY, used);
+
+    assertThat(chunk.buffer()).isEqualTo(chunk(plainBytes).buffer());
+    assertThat(shards.stream().map(StripeCoderTest::sealed))
+        .containsExactlyElementsOf(
+            StripeCoder.cut(chunk, POLICY).stream().map(StripeCoderTest::sealed).toList());
+  }
+
+  private static Bytes sealed(SealedChunk shard) {
+    return Bytes.copyOf(shard.buffer(), 0, shard.sealedBytes());
+  }
+
+  @ParameterizedTest
   @ValueSource(ints = {1, 131_072, 131_073, 3 * 131_072, 4 * 131_072 + 5})
   void anyThreeOfFiveShardsGiveTheChunk(int plainBytes) {
     SealedChunk chunk = chunk(plainBytes);
