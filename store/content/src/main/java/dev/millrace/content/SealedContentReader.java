@@ -25,17 +25,23 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Reads content frame by frame. A run of up to eight frames is fetched at once. Once fetching is
-/// slow, for a disk or a network, further runs are fetched while one is opened and written to a
-/// sink; from memory it isn't worth the change of thread.
+/// slow, for a disk or a network, further runs are fetched while one is written to a sink. So they
+/// are in a long transfer, which then uses several cores: while memory is plentiful, the thread
+/// that fetches a run opens it too. A short transfer from memory isn't worth the change of thread.
 final class SealedContentReader implements ContentReader {
   /// A run of a MiB takes a third of this from the page cache.
   private static final long SLOW_NANOS = 1_000_000;
+
+  private static final long LONG_TRANSFER_BYTES = Limits.CHUNK_BYTES;
 
   /// The runs that are held at once: from a disk of this node, and from other nodes. The latter
   /// gives each of three members four requests while one run is written.
   private static final int DISK_WINDOW = 2;
 
   private static final int NETWORK_WINDOW = 13;
+
+  /// In place of [#DISK_WINDOW] while memory is plentiful.
+  private static final int OPENING_WINDOW = 4;
 
   private final ReadTally tally = new ReadTally();
   private final ChunkReads reads;
@@ -162,8 +168,72 @@ final class SealedContentReader implements ContentReader {
   }
 
   /// A piece that is being fetched into a buffer.
-  @SuppressWarnings("ArrayRecordComponent") // bulk bytes, lent; never compared
-  private record Fetch(Piece piece, byte[] sealed, ReadAhead<MillraceException> outcome) {}
+  private final class Fetch {
+    private final Piece piece;
+    private final byte[] sealed;
+    private final ReadAhead<MillraceException> outcome;
+
+    /// Takes the plaintext, when the fetching thread opens the piece.
+    private final byte @Nullable [] plain;
+
+    /// Whether `plain` has the whole piece, verified. Read after the outcome.
+    private boolean opened;
+
+    Fetch(Piece piece, byte[] sealed, boolean ahead) {
+      this.piece = piece;
+      this.sealed = sealed;
+      Extent extent = piece.extent();
+      ChunkCipher own =
+          ahead && pool.hasPlenty() ? ciphers.apply(extent.chunk(), extent.lengthBytes()) : null;
+      this.plain = own == null ? null : pool.tryAcquire(Size.of(sealed)).orElse(null);
+      this.outcome = ahead ? ReadAhead.start(() -> run(own)) : ReadAhead.now(() -> run(own));
+    }
+
+    private Optional<MillraceException> run(@Nullable ChunkCipher opener) {
+      try {
+        read(piece, sealed, _ -> {});
+        opened = opener != null && plain != null && isGood(() -> openAll(opener, plain));
+        return Optional.empty();
+      } catch (MillraceException e) {
+        return Optional.of(e);
+      }
+    }
+
+    private void openAll(ChunkCipher opener, byte[] target) {
+      for (int i = 0; i < piece.frameCount(); i++) {
+        opener.openFrame(
+            piece.firstFrame() + i,
+            sealed,
+            i * SealedChunk.SEALED_FRAME_BYTES,
+            target,
+            i * Limits.FRAME_BYTES);
+      }
+    }
+
+    /// When the piece is not what was written, reads it once more from the beginning, with every
+    /// member.
+    void writeTo(OutputStream sink) {
+      Optional<MillraceException> failure = outcome.await();
+      if (failure.isPresent()) {
+        throw failure.get();
+      }
+      Written written = new Written(sink);
+      if (opened && plain != null) {
+        write(sink, plain, piece.from() % Limits.FRAME_BYTES, piece.length());
+      } else if (!isGood(() -> openTo(piece, sealed, written))) {
+        read(piece, sealed, bytes -> openTo(piece, bytes, written));
+      }
+    }
+
+    /// Waits until the buffers are free, and returns that of the sealed frames.
+    byte[] finish() {
+      outcome.finish();
+      if (plain != null) {
+        pool.release(plain);
+      }
+      return sealed;
+    }
+  }
 
   /// The pieces of one transfer that were asked for and are not written yet.
   private final class Window implements AutoCloseable {
@@ -172,37 +242,37 @@ final class SealedContentReader implements ContentReader {
     private final Deque<Fetch> fetches = new ArrayDeque<>();
     private final Deque<byte[]> idle = new ArrayDeque<>();
     private @Nullable Piece next;
-    private boolean slow;
+    private boolean ahead;
 
     Window(long position, long length) {
       byte[] sealed = pool.acquire(framesSpanned(position, length));
       this.end = position + length;
       this.size = Size.of(sealed);
       this.next = first(position, length, sealed);
+      this.ahead = length >= LONG_TRANSFER_BYTES && pool.hasPlenty();
       idle.add(sealed);
     }
 
     void transferTo(OutputStream sink) {
       for (fill(); !fetches.isEmpty(); fill()) {
-        Fetch oldest = fetches.getFirst();
-        write(oldest.piece(), oldest.outcome(), oldest.sealed(), sink);
-        idle.add(fetches.removeFirst().sealed());
+        fetches.getFirst().writeTo(sink);
+        idle.add(fetches.removeFirst().finish());
       }
     }
 
     private void fill() {
       for (Piece piece = next; piece != null && hasBufferFor(piece); piece = next) {
-        byte[] sealed = idle.removeFirst();
         long begin = clock.nanoTime();
-        fetches.add(
-            new Fetch(piece, sealed, slow ? fetchAhead(piece, sealed) : fetchNow(piece, sealed)));
-        slow |= clock.nanoTime() - begin >= SLOW_NANOS;
-        next = next(piece, end, sealed);
+        Fetch fetch = new Fetch(piece, idle.getFirst(), ahead);
+        idle.removeFirst();
+        fetches.add(fetch);
+        ahead |= clock.nanoTime() - begin >= SLOW_NANOS;
+        next = next(piece, end, fetch.sealed);
       }
     }
 
     private boolean hasBufferFor(Piece piece) {
-      if (idle.isEmpty() && slow && mayGrow(piece)) {
+      if (idle.isEmpty() && ahead && mayGrow(piece)) {
         pool.tryAcquire(size).ifPresent(idle::add);
       }
       return !idle.isEmpty();
@@ -210,32 +280,15 @@ final class SealedContentReader implements ContentReader {
 
     private boolean mayGrow(Piece piece) {
       return fetches.size() < DISK_WINDOW
-          || (fetches.size() < NETWORK_WINDOW
-              && pool.hasPlenty()
-              && !reads.isHere(piece.extent().chunk()));
+          || (pool.hasPlenty()
+              && fetches.size()
+                  < (reads.isHere(piece.extent().chunk()) ? OPENING_WINDOW : NETWORK_WINDOW));
     }
 
     @Override
     public void close() {
-      for (Fetch fetch : fetches) {
-        fetch.outcome().finish();
-        pool.release(fetch.sealed());
-      }
+      fetches.forEach(fetch -> pool.release(fetch.finish()));
       idle.forEach(pool::release);
-    }
-  }
-
-  /// Opens a piece that was fetched and writes it; when it is not what was written, reads it once
-  /// more from the beginning, with every member.
-  private void write(
-      Piece piece, ReadAhead<MillraceException> fetched, byte[] sealed, OutputStream sink) {
-    Optional<MillraceException> failure = fetched.await();
-    if (failure.isPresent()) {
-      throw failure.get();
-    }
-    Written written = new Written(sink);
-    if (!openIfGood(piece, sealed, written)) {
-      read(piece, sealed, bytes -> openTo(piece, bytes, written));
     }
   }
 
@@ -263,27 +316,10 @@ final class SealedContentReader implements ContentReader {
     }
   }
 
-  private ReadAhead<MillraceException> fetchNow(Piece piece, byte[] sealed) {
-    return ReadAhead.now(() -> fetch(piece, sealed));
-  }
-
-  private ReadAhead<MillraceException> fetchAhead(Piece piece, byte[] sealed) {
-    return ReadAhead.start(() -> fetch(piece, sealed));
-  }
-
-  private Optional<MillraceException> fetch(Piece piece, byte[] sealed) {
-    try {
-      read(piece, sealed, _ -> {});
-      return Optional.empty();
-    } catch (MillraceException e) {
-      return Optional.of(e);
-    }
-  }
-
   /// False when the frames that came ahead are not those that were written.
-  private boolean openIfGood(Piece piece, byte[] sealed, Written sink) {
+  private static boolean isGood(Runnable opening) {
     try {
-      openTo(piece, sealed, sink);
+      opening.run();
       return true;
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.CORRUPT_DATA) {

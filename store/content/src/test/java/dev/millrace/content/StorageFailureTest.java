@@ -184,6 +184,28 @@ final class StorageFailureTest {
   }
 
   @Test
+  void aLongRangeThatIsOpenedAheadEndsBeforeAForgedFrame() {
+    try (Site site = Site.single()) {
+      Stored stored = site.store(bytes);
+      int from = 200_001;
+      int forgedFrame = 11;
+      ByteArrayOutputStream whole = new ByteArrayOutputStream();
+      site.open(stored).transferTo(from, 2L * CHUNK, whole);
+      assertThat(whole.toByteArray()).isEqualTo(Arrays.copyOfRange(bytes, from, from + 2 * CHUNK));
+
+      site.nodes
+          .node(1)
+          .forge(extents(stored).get(1).chunk(), forgedFrame * (Limits.FRAME_BYTES + 16));
+      ByteArrayOutputStream part = new ByteArrayOutputStream();
+      failure(ErrorCode.CORRUPT_DATA, () -> site.open(stored).transferTo(from, 2L * CHUNK, part));
+
+      assertThat(part.toByteArray())
+          .isEqualTo(Arrays.copyOfRange(bytes, from, CHUNK + forgedFrame * Limits.FRAME_BYTES));
+      assertThat(site.store.buffersLentBytes()).isZero();
+    }
+  }
+
+  @Test
   void bytesThatAreBadEverywhereAreNotDelivered() {
     try (Site site = new Site(nodes(2), two())) {
       Stored stored = site.store(bytes);
