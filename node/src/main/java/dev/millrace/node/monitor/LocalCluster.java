@@ -65,7 +65,7 @@ final class LocalCluster {
   }
 
   /// Runs until the end is asked for. Other commands wait while the file `starting` names a living
-  /// process.
+  /// process. They need no monitors.
   void run(Consumer<List<LocalNode>> ready) {
     Path starting = request.home().resolve(LocalProcesses.NAME).resolve("starting");
     HomeFiles.writeAtomically(starting, ProcessHandle.current().pid() + "\n");
@@ -74,10 +74,11 @@ final class LocalCluster {
       startMembers();
       joinOthers();
       open = await(this::openNodes);
-      startMonitors(open);
     } finally {
       HomeFiles.remove(starting);
     }
+    told.accept("the cluster answers at " + open.getFirst().api() + "; its monitors are starting");
+    startMonitors(open);
     ready.accept(open);
     ending.await();
   }
