@@ -125,6 +125,7 @@ final class StorageOperations {
                 "x-amz-copy-source-server-*",
                 "x-amz-metadata-directive",
                 "x-amz-tagging-directive",
+                "x-amz-object-annotation-directive",
                 "x-amz-checksum-algorithm")),
         operation(
             "GetObject",

@@ -63,6 +63,11 @@ public final class ObjectWrites {
     ObjectDetails details = asked.details();
     boolean newMetadata = replaces(call, "x-amz-metadata-directive");
     boolean newTags = replaces(call, "x-amz-tagging-directive");
+    // No object has annotations, so both values mean the same. The AWS CLI sends EXCLUDE.
+    if (!call.header("x-amz-object-annotation-directive").orElse("COPY").matches("COPY|EXCLUDE")) {
+      throw S3Error.INVALID_ARGUMENT.exception(
+          "x-amz-object-annotation-directive must be COPY or EXCLUDE");
+    }
     boolean changes =
         newMetadata
             || newTags
