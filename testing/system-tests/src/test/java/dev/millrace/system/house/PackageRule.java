@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /// Every package must have a `package-info.java` with `@NullMarked` and a `///` description. A test
-/// package with the same name as a main package needs none. An example needs no annotation, because
-/// it is compiled without the jar that has it.
+/// package with the same name as a main package needs none. An example or a story needs no
+/// annotation, because it is compiled without the jar that has it.
 final class PackageRule {
   private PackageRule() {}
 
@@ -41,7 +41,8 @@ final class PackageRule {
     if (!text.startsWith("/// ")) {
       found.add(new Violation(source.path(), 1, "no description", "begin it with a /// sentence"));
     }
-    if (!text.contains("@NullMarked") && !source.path().startsWith("docs/examples/")) {
+    if (!text.contains("@NullMarked")
+        && !source.path().matches("(?:docs/examples|testing/s3-clients)/.*")) {
       found.add(new Violation(source.path(), 1, "not @NullMarked", "annotate the package"));
     }
   }
