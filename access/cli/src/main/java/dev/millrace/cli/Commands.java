@@ -15,6 +15,8 @@ final class Commands {
           new Summary("get", "BUCKET/KEY", "Download an object, or all under BUCKET/PREFIX/"),
           new Summary("cat", "BUCKET/KEY…", "Write objects to standard output"),
           new Summary("sync", "SOURCE TARGET", "Copy the differences between two folders"),
+          new Summary(
+              "import", "s3 URL", "Copy buckets from another S3 server, with their versions"),
           new Summary("mount", "BUCKET[/PREFIX] DIR", "Show a bucket as a folder, until stopped"),
           new Summary("ls", "[BUCKET[/PREFIX]]", "List buckets, or objects"),
           new Summary("stat", "BUCKET/KEY", "Show one object"),
@@ -96,6 +98,7 @@ final class Commands {
       case "get" -> new GetCommand();
       case "cat" -> new CatCommand();
       case "sync" -> new SyncCommand();
+      case "import" -> new ImportCommand();
       case "mount" -> new MountCommand();
       case "ls" -> new ListCommand();
       case "stat" -> new StatCommand();

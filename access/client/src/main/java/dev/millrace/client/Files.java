@@ -71,7 +71,35 @@ public interface Files {
       LongConsumer progress,
       FileAttributes file,
       Optional<VersionId> version,
-      boolean requireFull) {
+      boolean requireFull,
+      S3Attributes s3) {
+
+    /// Without content headers and tags.
+    public PutRequest(
+        BucketName bucket,
+        ObjectKey key,
+        Map<String, String> metadata,
+        Precondition precondition,
+        Optional<Long> expectedBytes,
+        Optional<Bytes> expectedMd5,
+        LongConsumer progress,
+        FileAttributes file,
+        Optional<VersionId> version,
+        boolean requireFull) {
+      this(
+          bucket,
+          key,
+          metadata,
+          precondition,
+          expectedBytes,
+          expectedMd5,
+          progress,
+          file,
+          version,
+          requireFull,
+          S3Attributes.NONE);
+    }
+
     /// Of bytes that were no file.
     public PutRequest(
         BucketName bucket,
@@ -106,7 +134,8 @@ public interface Files {
           progress,
           other,
           version,
-          requireFull);
+          requireFull,
+          s3);
     }
 
     /// The same request with the id of its version.
@@ -121,7 +150,8 @@ public interface Files {
           progress,
           file,
           Optional.of(id),
-          requireFull);
+          requireFull,
+          s3);
     }
 
     /// The same request, with or without the demand for all copies.
@@ -136,7 +166,24 @@ public interface Files {
           progress,
           file,
           version,
-          full);
+          full,
+          s3);
+    }
+
+    /// The same request with content headers and tags.
+    public PutRequest with(S3Attributes other) {
+      return new PutRequest(
+          bucket,
+          key,
+          metadata,
+          precondition,
+          expectedBytes,
+          expectedMd5,
+          progress,
+          file,
+          version,
+          requireFull,
+          other);
     }
 
     public static PutRequest of(BucketName bucket, ObjectKey key) {

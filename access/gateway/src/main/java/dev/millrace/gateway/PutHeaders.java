@@ -5,6 +5,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.Files.PutRequest;
+import dev.millrace.client.S3Attributes;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.FileJson;
 import dev.millrace.client.api.JsonObject;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /// What the header fields of an upload say of it.
 final class PutHeaders {
@@ -36,7 +38,16 @@ final class PutHeaders {
         _ -> {},
         file(exchange),
         exchange.header(ApiNames.VERSION).map(VersionId::parse),
-        requireFull(exchange));
+        requireFull(exchange),
+        exchange.header(ApiNames.S3_ATTRIBUTES).map(PutHeaders::s3).orElse(S3Attributes.NONE));
+  }
+
+  private static S3Attributes s3(String value) {
+    JsonObject json =
+        JsonObject.parse(unBase64(ApiNames.S3_ATTRIBUTES, value)).allow(Set.of("headers", "tags"));
+    return new S3Attributes(
+        json.has("headers") ? json.textMap("headers") : Map.of(),
+        json.has("tags") ? json.textMap("tags") : Map.of());
   }
 
   private static boolean requireFull(Exchange exchange) {

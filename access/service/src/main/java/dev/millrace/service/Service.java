@@ -36,6 +36,7 @@ import dev.millrace.service.retention.KeepRules;
 import dev.millrace.service.retention.Requests;
 import dev.millrace.service.retention.StoredBucketRules;
 import dev.millrace.service.s3.AccessRules;
+import dev.millrace.service.s3.Imports;
 import dev.millrace.service.s3.S3Guard;
 import dev.millrace.service.uploads.ResumableUploads;
 import dev.millrace.service.volunteers.VolunteerAdmin;
@@ -119,6 +120,7 @@ public final class Service implements Access, AutoCloseable {
         new ResumableUploads(
             parts.catalog(), parts.content(), parts.keys(), parts.ids(), parts.clock(), audit);
     uploads.addTo(handlers);
+    Imports.addTo(handlers, caller -> guard.files(caller).objects());
     FileCopies.addTo(handlers, guard::files, parts.catalog(), engine::admin, shared);
     var accessRules = new AccessRules(parts.catalog(), parts.clock());
     this.accounts =

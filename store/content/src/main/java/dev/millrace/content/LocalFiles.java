@@ -165,7 +165,8 @@ public final class LocalFiles implements Files {
             order.dataKey(),
             request.metadata(),
             Optional.empty(),
-            request.file());
+            request.file(),
+            request.s3().details());
     Runnable discard = () -> content.discard(written.content());
     checkMd5(request, etag, discard);
     ObjectInfo committed;

@@ -14,6 +14,9 @@ public final class ApiNames {
   /// What a version is as a file: a JSON object of [FileJson], in base 64.
   public static final String FILE_ATTRIBUTES = "x-millrace-file-attributes";
 
+  /// In an upload, the content headers and tags that S3 shows: `{"headers", "tags"}` in base 64.
+  public static final String S3_ATTRIBUTES = "x-millrace-s3-attributes";
+
   /// The length that a body sent in chunks is to have; another is INCOMPLETE_BODY.
   public static final String EXPECTED_BYTES = "x-millrace-expected-bytes";
 

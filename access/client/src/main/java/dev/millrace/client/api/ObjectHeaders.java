@@ -2,6 +2,7 @@ package dev.millrace.client.api;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.client.S3Attributes;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectInfo;
@@ -84,6 +85,12 @@ public final class ObjectHeaders {
   /// The form of [ApiNames#FILE_ATTRIBUTES].
   public static String file(FileAttributes file) {
     return base64(FileJson.of(file));
+  }
+
+  /// The form of [ApiNames#S3_ATTRIBUTES].
+  public static String s3(S3Attributes s3) {
+    return base64(
+        new JsonObject().withTextMap("headers", s3.headers()).withTextMap("tags", s3.tags()));
   }
 
   private static String base64(JsonObject json) {

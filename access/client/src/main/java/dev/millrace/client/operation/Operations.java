@@ -15,6 +15,7 @@ public final class Operations {
     all.addAll(AuditOperations.ALL);
     all.addAll(FileOperations.ALL);
     all.addAll(HealthOperations.ALL);
+    all.addAll(ImportOperations.ALL);
     all.addAll(LinkOperations.ALL);
     all.addAll(RetentionOperations.ALL);
     all.addAll(UploadOperations.ALL);

@@ -5,6 +5,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.FileBody;
 import dev.millrace.client.Files.PutRequest;
+import dev.millrace.client.S3Attributes;
 import dev.millrace.client.SparseFiles;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.JsonObject;
@@ -155,6 +156,9 @@ final class Put {
     Call call = Call.of("PUT", target);
     if (request.requireFull()) {
       call = call.with(ApiNames.REQUIRE_FULL, "true");
+    }
+    if (!request.s3().equals(S3Attributes.NONE)) {
+      call = call.with(ApiNames.S3_ATTRIBUTES, ObjectHeaders.s3(request.s3()));
     }
     if (!request.metadata().isEmpty()) {
       call = call.with(ApiNames.METADATA, ObjectHeaders.metadata(request.metadata()));

@@ -40,9 +40,12 @@ final class SigningKey {
 
   /// Whether `signature` is that of `text`. The time does not depend on where they differ.
   boolean signed(String text, String signature) {
+    return MessageDigest.isEqual(sign(text).getBytes(UTF_8), signature.getBytes(UTF_8));
+  }
+
+  String sign(String text) {
     try {
-      byte[] right = ((Mac) prototype.clone()).doFinal(text.getBytes(UTF_8));
-      return MessageDigest.isEqual(Text.hex(right).getBytes(UTF_8), signature.getBytes(UTF_8));
+      return Text.hex(((Mac) prototype.clone()).doFinal(text.getBytes(UTF_8)));
     } catch (CloneNotSupportedException e) {
       throw new IllegalStateException("bug: the JDK's " + HMAC + " can be copied", e);
     }

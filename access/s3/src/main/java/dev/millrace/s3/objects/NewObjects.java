@@ -2,6 +2,7 @@ package dev.millrace.s3.objects;
 
 import dev.millrace.base.Limits;
 import dev.millrace.client.ObjectStore;
+import dev.millrace.client.S3Attributes;
 import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.Checksum;
 import dev.millrace.model.ObjectDetails;
@@ -21,14 +22,7 @@ import java.util.stream.Stream;
 /// Reads what a request says about the version that it stores.
 public final class NewObjects {
   /// The headers that are stored with a version, and come back with it.
-  static final List<String> CONTENT_HEADERS =
-      List.of(
-          "cache-control",
-          "content-disposition",
-          "content-encoding",
-          "content-language",
-          "content-type",
-          "expires");
+  static final List<String> CONTENT_HEADERS = S3Attributes.HEADERS;
 
   static final String METADATA = "x-amz-meta-";
 

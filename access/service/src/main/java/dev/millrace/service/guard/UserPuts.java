@@ -66,7 +66,8 @@ final class UserPuts {
             request.progress(),
             request.file(),
             mark.map(given -> id(given, ids.timeOrdered().high())),
-            request.requireFull()),
+            request.requireFull(),
+            request.s3()),
         body);
   }
 

@@ -7,6 +7,7 @@ import com.google.protobuf.WireFormat;
 import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CommandId;
@@ -38,7 +39,6 @@ public final class EntryCodec {
     return switch (command) {
       case CatalogCommand.CreateBucket _,
           CatalogCommand.DeleteBucket _,
-          CatalogCommand.CommitVersion _,
           CatalogCommand.AddDeleteMarker _,
           CatalogCommand.DestroyVersion _,
           CatalogCommand.CopyVersion _,
@@ -57,6 +57,10 @@ public final class EntryCodec {
           CatalogCommand.ImportVersion _,
           CatalogCommand.Touch _ ->
           FeatureFormat.IDS;
+      case CatalogCommand.CommitVersion commit ->
+          commit.stored().details().equals(ObjectDetails.NONE)
+              ? FeatureFormat.IDS
+              : FeatureFormat.RECORDS;
       case CatalogCommand.AcceptJob accept ->
           accept.spec().program().extended() ? FeatureFormat.RECORDS : FeatureFormat.IDS;
       case CatalogCommand.SetLease _,

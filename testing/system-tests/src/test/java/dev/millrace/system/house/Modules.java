@@ -36,7 +36,7 @@ final class Modules {
           Map.entry("s3", Set.of("client", "http")),
           Map.entry("console", Set.of("client", "http", "analysis")),
           Map.entry("mount", Set.of("client")),
-          Map.entry("cli", Set.of("client", "analysis", "mount")),
+          Map.entry("cli", Set.of("client", "analysis", "mount", "s3")),
           Map.entry(
               "node",
               Set.of(

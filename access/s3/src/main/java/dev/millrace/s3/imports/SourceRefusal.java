@@ -1,0 +1,76 @@
+package dev.millrace.s3.imports;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.s3.protocol.S3Exception;
+import dev.millrace.s3.protocol.XmlElement;
+import java.util.Optional;
+
+/// An answer of the source that is not a success.
+///
+/// @param code of S3; empty when the answer has none
+/// @param region where the source says that the bucket is
+record SourceRefusal(int status, String code, String message, Optional<String> region) {
+  static SourceRefusal of(int status, byte[] body, Optional<String> region) {
+    try {
+      XmlElement error = XmlElement.parse(body, "Error");
+      return new SourceRefusal(
+          status,
+          error.text("Code").orElse(""),
+          error.text("Message").orElse(""),
+          error.text("Region").or(() -> region));
+    } catch (S3Exception _) {
+      return new SourceRefusal(status, "", "", region);
+    }
+  }
+
+  /// Whether the source does not have this operation at all.
+  boolean notImplemented() {
+    return status == 501 || status == 405 || code.equals("NotImplemented");
+  }
+
+  /// Whether the same request may succeed a moment later.
+  boolean temporary() {
+    return status == 429 || status == 408 || (status >= 500 && !notImplemented());
+  }
+
+  /// BAD_INPUT when it may concern only what was asked for, and ACCESS_DENIED when every other
+  /// request would fail too.
+  MillraceException failure() {
+    return switch (code) {
+      case "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidToken", "ExpiredToken" ->
+          failure(
+              ErrorCode.ACCESS_DENIED,
+              "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to a valid key of that server");
+      case "RequestTimeTooSkewed" ->
+          failure(ErrorCode.ACCESS_DENIED, "set the clocks of both machines");
+      case "AuthorizationHeaderMalformed", "PermanentRedirect", "TemporaryRedirect" ->
+          failure(
+              ErrorCode.BAD_INPUT,
+              "set AWS_REGION to "
+                  + region.map(Text::printable).orElse("the region of the bucket")
+                  + ", and use the address of that region");
+      case "AccessDenied" ->
+          failure(
+              ErrorCode.BAD_INPUT,
+              "use a key that may list and read the bucket, with its versioning, versions and tags");
+      case "NoSuchBucket" -> failure(ErrorCode.BAD_INPUT, "correct the name in the URL");
+      case "NoSuchKey", "NoSuchVersion" ->
+          failure(ErrorCode.BAD_INPUT, "it was removed meanwhile, so run the import again");
+      case "InvalidObjectState" ->
+          failure(ErrorCode.BAD_INPUT, "restore it from its archive, and run the import again");
+      default ->
+          failure(
+              ErrorCode.BAD_INPUT,
+              code.isEmpty() && !temporary()
+                  ? "check that the URL has the scheme and port of its S3 endpoint"
+                  : "correct that at the source, and run the import again");
+    };
+  }
+
+  private MillraceException failure(ErrorCode kind, String remedy) {
+    String said = code.isEmpty() ? "" : " " + Text.printable(code + " (" + message + ")");
+    return new MillraceException(kind, "the source answers " + status + said + ": " + remedy);
+  }
+}

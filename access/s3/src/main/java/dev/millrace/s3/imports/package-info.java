@@ -1,0 +1,6 @@
+/// Copies the buckets of another S3 server into Millrace. [dev.millrace.s3.imports.SourceServer]
+/// reads, and [dev.millrace.s3.imports.KeyImport] stores what is missing of one key.
+@NullMarked
+package dev.millrace.s3.imports;
+
+import org.jspecify.annotations.NullMarked;

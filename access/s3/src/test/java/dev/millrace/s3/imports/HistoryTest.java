@@ -1,0 +1,102 @@
+package dev.millrace.s3.imports;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.Id128;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.VersionInfo;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class HistoryTest {
+  private static final BucketName BUCKET = new BucketName("lab");
+  private static final ObjectKey KEY = new ObjectKey("key");
+  private static final Id128 FRESH = new Id128(1L << 56, 7);
+
+  /// All versions have the same bytes, so only their ids tell them apart.
+  private static SourceVersion entry(int number, boolean marker) {
+    return new SourceVersion("key", "v" + number, marker, false, 1, "etag", number);
+  }
+
+  private static List<VersionInfo> copiesOf(List<SourceVersion> oldestFirst) {
+    return oldestFirst.reversed().stream().map(HistoryTest::copyOf).toList();
+  }
+
+  private static VersionInfo copyOf(SourceVersion version) {
+    if (version.deleteMarker()) {
+      return new DeleteMarker(BUCKET, KEY, new VersionId(FRESH), 1, 1);
+    }
+    return new ObjectInfo(
+        BUCKET,
+        KEY,
+        History.idOfCopy(version, FRESH),
+        1,
+        1,
+        1,
+        "etag",
+        Map.of(),
+        Optional.empty(),
+        FileAttributes.NONE,
+        Optional.empty());
+  }
+
+  @Test
+  void everyHistoryGoesOnWhereItWasInterrupted() {
+    int length = 6;
+    for (int kinds = 0; kinds < 1 << length; kinds++) {
+      int markers = kinds;
+      List<SourceVersion> source =
+          IntStream.range(0, length).mapToObj(i -> entry(i, (markers >> i & 1) == 1)).toList();
+      for (int done = 0; done <= length; done++) {
+        assertThat(History.missing(source, copiesOf(source.subList(0, done))))
+            .isEqualTo(source.subList(done, length));
+      }
+    }
+  }
+
+  @Test
+  void versionsThatExpiredAtTheSourceDoNotRepeatTheOthers() {
+    List<VersionInfo> target = copiesOf(List.of(entry(1, false), entry(2, false), entry(3, true)));
+
+    assertThat(History.missing(List.of(entry(2, false), entry(3, true), entry(4, false)), target))
+        .containsExactly(entry(4, false));
+    assertThat(History.missing(List.of(entry(3, true)), target)).isEmpty();
+  }
+
+  @Test
+  void anObjectIsTheSameAfterItsBucketGotVersionsButNotAfterItWasReplaced() {
+    List<VersionInfo> target =
+        copiesOf(List.of(new SourceVersion("key", "", false, true, 1, "etag", 5)));
+    var same = new SourceVersion("key", "null", false, true, 1, "etag", 5);
+    var replaced = new SourceVersion("key", "", false, true, 1, "etag", 6);
+
+    assertThat(History.missing(List.of(same), target)).isEmpty();
+    assertThat(History.missing(List.of(replaced), target)).containsExactly(replaced);
+  }
+
+  @Test
+  void theIdOfACopyIsOrderedByTimeAndCanBeToldFromOthers() {
+    VersionId id = History.idOfCopy(entry(1, false), FRESH);
+
+    assertThat(id.value().high()).isEqualTo(FRESH.high());
+    assertThat(History.isImported(id)).isTrue();
+    assertThat(History.isImported(new VersionId(FRESH))).isFalse();
+  }
+
+  @Test
+  void markersThatAreListedApartGetTheirPlaces() {
+    var latest = new SourceVersion("key", "last", true, true, 0, "", 3);
+
+    assertThat(
+            History.oldestFirst(List.of(entry(3, false), entry(1, false), latest, entry(2, true))))
+        .containsExactly(entry(1, false), entry(2, true), entry(3, false), latest);
+  }
+}
