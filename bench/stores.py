@@ -83,6 +83,12 @@ class Store:
     def make_bucket(self) -> None:
         insist(*self.curl(f"/{BUCKET}", "-X", "PUT", "-H", "Content-Length: 0"))
 
+    def await_put(self) -> None:
+        """Returns when a put of 64 KiB has succeeded."""
+        file = self.cluster.folder / "probe"
+        file.write_bytes(os.urandom(64 << 10))
+        insist(*self.curl(f"/{BUCKET}/probe", "-T", file))
+
     def last_words(self) -> str:
         return (self.cluster.folder / "1.log").read_text(errors="replace")[-1500:]
 
