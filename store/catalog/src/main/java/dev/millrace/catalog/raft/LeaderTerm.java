@@ -16,12 +16,9 @@ import dev.millrace.net.Term;
 import dev.millrace.wire.peer.MasterCalls.Seat;
 import dev.millrace.wire.peer.MasterCalls.State;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -35,6 +32,10 @@ import java.util.stream.Collectors;
 /// So if a majority is still in this term, no other leader had committed anything when the index
 /// was noted (Ongaro, "Consensus: Bridging Theory and Practice", section 6.4).
 final class LeaderTerm implements Term, CatalogMaster {
+  /// How long a query waits for the voters that were quickest before, until all are asked.
+  private static final Duration HEDGE = Duration.ofMillis(50);
+
+  private final Polls<MasterId> polls = new Polls<>(HEDGE);
   private final Replica replica;
   private final long number;
   private final Colleagues colleagues;
@@ -170,35 +171,16 @@ final class LeaderTerm implements Term, CatalogMaster {
   /// majority.
   private Set<MasterId> poll(
       Electorate voters, Predicate<MasterId> counted, BiPredicate<MasterId, State> condition) {
-    Set<MasterId> agreeing = new HashSet<>();
-    Set<MasterId> all = voters.ids();
-    BlockingQueue<Optional<MasterId>> answers = new ArrayBlockingQueue<>(all.size());
-    int open = 0;
-    for (MasterId voter : all) {
-      if (!counted.test(voter)) {
-        continue;
-      }
-      if (voter.equals(replica.self().id())) {
-        agreeing.add(voter);
-      } else {
-        open++;
-        CompletableFuture<?> _ =
-            colleagues
-                .state(voter.node())
-                .exceptionally(_ -> Optional.empty())
-                .thenAccept(answer ->
-                    answers.add(
-                        answer.filter(state -> condition.test(voter, state)).map(_ -> voter)));
-      }
-    }
-    try {
-      for (; open > 0 && !voters.isMajority(agreeing); open--) {
-        answers.take().ifPresent(agreeing::add); // each question has a time limit
-      }
-    } catch (InterruptedException e) {
-      throw Colleagues.interrupted(e);
-    }
-    return agreeing;
+    return polls.run(
+        voters.ids().stream().filter(counted).toList(),
+        voter ->
+            voter.equals(replica.self().id())
+                ? CompletableFuture.completedFuture(true)
+                : colleagues
+                    .state(voter.node())
+                    .thenApply(
+                        answer -> answer.filter(it -> condition.test(voter, it)).isPresent()),
+        voters::isMajority);
   }
 
   /// Whether a state is that of this very voter, in this term.
