@@ -25,4 +25,9 @@ public record ChunkPosition(
               + ": not possible: count from 0, and send 1 byte to 8 MiB");
     }
   }
+
+  /// Whether its writer has no other chunk.
+  public boolean sole() {
+    return extent == 0 && lastExtent;
+  }
 }

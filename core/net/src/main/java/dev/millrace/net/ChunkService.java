@@ -2,6 +2,7 @@ package dev.millrace.net;
 
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
+import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
 import java.util.Optional;
@@ -30,6 +31,11 @@ public interface ChunkService {
   ///
   /// Storing the same chunk again does nothing, so a caller that got no answer may repeat the call.
   void put(ChunkContext context, SealedChunk chunk);
+
+  /// Stores chunks as [#put] does. After a failure any of them may be stored.
+  default void putAll(ChunkContext context, ChunkBatch batch) {
+    batch.chunks().forEach(chunk -> put(context, chunk));
+  }
 
   /// Reads whole sealed frames `firstFrame` to `firstFrame + frameCount - 1` into `target` from
   /// index 0, CRC32C verified. After a failure `target` holds anything.

@@ -23,6 +23,12 @@ public interface VolumeLeases {
   ///   be made; UNAVAILABLE
   VolumeLease open(StoragePolicy policy, Set<NodeId> avoid);
 
+  /// As [#open], for a single small chunk. Callers that come at the same time may get the same
+  /// volume, so that their chunks can share requests and syncs.
+  default VolumeLease openShared(StoragePolicy policy, Set<NodeId> avoid) {
+    return open(policy, avoid);
+  }
+
   /// As [#open], without the nodes that this writer can't reach, even where a copy is missing then.
   default VolumeLease openFor(NodeId writer, StoragePolicy policy, Set<NodeId> avoid) {
     return open(policy, avoid);

@@ -15,6 +15,9 @@ final class BodyCopy {
   /// Of the first buffer when the length is unknown: the body may be short.
   private static final int FIRST_BYTES = 2 * Limits.INLINE_BYTES;
 
+  /// Of the buffer for a body of one frame at most. Many of them come at once.
+  private static final int SMALL_BYTES = 4 * Limits.INLINE_BYTES;
+
   private final PutRequest request;
 
   BodyCopy(PutRequest request) {
@@ -24,8 +27,9 @@ final class BodyCopy {
   /// @throws MillraceException INCOMPLETE_BODY when the body fails or has another length
   void copy(InputStream body, ContentWriter writer) {
     long limit = request.expectedBytes().orElse(Long.MAX_VALUE);
+    int most = limit <= Limits.FRAME_BYTES ? SMALL_BYTES : BUFFER_BYTES;
     // One byte more than announced, so that a longer body shows.
-    int first = request.expectedBytes().isPresent() ? BUFFER_BYTES : FIRST_BYTES;
+    int first = request.expectedBytes().isPresent() ? most : FIRST_BYTES;
     byte[] buffer = new byte[Math.clamp(limit, 0, first - 1) + 1];
     long taken = 0;
     while (true) {
@@ -39,8 +43,8 @@ final class BodyCopy {
       }
       writer.write(buffer, 0, count);
       request.progress().accept(taken);
-      if (count == buffer.length && count < BUFFER_BYTES && taken < limit) {
-        buffer = new byte[BUFFER_BYTES];
+      if (count == buffer.length && count < most && taken < limit) {
+        buffer = new byte[most];
       }
     }
     if (request.expectedBytes().isPresent() && taken != limit) {

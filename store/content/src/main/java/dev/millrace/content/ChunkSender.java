@@ -48,7 +48,10 @@ final class ChunkSender {
       int sealedBytes = cipher.sealInPlace(parcel.buffer());
       SealedChunk chunk =
           new SealedChunk(place.id(), plainBytes, place.recovery(), parcel.buffer(), sealedBytes);
-      List<MemberFailure> failures = members.put(place.volume(), chunk, write.patienceNanos());
+      List<MemberFailure> failures =
+          parcel.position().sole()
+              ? members.putSole(place.volume(), chunk, write.patienceNanos())
+              : members.put(place.volume(), chunk, write.patienceNanos());
       if (failures.isEmpty()) {
         return new Extent(place.id(), plainBytes);
       }

@@ -88,7 +88,7 @@ final class LeasedPlaces implements ChunkPlaces {
 
   @Override
   public Place place(ChunkPosition position, Set<NodeId> avoid) {
-    VolumeLease held = lease(position.offset() / Limits.RUN_BYTES, avoid);
+    VolumeLease held = lease(position, avoid);
     ChunkId id = new ChunkId(held.volume().id().value(), tools.ids().random64());
     held.shortfall().ifPresent(shortfall -> degraded.put(id, shortfall));
     Recovery recovery =
@@ -105,13 +105,14 @@ final class LeasedPlaces implements ChunkPlaces {
     return new Place(id, held.volume(), custody.header(id, recovery));
   }
 
-  private synchronized VolumeLease lease(long wantedRun, Set<NodeId> avoid) {
+  private synchronized VolumeLease lease(ChunkPosition position, Set<NodeId> avoid) {
+    long wantedRun = position.offset() / Limits.RUN_BYTES;
     if (refusal != null) {
       throw refusal;
     }
     if (lease == null || wantedRun > run || !goesOn(lease, avoid)) {
       try {
-        lease = newLease(avoid);
+        lease = newLease(position, avoid);
       } catch (MillraceException e) {
         refusal = e;
         throw e;
@@ -130,9 +131,12 @@ final class LeasedPlaces implements ChunkPlaces {
   }
 
   @GuardedBy("this")
-  private VolumeLease newLease(Set<NodeId> avoid) {
+  private VolumeLease newLease(ChunkPosition position, Set<NodeId> avoid) {
     Bucket bucket = bucket();
-    VolumeLease fresh = tools.leases().open(bucket.policy(), avoid);
+    VolumeLease fresh =
+        position.sole() && position.plainBytes() <= Limits.FRAME_BYTES
+            ? tools.leases().openShared(bucket.policy(), avoid)
+            : tools.leases().open(bucket.policy(), avoid);
     if (fresh.shortfall().isPresent() && (order.requireFull() || bucket.fullWrites())) {
       throw new MillraceException(
           ErrorCode.TOO_FEW_COPIES,

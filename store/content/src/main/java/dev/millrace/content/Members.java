@@ -8,9 +8,12 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stripe;
 import dev.millrace.model.Volume;
+import dev.millrace.net.ChunkContext;
+import dev.millrace.net.ChunkService;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.StorageNodes.Reach;
 import dev.millrace.net.stripe.StripeCoder;
+import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.SealedChunk;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +40,11 @@ final class Members {
   private static final Duration RECENT = Duration.ofSeconds(30);
   private static final long LONGEST_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  /// How long a small chunk waits for others at most.
+  private static final Duration BATCH_WAIT = Duration.ofMillis(100);
+
   private final StorageNodes nodes;
+  private final ChunkBatcher batcher = new ChunkBatcher(this::putAll, BATCH_WAIT);
   private final Map<NodeId, RecentMaximum> slowest = new ConcurrentHashMap<>();
 
   Members(StorageNodes nodes) {
@@ -58,12 +65,35 @@ final class Members {
     }
   }
 
+  /// As [#put], for the only chunk of a writer. A small one may share its calls with others.
+  List<MemberFailure> putSole(Volume volume, SealedChunk chunk, long patienceNanos) {
+    return ChunkBatch.takes(chunk) && !(volume.policy() instanceof StoragePolicy.Erasure)
+        ? batcher.put(volume, chunk, patienceNanos)
+        : put(volume, chunk, patienceNanos);
+  }
+
+  private List<MemberFailure> putAll(Volume volume, ChunkBatch batch, long patienceNanos) {
+    return batch.chunks().size() == 1
+        ? put(volume, batch.chunks().getFirst(), patienceNanos)
+        : toAll(volume, patienceNanos, (_, chunks, context) -> chunks.putAll(context, batch));
+  }
+
   /// @param parts what each member gets, in their order
   private List<MemberFailure> put(Volume volume, List<SealedChunk> parts, long patienceNanos) {
+    return toAll(
+        volume, patienceNanos, (index, chunks, context) -> chunks.put(context, parts.get(index)));
+  }
+
+  /// The call to the member with this index.
+  private interface Put {
+    void to(int index, ChunkService chunks, ChunkContext context);
+  }
+
+  private List<MemberFailure> toAll(Volume volume, long patienceNanos, Put call) {
     List<FutureTask<Boolean>> puts = new ArrayList<>();
-    for (NodeId member : volume.members()) {
-      SealedChunk chunk = parts.get(puts.size());
-      puts.add(new FutureTask<>(() -> put(member, volume, chunk, patienceNanos), true));
+    while (puts.size() < volume.members().size()) {
+      int index = puts.size();
+      puts.add(new FutureTask<>(() -> put(volume, index, call, patienceNanos), true));
     }
     for (Runnable put : puts.subList(1, puts.size())) {
       Thread.ofVirtual().name("millrace-put").start(put);
@@ -81,14 +111,16 @@ final class Members {
     return failures;
   }
 
-  private void put(NodeId member, Volume volume, SealedChunk chunk, long leastNanos) {
+  private void put(Volume volume, int index, Put call, long leastNanos) {
+    NodeId member = volume.members().get(index);
     long startNanos = Clock.system().paced().nanoTime();
     RecentMaximum recent =
         slowest.computeIfAbsent(member, _ -> new RecentMaximum(RECENT, startNanos));
     long observedNanos = Math.min(SLOWDOWN * recent.nanos(startNanos), LONGEST_PATIENCE_NANOS);
-    nodes
-        .chunks(member)
-        .put(nodes.context(member, volume.epoch(), Math.max(leastNanos, observedNanos)), chunk);
+    call.to(
+        index,
+        nodes.chunks(member),
+        nodes.context(member, volume.epoch(), Math.max(leastNanos, observedNanos)));
     long endNanos = Clock.system().paced().nanoTime();
     recent.add(endNanos, endNanos - startNanos);
   }

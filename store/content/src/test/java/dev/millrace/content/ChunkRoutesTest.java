@@ -29,6 +29,7 @@ import dev.millrace.net.storage.DiskShares;
 import dev.millrace.net.storage.Grants;
 import dev.millrace.net.storage.RemoteChunks;
 import dev.millrace.testkit.SampleChunks;
+import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.access.Access;
 import dev.millrace.wire.access.Access.Operation;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -108,6 +110,53 @@ final class ChunkRoutesTest {
         cluster.stores.getLast(), grant(Access.toAll(Operation.WRITE, VOLUME, 2)), "for this node");
   }
 
+  private static final ChunkBatch BATCH =
+      new ChunkBatch(List.of(CHUNK, SampleChunks.of(new ChunkId(1, 43), 6000)));
+
+  @Test
+  void aTokenForOneChunkPermitsNoBatch() {
+    Grant grant = grant(new Access(Operation.WRITE, VOLUME, 2, Optional.of(CHUNK.id()), 99_999));
+    Endpoint address = new Endpoint("127.0.0.1", store.node().port().port());
+    try (RemoteChunks caller =
+        new RemoteChunks(store.id(), address, new Fixed(grant), Optional.empty(), false)) {
+      assertThatThrownBy(() -> caller.putAll(context, BATCH)).hasMessageContaining("doesn't permit PUT");
+    }
+    assertThat(store.chunks().all()).isEmpty();
+  }
+
+  @Test
+  void aNodeThatRefusesABatchAsMalformedGetsSingleChunks() {
+    List<String> details = new CopyOnWriteArrayList<>();
+    store
+        .node()
+        .port()
+        .serveChunks(exchange -> {
+          details.add(exchange.header("millrace-detail").orElseThrow());
+          store.routes().handle(exchange);
+        });
+    store.chunks().failNextPut(ErrorCode.INVALID_ARGUMENT);
+    remote.putAll(context, BATCH);
+    assertThat(store.chunks().all()).hasSize(2);
+    store.chunks().failPutAfter(1, ErrorCode.DISK_FULL);
+    assertFails(ErrorCode.DISK_FULL, () -> remote.putAll(context, BATCH));
+    assertThat(details)
+        .containsExactlyInAnyOrder(
+            "batch=2", "plain=5000", "plain=6000", "plain=5000", "plain=6000");
+  }
+
+  @Test
+  void aBatchThatWasChangedOnItsWayIsNotStored() throws IOException {
+    // In the id, the two lengths, and the frames.
+    for (int at : new int[] {7, 8, 11, 12, 15, BATCH.sizeBytes() - 1}) {
+      Captured put = capture(() -> remote.putAll(context, BATCH));
+      byte[] body = put.body().toArray();
+      body[at] ^= (byte) 0x81;
+      assertThat(send(put.head(), body).status()).as("byte %d", at).isEqualTo(503);
+    }
+    assertThat(store.chunks().all()).isEmpty();
+    assertThat(store.pool().lentBytes()).isZero();
+  }
+
   @Test
   void aTokenEndsWithItsTimeAndWithItsOwner() {
     Grant grant = grant(Access.toAll(Operation.WRITE, VOLUME, 2));
@@ -160,6 +209,10 @@ final class ChunkRoutesTest {
 
   /// Takes a put off the wire, and acknowledges it in the node's place.
   private Captured capture() {
+    return capture(() -> remote.put(context, CHUNK));
+  }
+
+  private Captured capture(Runnable put) {
     CompletableFuture<Captured> captured = new CompletableFuture<>();
     store
         .node()
@@ -175,8 +228,7 @@ final class ChunkRoutesTest {
                   Map.of("millrace-proof", exchange.header("millrace-proof").orElseThrow()),
                   new byte[0]));
         });
-    assertThat(assertFails(ErrorCode.UNAVAILABLE, () -> remote.put(context, CHUNK)))
-        .hasMessageContaining("not proven");
+    assertThat(assertFails(ErrorCode.UNAVAILABLE, put::run)).hasMessageContaining("not proven");
     store.node().port().serveChunks(store.routes());
     return captured.join();
   }

@@ -5,6 +5,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
 import dev.millrace.volumes.ChunkStore;
+import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
 import java.util.Optional;
@@ -29,6 +30,12 @@ public final class StorageNode implements ChunkService {
   public void put(ChunkContext context, SealedChunk chunk) {
     context.checkDeadline();
     store.append(chunk, context.epoch());
+  }
+
+  @Override
+  public void putAll(ChunkContext context, ChunkBatch batch) {
+    context.checkDeadline();
+    store.appendAll(batch, context.epoch());
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.millrace.volumes;
 
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.VolumeId;
+import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.volume.VolumeEpoch;
@@ -40,6 +41,11 @@ public interface ChunkStore extends AutoCloseable {
   /// Stores a chunk in a volume that is open in this epoch. Durable on return. Storing the same
   /// chunk again does nothing.
   void append(SealedChunk chunk, long epoch);
+
+  /// Stores chunks as [#append] does. After a failure any of them may be stored.
+  default void appendAll(ChunkBatch batch, long epoch) {
+    batch.chunks().forEach(chunk -> append(chunk, epoch));
+  }
 
   /// Reads whole sealed frames `firstFrame` to `firstFrame + frameCount - 1` into `target` from
   /// index 0, each CRC32C verified. After a failure `target` holds anything.

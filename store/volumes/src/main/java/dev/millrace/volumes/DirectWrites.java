@@ -24,8 +24,9 @@ final class DirectWrites implements AutoCloseable {
   /// A multiple of every disk's block.
   private static final int ALIGNMENT_BYTES = 4096;
 
-  /// Shorter writes are better off waiting for others in the page cache.
-  private static final int LEAST_BYTES = (int) (64 * ByteUnits.KIB);
+  /// Shorter writes are better off waiting for others in the page cache. The record of a chunk with
+  /// one frame is shorter, so a batch of them reaches the disk in one piece.
+  private static final int LEAST_BYTES = (int) (160 * ByteUnits.KIB);
 
   private final Path path;
   private volatile @Nullable FileChannel channel;

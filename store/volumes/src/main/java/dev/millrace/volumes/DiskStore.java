@@ -12,6 +12,7 @@ import dev.millrace.model.DiskId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.VolumeId;
+import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.volume.ChunkSet;
@@ -241,7 +242,13 @@ public final class DiskStore implements ChunkStore {
   @Override
   public void append(SealedChunk chunk, long epoch) {
     DiskVolume volume = receiver(chunk);
-    writes.run(() -> volume.append(chunk, epoch, volumeBytes()));
+    writes.run(() -> volume.append(List.of(chunk), epoch, volumeBytes()));
+  }
+
+  @Override
+  public void appendAll(ChunkBatch batch, long epoch) {
+    DiskVolume volume = receiver(batch.chunks().getFirst());
+    writes.run(() -> volume.append(batch.chunks(), epoch, volumeBytes()));
   }
 
   void restore(SealedChunk copy, long epoch) {
@@ -251,7 +258,7 @@ public final class DiskStore implements ChunkStore {
       volume.delete(copy.id());
     }
     // The members of a full volume differ in their orphans, so a copy of all may be larger.
-    writes.run(() -> volume.append(copy, epoch, Long.MAX_VALUE));
+    writes.run(() -> volume.append(List.of(copy), epoch, Long.MAX_VALUE));
     volume.reader().checkSame(copy);
   }
 

@@ -11,6 +11,7 @@ import dev.millrace.wire.volume.RecordHeader;
 import dev.millrace.wire.volume.RecordShape;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -86,15 +87,40 @@ final class DiskVolume {
 
   // --- appending
 
+  /// A chunk that is written and not published.
+  private record Arrival(long local, Segment segment, Location at) {}
+
+  /// Writes chunks one after another, and syncs once. Those before a failure are stored.
+  ///
   /// @param epoch under which the writer has the volume
   /// @param fullBytes the size from which on the volume takes no chunk
-  void append(SealedChunk chunk, long epoch, long fullBytes) {
+  void append(List<SealedChunk> chunks, long epoch, long fullBytes) {
+    List<Arrival> written = new ArrayList<>();
+    try {
+      for (SealedChunk chunk : chunks) {
+        while (!receive(chunk, epoch, fullBytes, written)) {
+          finish(written);
+        }
+      }
+    } finally {
+      finish(written);
+    }
+  }
+
+  /// Adds a chunk to `written`, unless it is stored already.
+  ///
+  /// @return false when it would have to wait for a chunk with its id while others may wait for
+  ///   those in `written`
+  private boolean receive(SealedChunk chunk, long epoch, long fullBytes, List<Arrival> written) {
     RecordShape shape = new RecordShape(chunk.plainBytes(), chunk.recovery().length());
     long local = chunk.id().local();
     Reservation reservation;
     lock.lock();
     try {
       while (index.isExpected(local)) {
+        if (!written.isEmpty()) {
+          return false;
+        }
         arrived.awaitUninterruptibly();
       }
       checkWritable();
@@ -105,16 +131,29 @@ final class DiskVolume {
     }
     if (reservation == null) {
       reader.checkSame(chunk);
-      return;
+      return true;
     }
+    boolean done = false;
     try {
       Location at = writeChunk(reservation, chunk, reservation.sequence());
-      commit(reservation.segment());
-      publish(local, at);
-      appends.increment();
+      done = written.add(new Arrival(local, reservation.segment(), at));
     } finally {
-      context.space().release(shape.extentBytes());
-      noLongerPending(local);
+      if (!done) {
+        noLongerPending(local, reservation.segment(), shape);
+      }
+    }
+    return true;
+  }
+
+  /// Syncs and publishes chunks, and clears the list.
+  private void finish(List<Arrival> written) {
+    try {
+      written.stream().map(Arrival::segment).distinct().forEach(this::commit);
+      written.forEach(one -> publish(one.local(), one.at()));
+      appends.add(written.size());
+    } finally {
+      written.forEach(one -> noLongerPending(one.local(), one.segment(), one.at().shape()));
+      written.clear();
     }
   }
 
@@ -135,6 +174,7 @@ final class DiskVolume {
     try {
       Reservation reservation = reserve(shape.extentBytes(), shape.alignmentBytes());
       index.expect(local);
+      reservation.segment().arriving++;
       reserved = true;
       return reservation;
     } finally {
@@ -152,10 +192,12 @@ final class DiskVolume {
     }
   }
 
-  private void noLongerPending(long local) {
+  private void noLongerPending(long local, Segment segment, RecordShape shape) {
+    context.space().release(shape.extentBytes());
     lock.lock();
     try {
       index.noLongerExpected(local);
+      segment.arriving--;
       arrived.signalAll();
     } finally {
       lock.unlock();

@@ -7,6 +7,7 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.DiskId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.VolumeId;
+import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.volume.ChunkSet;
@@ -24,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -206,10 +208,18 @@ public final class Disks implements ChunkStore {
 
   @Override
   public void append(SealedChunk chunk, long epoch) {
-    VolumeId volume = chunk.id().volume();
+    append(chunk.id().volume(), disk -> disk.append(chunk, epoch));
+  }
+
+  @Override
+  public void appendAll(ChunkBatch batch, long epoch) {
+    append(batch.volume(), disk -> disk.appendAll(batch, epoch));
+  }
+
+  private void append(VolumeId volume, Consumer<DiskStore> write) {
     DiskStore disk = receiver(volume);
     try {
-      disk.append(chunk, epoch);
+      write.accept(disk);
     } catch (MillraceException e) {
       DiskStore roomy = bestDisk(List.of(disk));
       if (e.code() == ErrorCode.DISK_FULL && roomy != null && spare(roomy.info()) > 0) {

@@ -26,6 +26,9 @@ final class Segment {
   /// Guarded by the volume's lock.
   final ExtentLedger ledger;
 
+  /// Chunks that have a place here and are not published yet. Guarded by the volume's lock.
+  int arriving;
+
   private final GroupCommit commit;
   private final ReentrantLock volumeLock;
 

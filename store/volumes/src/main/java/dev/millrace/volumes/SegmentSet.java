@@ -78,7 +78,7 @@ final class SegmentSet {
   }
 
   boolean sealed(Segment segment) {
-    return active != segment && segment.ledger.idle();
+    return active != segment && segment.ledger.idle() && segment.arriving == 0;
   }
 
   /// Makes a file, durable with its name before any record goes into it. It gets its name when its

@@ -11,6 +11,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
+import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.SealedChunk;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -59,6 +60,28 @@ public abstract class AbstractChunkServiceTest {
     service().put(context, chunk);
     Arrays.fill(chunk.buffer(), (byte) 0);
     assertStored(SampleChunks.of(ID, 5_000));
+  }
+
+  @Test
+  void aBatchIsStoredAndMayBePutAgain() {
+    List<Integer> sizes = List.of(1, 5_000, Limits.FRAME_BYTES, 65_536);
+    for (int round = 0; round < 2; round++) {
+      List<SealedChunk> chunks =
+          sizes.stream().map(size -> SampleChunks.of(new ChunkId(1, size), size)).toList();
+      service().putAll(context, new ChunkBatch(chunks));
+      chunks.forEach(chunk -> Arrays.fill(chunk.buffer(), (byte) 0));
+      sizes.forEach(size -> assertStored(SampleChunks.of(new ChunkId(1, size), size)));
+    }
+  }
+
+  @Test
+  void aBatchFailsWhenOneOfItsChunksDoes() {
+    SealedChunk first = SampleChunks.of(ID, 5_000);
+    var batch = new ChunkBatch(List.of(SampleChunks.of(new ChunkId(1, 7), 10), first));
+    assertFails(ErrorCode.STALE_EPOCH, () -> service().putAll(SampleChunks.context(2), batch));
+    service().put(context, SampleChunks.of(ID, 200));
+    assertFails(ErrorCode.CHUNK_DIFFERS, () -> service().putAll(context, batch));
+    assertStored(SampleChunks.of(ID, 200));
   }
 
   @Test

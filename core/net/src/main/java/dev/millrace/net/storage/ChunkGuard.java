@@ -66,6 +66,7 @@ final class ChunkGuard {
         access.operation() == operation
             && request.chunk().volumeNumber() == access.volume().value()
             && access.only().map(request.chunk()::equals).orElse(true)
+            && (access.only().isEmpty() || !request.detail().startsWith(ChunkHttp.BATCH))
             && request.bodyBytes() <= access.mostBytes();
     if (!permitted) {
       throw new MillraceException(

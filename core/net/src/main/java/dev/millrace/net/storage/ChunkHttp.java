@@ -1,7 +1,9 @@
 package dev.millrace.net.storage;
 
 import dev.millrace.base.Limits;
+import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.SealedChunk;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /// The names and numbers that both ends of a request about a chunk use.
@@ -19,6 +21,9 @@ final class ChunkHttp {
   /// Followed by the number of plaintext bytes in the chunk.
   static final String PLAIN = "plain=";
 
+  /// Followed by the number of chunks in a [ChunkBatch].
+  static final String BATCH = "batch=";
+
   /// Followed by the first frame, a comma, and the number of frames.
   static final String FRAMES = "frames=";
 
@@ -34,9 +39,14 @@ final class ChunkHttp {
 
   /// The CRC32C of the body of a PUT: the recovery header, then the sealed frames.
   static int crc(SealedChunk chunk) {
+    return crc(chunk.recovery().toArray(), List.of(chunk));
+  }
+
+  /// The CRC32C of a body that has `head`, then the sealed frames of the chunks.
+  static int crc(byte[] head, List<SealedChunk> chunks) {
     CRC32C crc = new CRC32C();
-    crc.update(chunk.recovery().toArray());
-    crc.update(chunk.buffer(), 0, chunk.sealedBytes());
+    crc.update(head);
+    chunks.forEach(chunk -> crc.update(chunk.buffer(), 0, chunk.sealedBytes()));
     return (int) crc.getValue();
   }
 }

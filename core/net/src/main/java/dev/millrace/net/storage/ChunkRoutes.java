@@ -11,22 +11,26 @@ import dev.millrace.http.Exchange;
 import dev.millrace.http.HttpHandler;
 import dev.millrace.http.Response;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.VolumeId;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.net.trust.Identity;
+import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.Crc;
 import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.access.ChunkToken;
 import dev.millrace.wire.message.Failure;
 import dev.millrace.wire.volume.RecordShape;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.regex.Matcher;
@@ -44,6 +48,7 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
   private static final long MAX_BUDGET_BYTES = 256 * ByteUnits.MIB;
 
   private static final Pattern PLAIN = Pattern.compile(ChunkHttp.PLAIN + "([1-9]\\d{0,6})");
+  private static final Pattern BATCH = Pattern.compile(ChunkHttp.BATCH + "(\\d{1,2})");
   private static final Pattern FRAMES = Pattern.compile(ChunkHttp.FRAMES + "(\\d{1,2}),(\\d{1,2})");
   private static final byte[] NOTHING = {};
 
@@ -178,7 +183,14 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
 
     void serve() {
       switch (admitted.token().access().operation()) {
-        case WRITE -> put();
+        case WRITE -> {
+          Matcher batch = BATCH.matcher(asked.detail());
+          if (batch.matches() && asked.bodyBytes() <= ChunkBatch.MOST_BYTES) {
+            putAll(Integer.parseInt(batch.group(1)));
+          } else {
+            put();
+          }
+        }
         case DELETE -> {
           try (DiskShares.Loan _ = borrow(true, 0)) {
             chunks.delete(context, asked.chunk());
@@ -217,6 +229,27 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
           throw failure(ErrorCode.UNAVAILABLE, "it was changed on its way: send it again");
         }
         chunks.put(context, chunk);
+      } catch (IOException e) {
+        throw incomplete(e);
+      }
+      done();
+    }
+
+    private void putAll(int count) {
+      VolumeId volume = asked.chunk().volume();
+      try (DiskShares.Loan _ =
+          shares
+              .admitBatch(volume, (int) asked.bodyBytes())
+              .orElseThrow(ChunkRoutes.this::tooBusy)) {
+        bodyTaken = true;
+        Optional<ChunkBatch> batch =
+            ChunkBatch.read(exchange.body(), volume, count, asked.bodyBytes())
+                .filter(read -> ChunkHttp.crc(read.table(), read.chunks()) == asked.crc());
+        if (batch.isEmpty()) {
+          exchange.body().transferTo(OutputStream.nullOutputStream());
+          throw failure(ErrorCode.UNAVAILABLE, "it was changed on its way: send it again");
+        }
+        chunks.putAll(context, batch.get());
       } catch (IOException e) {
         throw incomplete(e);
       }

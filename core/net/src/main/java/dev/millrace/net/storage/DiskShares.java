@@ -95,6 +95,12 @@ public final class DiskShares {
         bytes -> new Loan(bytes, Registration.of(share.get(), () -> pool.release(bytes))));
   }
 
+  /// Admits the write of a batch. Its chunks have buffers of their own, so the loan's buffer only
+  /// stands for their memory.
+  Optional<Loan> admitBatch(VolumeId volume, int sizeBytes) {
+    return admit(volume, true, Math.ceilDiv(sizeBytes, SealedChunk.SEALED_FRAME_BYTES));
+  }
+
   private Optional<Registration> take(DiskId disk, BufferPool.Size size) {
     Semaphore share = shares.computeIfAbsent(disk, _ -> new Semaphore(shareFrames));
     int weight = Math.max(size.frames(), Math.ceilDiv(shareFrames, MOST_CALLS));

@@ -4,6 +4,7 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
+import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
 import java.util.Optional;
@@ -74,6 +75,11 @@ public final class DiskThreads {
     @Override
     public void put(ChunkContext context, SealedChunk chunk) {
       run(() -> disks.put(context, chunk));
+    }
+
+    @Override
+    public void putAll(ChunkContext context, ChunkBatch batch) {
+      run(() -> disks.putAll(context, batch));
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
+import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
 import java.util.Optional;
@@ -67,6 +68,20 @@ public final class OwnChunks implements ChunkService {
         loan,
         () -> {
           disks.put(context, copy);
+          return true;
+        });
+  }
+
+  @Override
+  public void putAll(ChunkContext context, ChunkBatch batch) {
+    DiskShares.Loan loan =
+        shares.admitBatch(batch.volume(), batch.sizeBytes()).orElseThrow(this::busy);
+    ChunkBatch copy = batch.copy();
+    call(
+        context,
+        loan,
+        () -> {
+          disks.putAll(context, copy);
           return true;
         });
   }

@@ -17,6 +17,7 @@ import dev.millrace.model.Endpoint;
 import dev.millrace.model.NodeId;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
+import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.Crc;
 import dev.millrace.wire.SealedChunk;
@@ -27,11 +28,16 @@ import dev.millrace.wire.volume.RecordShape;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +63,9 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
   private final SecureRandom nonces = new SecureRandom();
   private volatile Links links;
 
+  /// False for a node of an earlier version, which refuses a batch as malformed.
+  private volatile boolean takesBatches = true;
+
   /// @param tls for connections to this node; absent when the caller is not a member
   /// @param alwaysTls whether TLS is used even when the node does not ask for it
   public RemoteChunks(
@@ -76,8 +85,51 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
 
   @Override
   public void put(ChunkContext context, SealedChunk chunk) {
-    new Request(context, Operation.WRITE, chunk.id(), ChunkHttp.PLAIN + chunk.plainBytes(), chunk)
+    var body = new Body(chunk.recovery().toArray(), List.of(chunk));
+    new Request(context, Operation.WRITE, chunk.id(), ChunkHttp.PLAIN + chunk.plainBytes(), body)
         .make(NOTHING);
+  }
+
+  @Override
+  public void putAll(ChunkContext context, ChunkBatch batch) {
+    List<SealedChunk> chunks = batch.chunks();
+    if (takesBatches) {
+      try {
+        var body = new Body(batch.table(), chunks);
+        String detail = ChunkHttp.BATCH + chunks.size();
+        new Request(context, Operation.WRITE, chunks.getFirst().id(), detail, body).make(NOTHING);
+        return;
+      } catch (MillraceException e) {
+        if (e.code() != ErrorCode.INVALID_ARGUMENT) {
+          throw e;
+        }
+        takesBatches = false;
+      }
+    }
+    putEach(context, chunks);
+  }
+
+  /// All at once, so that they still share a sync. Returns when no buffer is in use any more.
+  private void putEach(ChunkContext context, List<SealedChunk> chunks) {
+    List<Future<?>> puts = new ArrayList<>();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      chunks.forEach(chunk -> puts.add(threads.submit(() -> put(context, chunk))));
+    }
+    for (Future<?> put : puts) {
+      if (put.state() != Future.State.SUCCESS) {
+        throw put.exceptionNow() instanceof RuntimeException failure
+            ? failure
+            : new IllegalStateException("bug: a put died", put.exceptionNow());
+      }
+    }
+  }
+
+  /// What a PUT sends: `head`, then the sealed frames of the chunks.
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Body(byte[] head, List<SealedChunk> chunks) {
+    int length() {
+      return head.length + chunks.stream().mapToInt(SealedChunk::sealedBytes).sum();
+    }
   }
 
   @Override
@@ -110,7 +162,7 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
     private final Operation operation;
     private final ChunkId id;
     private final String detail;
-    private final @Nullable SealedChunk body;
+    private final @Nullable Body body;
     private long deadlineNanos;
 
     /// Whether the last failure is one that the next try does not meet.
@@ -119,11 +171,7 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
     private int refusals;
 
     Request(
-        ChunkContext context,
-        Operation operation,
-        ChunkId id,
-        String detail,
-        @Nullable SealedChunk body) {
+        ChunkContext context, Operation operation, ChunkId id, String detail, @Nullable Body body) {
       context.checkDeadline();
       this.epoch = context.epoch();
       this.deadlineNanos = context.deadlineNanos();
@@ -189,9 +237,9 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
             case WRITE -> "PUT";
             case DELETE -> "DELETE";
           };
-      int length = body == null ? 0 : body.recovery().length() + body.sealedBytes();
-      return new Statement.Asked(
-          method, id, detail, length, body == null ? 0 : ChunkHttp.crc(body), nonces.nextLong());
+      int length = body == null ? 0 : body.length();
+      int crc = body == null ? 0 : ChunkHttp.crc(body.head(), body.chunks());
+      return new Statement.Asked(method, id, detail, length, crc, nonces.nextLong());
     }
 
     private void send(Link link, Statement.Asked asked, Grant grant) throws IOException {
@@ -209,7 +257,7 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
               Text.hex(asked.nonce()),
               ChunkHttp.PROOF,
               asked.proof(grant));
-      byte[] first = body == null ? NOTHING : body.recovery().toArray();
+      byte[] first = body == null ? NOTHING : body.head();
       link.send(
           new Call(asked.method(), ChunkHttp.PATH + id, fields),
           "Host: millrace\r\n",
@@ -217,7 +265,9 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
           first.length);
       if (body != null) {
         try {
-          link.sendMore(body.buffer(), body.sealedBytes());
+          for (SealedChunk chunk : body.chunks()) {
+            link.sendMore(chunk.buffer(), chunk.sealedBytes());
+          }
         } catch (IOException e) {
           // A node that refuses the token closes the connection without taking the body.
           refused();

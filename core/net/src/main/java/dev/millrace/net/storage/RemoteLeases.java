@@ -34,6 +34,10 @@ public final class RemoteLeases implements VolumeLeases {
 
   private static final int KEPT_PER_POLICY = 4;
   private static final Duration KEPT_FOR = Duration.ofSeconds(2);
+
+  /// Small chunks go to the next volume after this time.
+  private static final Duration SHARED_FOR = Duration.ofMillis(250);
+
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Duration REPORT_PATIENCE = Duration.ofSeconds(2);
 
@@ -60,7 +64,16 @@ public final class RemoteLeases implements VolumeLeases {
 
   @Override
   public VolumeLease open(StoragePolicy policy, Set<NodeId> avoid) {
-    Slot slot = new Slot(policy, Math.floorMod(turn.getAndIncrement(), KEPT_PER_POLICY));
+    return open(policy, avoid, turn.getAndIncrement());
+  }
+
+  @Override
+  public VolumeLease openShared(StoragePolicy policy, Set<NodeId> avoid) {
+    return open(policy, avoid, clock.nanoTime() / SHARED_FOR.toNanos());
+  }
+
+  private VolumeLease open(StoragePolicy policy, Set<NodeId> avoid, long number) {
+    Slot slot = new Slot(policy, Math.floorMod(number, KEPT_PER_POLICY));
     long now = clock.nanoTime();
     long mapEpoch = view.map().epoch();
     Kept known = kept.get(slot);

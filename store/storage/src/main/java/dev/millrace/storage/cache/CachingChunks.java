@@ -6,6 +6,7 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.ChunkService;
+import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
 import java.util.Optional;
@@ -20,13 +21,22 @@ public record CachingChunks(ChunkService volumes, PartCache cache) implements Ch
 
   @Override
   public void put(ChunkContext context, SealedChunk chunk) {
+    withRoom(() -> volumes.put(context, chunk));
+  }
+
+  @Override
+  public void putAll(ChunkContext context, ChunkBatch batch) {
+    withRoom(() -> volumes.putAll(context, batch));
+  }
+
+  private void withRoom(Runnable put) {
     try {
-      volumes.put(context, chunk);
+      put.run();
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.DISK_FULL || !cache.makeRoom()) {
         throw e;
       }
-      volumes.put(context, chunk);
+      put.run();
     }
   }
 

@@ -1,0 +1,138 @@
+package dev.millrace.wire;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Check;
+import dev.millrace.base.Limits;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.VolumeId;
+import dev.millrace.wire.volume.RecordShape;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/// Small chunks of one volume that are stored by one call. In a request, the table comes first. The
+/// sealed frames of the chunks follow in the same order. Numbers are big-endian.
+///
+/// ```
+/// an entry of the table:
+/// | id in the volume: 8 | plaintext bytes: 4 | header bytes: 4 | recovery header |
+/// ```
+///
+/// @param chunks of one frame each
+public record ChunkBatch(List<SealedChunk> chunks) {
+  public static final int MOST_CHUNKS = 64;
+
+  /// The limit of [#sizeBytes].
+  public static final int MOST_BYTES = 8 * SealedChunk.SEALED_FRAME_BYTES;
+
+  private static final int ENTRY_BYTES = Long.BYTES + 2 * Integer.BYTES;
+
+  public ChunkBatch {
+    chunks = List.copyOf(chunks);
+    Check.that(!chunks.isEmpty() && chunks.size() <= MOST_CHUNKS, "%d chunks", chunks.size());
+    int sizeBytes = 0;
+    for (SealedChunk chunk : chunks) {
+      Check.that(
+          chunk.id().volumeNumber() == chunks.getFirst().id().volumeNumber() && takes(chunk),
+          "chunk %s in a batch",
+          chunk.id());
+      sizeBytes += sizeBytes(chunk);
+    }
+    Check.that(sizeBytes <= MOST_BYTES, "batch of %d bytes", sizeBytes);
+  }
+
+  /// Whether a chunk is small enough.
+  public static boolean takes(SealedChunk chunk) {
+    return chunk.plainBytes() <= Limits.FRAME_BYTES;
+  }
+
+  /// What a chunk adds to the size of a batch.
+  public static int sizeBytes(SealedChunk chunk) {
+    return ENTRY_BYTES + chunk.recovery().length() + chunk.sealedBytes();
+  }
+
+  /// The length of the table and all frames.
+  public int sizeBytes() {
+    return chunks.stream().mapToInt(ChunkBatch::sizeBytes).sum();
+  }
+
+  public VolumeId volume() {
+    return chunks.getFirst().id().volume();
+  }
+
+  /// The same chunks in new buffers.
+  public ChunkBatch copy() {
+    return new ChunkBatch(
+        chunks.stream()
+            .map(it ->
+                new SealedChunk(
+                    it.id(),
+                    it.plainBytes(),
+                    it.recovery(),
+                    Arrays.copyOf(it.buffer(), it.sealedBytes()),
+                    it.sealedBytes()))
+            .toList());
+  }
+
+  public byte[] table() {
+    ByteBuffer table =
+        ByteBuffer.allocate(
+            chunks.stream().mapToInt(chunk -> ENTRY_BYTES + chunk.recovery().length()).sum());
+    for (SealedChunk chunk : chunks) {
+      table.putLong(chunk.id().local()).putInt(chunk.plainBytes());
+      table.putInt(chunk.recovery().length()).put(chunk.recovery().toArray());
+    }
+    return table.array();
+  }
+
+  /// Reads a batch into new buffers. They take at most `sizeBytes`.
+  ///
+  /// @return empty when the table does not describe `count` chunks with `sizeBytes` together
+  public static Optional<ChunkBatch> read(
+      InputStream source, VolumeId volume, int count, long sizeBytes) throws IOException {
+    if (count < 1 || count > MOST_CHUNKS || sizeBytes > MOST_BYTES) {
+      return Optional.empty();
+    }
+    var in = new DataInputStream(source);
+    List<SealedChunk> chunks = new ArrayList<>(count);
+    long leftBytes = sizeBytes;
+    while (chunks.size() < count) {
+      if (leftBytes < ENTRY_BYTES) {
+        return Optional.empty();
+      }
+      ByteBuffer entry = ByteBuffer.wrap(exactly(in, ENTRY_BYTES));
+      var id = new ChunkId(volume.value(), entry.getLong());
+      int plainBytes = entry.getInt();
+      int recoveryBytes = entry.getInt();
+      int sealedBytes = SealedChunk.sealedLength(plainBytes);
+      leftBytes -= (long) ENTRY_BYTES + recoveryBytes + sealedBytes;
+      if (plainBytes < 1
+          || plainBytes > Limits.FRAME_BYTES
+          || recoveryBytes < 0
+          || recoveryBytes > RecordShape.MAX_RECOVERY_BYTES
+          || leftBytes < 0) {
+        return Optional.empty();
+      }
+      Bytes recovery = Bytes.copyOf(exactly(in, recoveryBytes));
+      chunks.add(new SealedChunk(id, plainBytes, recovery, new byte[sealedBytes], sealedBytes));
+    }
+    if (leftBytes != 0) {
+      return Optional.empty();
+    }
+    for (SealedChunk chunk : chunks) {
+      in.readFully(chunk.buffer());
+    }
+    return Optional.of(new ChunkBatch(chunks));
+  }
+
+  private static byte[] exactly(DataInputStream in, int length) throws IOException {
+    byte[] bytes = new byte[length];
+    in.readFully(bytes);
+    return bytes;
+  }
+}
