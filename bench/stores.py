@@ -15,7 +15,7 @@ PACKAGES = ("minio-server=2025.01.20.14.49.07", "seaweedfs=4.18", "garage=2.2.0"
 REGION = "us-east-1"
 BUCKET = "bench"
 HOST = "127.0.0.1"
-START_SECONDS = 90
+START_SECONDS = 180
 
 
 def call(*command: object, env: dict[str, str] | None = None) -> str:

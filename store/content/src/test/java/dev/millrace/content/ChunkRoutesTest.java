@@ -119,7 +119,8 @@ final class ChunkRoutesTest {
     Endpoint address = new Endpoint("127.0.0.1", store.node().port().port());
     try (RemoteChunks caller =
         new RemoteChunks(store.id(), address, new Fixed(grant), Optional.empty(), false)) {
-      assertThatThrownBy(() -> caller.putAll(context, BATCH)).hasMessageContaining("doesn't permit PUT");
+      assertThatThrownBy(() -> caller.putAll(context, BATCH))
+          .hasMessageContaining("doesn't permit PUT");
     }
     assertThat(store.chunks().all()).isEmpty();
   }
