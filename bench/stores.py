@@ -78,7 +78,8 @@ class Store:
         signature = ["--aws-sigv4", f"aws:amz:{REGION}:s3", "--user", f"{self.access_key}:{self.secret_key}"]
         headers = ["-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD"]
         url = path if path.startswith("http:") else self.endpoint + path
-        return ["curl", "-sS", "--fail-with-body", "--noproxy", "*", "-m", PATIENCE_SECONDS, *signature, *headers, *options, url]
+        common = ["-sS", "--fail-with-body", "--noproxy", "*", "-m", PATIENCE_SECONDS]
+        return ["curl", *common, *signature, *headers, *options, url]
 
     def make_bucket(self) -> None:
         insist(*self.curl(f"/{BUCKET}", "-X", "PUT", "-H", "Content-Length: 0"))

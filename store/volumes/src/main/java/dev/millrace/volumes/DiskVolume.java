@@ -1,7 +1,6 @@
 package dev.millrace.volumes;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
@@ -11,7 +10,6 @@ import dev.millrace.wire.volume.RecordHeader;
 import dev.millrace.wire.volume.RecordShape;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -48,7 +46,7 @@ final class DiskVolume {
   final VolumeFigures figures = new VolumeFigures(this);
 
   /// A chunk that was on its way in is stored, or has failed.
-  private final Condition arrived = lock.newCondition();
+  final Condition arrived = lock.newCondition();
 
   /// One compaction or scrub at a time.
   final ReentrantLock maintenance = new ReentrantLock();
@@ -62,7 +60,7 @@ final class DiskVolume {
   private final VolumeReader reader;
   private final Admission admission;
   private final Set<Long> damaged = ConcurrentHashMap.newKeySet();
-  private final LongAdder appends = new LongAdder();
+  final LongAdder appends = new LongAdder();
   private volatile @Nullable String readOnly;
   private volatile boolean closed;
   private volatile boolean discarded;
@@ -87,101 +85,9 @@ final class DiskVolume {
 
   // --- appending
 
-  /// A chunk that is written and not published.
-  private record Arrival(long local, Segment segment, Location at) {}
-
-  /// Writes chunks one after another, and syncs once. Those before a failure are stored.
-  ///
-  /// @param epoch under which the writer has the volume
-  /// @param fullBytes the size from which on the volume takes no chunk
+  /// As [Appender#append].
   void append(List<SealedChunk> chunks, long epoch, long fullBytes) {
-    List<Arrival> written = new ArrayList<>();
-    try {
-      for (SealedChunk chunk : chunks) {
-        while (!receive(chunk, epoch, fullBytes, written)) {
-          finish(written);
-        }
-      }
-    } finally {
-      finish(written);
-    }
-  }
-
-  /// Adds a chunk to `written`, unless it is stored already.
-  ///
-  /// @return false when it would have to wait for a chunk with its id while others may wait for
-  ///   those in `written`
-  private boolean receive(SealedChunk chunk, long epoch, long fullBytes, List<Arrival> written) {
-    RecordShape shape = new RecordShape(chunk.plainBytes(), chunk.recovery().length());
-    long local = chunk.id().local();
-    Reservation reservation;
-    lock.lock();
-    try {
-      while (index.isExpected(local)) {
-        if (!written.isEmpty()) {
-          return false;
-        }
-        arrived.awaitUninterruptibly();
-      }
-      checkWritable();
-      admission.check(epoch);
-      reservation = index.get(local) == null ? admit(local, shape, fullBytes) : null;
-    } finally {
-      lock.unlock();
-    }
-    if (reservation == null) {
-      reader.checkSame(chunk);
-      return true;
-    }
-    boolean done = false;
-    try {
-      Location at = writeChunk(reservation, chunk, reservation.sequence());
-      done = written.add(new Arrival(local, reservation.segment(), at));
-    } finally {
-      if (!done) {
-        noLongerPending(local, reservation.segment(), shape);
-      }
-    }
-    return true;
-  }
-
-  /// Syncs and publishes chunks, and clears the list.
-  private void finish(List<Arrival> written) {
-    try {
-      written.stream().map(Arrival::segment).distinct().forEach(this::commit);
-      written.forEach(one -> publish(one.local(), one.at()));
-      appends.add(written.size());
-    } finally {
-      written.forEach(one -> noLongerPending(one.local(), one.segment(), one.at().shape()));
-      written.clear();
-    }
-  }
-
-  /// Takes a place for a chunk that isn't there yet.
-  @GuardedBy("lock")
-  private Reservation admit(long local, RecordShape shape, long fullBytes) {
-    if (index.liveBytes() + shape.extentBytes() > fullBytes) {
-      throw new MillraceException(
-          ErrorCode.VOLUME_FULL,
-          "volume "
-              + id
-              + ": has its full size of "
-              + ByteUnits.format(fullBytes)
-              + ": take another volume");
-    }
-    context.space().claim(shape.extentBytes());
-    boolean reserved = false;
-    try {
-      Reservation reservation = reserve(shape.extentBytes(), shape.alignmentBytes());
-      index.expect(local);
-      reservation.segment().arriving++;
-      reserved = true;
-      return reservation;
-    } finally {
-      if (!reserved) {
-        context.space().release(shape.extentBytes());
-      }
-    }
+    new Appender(this).append(chunks, epoch, fullBytes);
   }
 
   /// Waits until no chunk is on its way in.
@@ -189,18 +95,6 @@ final class DiskVolume {
   void awaitArrivals() {
     while (index.expectsAny()) {
       arrived.awaitUninterruptibly();
-    }
-  }
-
-  private void noLongerPending(long local, Segment segment, RecordShape shape) {
-    context.space().release(shape.extentBytes());
-    lock.lock();
-    try {
-      index.noLongerExpected(local);
-      segment.arriving--;
-      arrived.signalAll();
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -337,15 +231,6 @@ final class DiskVolume {
               + ": nothing unfinished was kept and the volume is read-only from now on; check the"
               + " disk (dmesg, smartctl)",
           e);
-    }
-  }
-
-  private void publish(long local, Location at) {
-    lock.lock();
-    try {
-      index.publish(local, at);
-    } finally {
-      lock.unlock();
     }
   }
 
