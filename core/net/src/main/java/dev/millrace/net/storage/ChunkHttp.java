@@ -1,7 +1,6 @@
 package dev.millrace.net.storage;
 
 import dev.millrace.base.Limits;
-import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.SealedChunk;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -21,7 +20,7 @@ final class ChunkHttp {
   /// Followed by the number of plaintext bytes in the chunk.
   static final String PLAIN = "plain=";
 
-  /// Followed by the number of chunks in a [ChunkBatch].
+  /// Followed by the number of chunks in a batch.
   static final String BATCH = "batch=";
 
   /// Followed by the first frame, a comma, and the number of frames.
