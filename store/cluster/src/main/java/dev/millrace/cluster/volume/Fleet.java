@@ -121,7 +121,9 @@ final class Fleet {
       at(node).open(part.stored(), epoch);
       obeyed(node);
     } catch (MillraceException e) {
-      if (e.code() != ErrorCode.INTERRUPTED && e.code() != ErrorCode.STALE_EPOCH) {
+      if (e.code() == ErrorCode.TIMEOUT) {
+        timedOut(node);
+      } else if (e.code() != ErrorCode.INTERRUPTED && e.code() != ErrorCode.STALE_EPOCH) {
         failed(node);
       }
       throw e;
@@ -130,6 +132,10 @@ final class Fleet {
 
   private synchronized void obeyed(NodeId node) {
     table.obeyed(clock.nanoTime(), node);
+  }
+
+  private synchronized void timedOut(NodeId node) {
+    table.timedOut(clock.nanoTime(), node);
   }
 
   synchronized void failed(NodeId node) {

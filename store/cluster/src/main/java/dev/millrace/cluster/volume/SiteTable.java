@@ -104,6 +104,14 @@ final class SiteTable {
     row.failures++;
   }
 
+  /// As [#failed], for an order that timed out. Writers have then waited for the node already, and
+  /// each further try would cost them as much. So it is away at once.
+  void timedOut(long now, NodeId node) {
+    Row row = row(now, node);
+    row.failures = Math.max(row.failures, MOST_DOUBLINGS - 1);
+    failed(now, node);
+  }
+
   private static Duration rest(Row row) {
     return FIRST_REST.multipliedBy(1L << Math.min(row.failures, MOST_DOUBLINGS));
   }

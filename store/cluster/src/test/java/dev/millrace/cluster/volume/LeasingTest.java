@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -133,6 +134,26 @@ final class LeasingTest {
     world.set(2, Liveness.LOST);
     world.set(3, Liveness.LOST);
     assertRefused(ErrorCode.UNAVAILABLE, "needs at least 2", world::lease);
+  }
+
+  /// Such a node may have a disk that hangs, and still sends its inventory.
+  @Test
+  void writesGoOnAtOnceWithoutANodeThatLetsAnOrderTimeOut() {
+    World world = new World("abc", 1);
+    AtomicInteger opens = new AtomicInteger();
+    world.wire =
+        World.before(what -> {
+          if (what.equals("open") && opens.incrementAndGet() == 1) {
+            throw World.failure(ErrorCode.TIMEOUT);
+          }
+        });
+    assertRefused(ErrorCode.UNAVAILABLE, "could not be opened", world::lease);
+
+    assertThat(world.holders(world.put())).hasSize(2);
+    world.run(5);
+    assertThat(world.lease().volume().members()).hasSize(2);
+    world.run(5);
+    assertThat(world.lease().volume().members()).hasSize(3);
   }
 
   @Test

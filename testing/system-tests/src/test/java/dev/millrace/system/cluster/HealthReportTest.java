@@ -127,7 +127,11 @@ final class HealthReportTest {
       channel.truncate(300_000);
     }
     Cluster.assertStored(damaged.cli(), "lab/files/", Objects.requireNonNull(file.getParent()));
-    damaged.node().awaitOutput("event=scrubbed");
+    // Repair may take a chunk before the scrub does, which then ends with the second event.
+    Await.until(
+        "a scrub",
+        damaged.node()::output,
+        log -> log.contains("event=scrubbed") || log.contains("event=scrub-damage"));
     cluster.awaitHealth();
     assertThat(cluster.ok("scrub").lines()).allMatch(line -> line.endsWith(" 0 damaged"));
   }
