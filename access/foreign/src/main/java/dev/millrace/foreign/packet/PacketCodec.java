@@ -10,6 +10,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.operation.RecordJson;
 import java.io.IOException;
+import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +52,15 @@ final class PacketCodec {
 
   /// @throws MillraceException TOO_LARGE
   static String write(long id, Packet packet) {
+    if (packet instanceof Packet.Data(long attempt, byte[] data)) {
+      // Nearly all bytes go this way, and the JDK's encoder uses vector instructions.
+      return head(name(Packet.Data.class), id)
+          + ",\"attempt\":"
+          + attempt
+          + ",\"data\":\""
+          + Base64.getEncoder().encodeToString(data)
+          + "\"}";
+    }
     return write(name(packet.getClass()), id, packet);
   }
 

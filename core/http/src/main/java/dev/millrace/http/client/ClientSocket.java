@@ -109,7 +109,7 @@ public final class ClientSocket implements WebSocket.Listener, TextSocket {
       listener.closed("a message is too large");
       return null;
     }
-    message.append(part);
+    message.append(part.toString()); // A buffer would be appended one character at a time.
     if (last) {
       listener.received(message.toString());
       message.setLength(0);
