@@ -142,6 +142,15 @@ final class S3AccessTest {
         .isEqualTo("400 InvalidRequest");
   }
 
+  @ParameterizedTest
+  @CsvSource({"AWS4-HMAC-SHA1", "AWS4-ECDSA-P256-SHA256", "none"})
+  void aSignatureWithAnotherAlgorithmIsRefused(String algorithm) {
+    assertThat(request("GET /anna/secret").signed(anna).claiming(algorithm).outcome())
+        .isEqualTo("400 InvalidRequest");
+    assertThat(request("GET /anna/secret").presigned(anna).claiming(algorithm).outcome())
+        .isEqualTo("400 AuthorizationQueryParametersError");
+  }
+
   @Test
   void aHeaderThatIsNotSignedIsNotObeyed() {
     assertThat(

@@ -79,6 +79,13 @@ final class S3Requests {
     return this;
   }
 
+  /// Names another algorithm in the signature, after [#signed] or [#presigned].
+  S3Requests claiming(String algorithm) {
+    headers.replaceAll((_, value) -> value.replace(ALGORITHM, algorithm));
+    query.replaceAll((_, value) -> value.replace(ALGORITHM, algorithm));
+    return this;
+  }
+
   S3Requests over(SocketFactory other) {
     sockets = other;
     return this;

@@ -257,6 +257,15 @@ final class AccountsTest {
   }
 
   @Test
+  void aRefusedSignInDoesNotTellWhetherTheNameExists() {
+    admin(ADD_USER, new AddUser("anna", Role.USER, Optional.of(PASSWORD), false));
+    var wrong = assertThrows(MillraceException.class, () -> signIn("anna", "a wrong guess"));
+    var unknown = assertThrows(MillraceException.class, () -> signIn("otto", "a wrong guess"));
+    assertThat(unknown.code()).isEqualTo(wrong.code());
+    assertThat(unknown).hasMessage(wrong.getMessage());
+  }
+
+  @Test
   void aThousandWrongPasswordsFromOneAddressLockOutNoOneElse() {
     for (String name : List.of("anna", "ben")) {
       admin(ADD_USER, new AddUser(name, Role.USER, Optional.of(PASSWORD), false));
