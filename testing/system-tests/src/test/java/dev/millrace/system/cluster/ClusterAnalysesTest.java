@@ -44,15 +44,26 @@ final class ClusterAnalysesTest {
       cluster.ok("mb", "lab");
       cluster.ok("put", "ward/", "lab/ward/");
       var status = cluster.awaitHealth();
-      var command =
-          new FutureTask<>(() -> cluster.ok("analyse", "mr://lab/ward/", "-o", "mr://lab/out/"));
+      String[] analyse = {"analyse", "mr://lab/ward/", "-o", "mr://lab/out/"};
+      var command = new FutureTask<>(() -> cli.run(analyse));
       Thread.ofVirtual().start(command);
       Running victim =
           Await.until("an ECG under way", () -> runningEcg(cluster), Optional::isPresent)
               .orElseThrow();
-      local.killChild(Cluster.node(status, victim.attempt().node()).pid());
+      var killed = Cluster.node(status, victim.attempt().node());
+      local.killChild(killed.pid());
 
-      assertThat(command.get()).contains("55 done, 0 failed");
+      Cli.Result result = command.get();
+      String lostAnswer = ":" + killed.member().addresses().apiPort() + ": the connection broke";
+      if (result.err().contains(lostAnswer)) {
+        // The worker was also the command's gateway. A job whose answer was lost is not submitted
+        // again, and the message asks for another run.
+        System.out.println(result.err());
+        assertThat(result.status()).isEqualTo(1);
+        result = cli.run(analyse);
+      }
+      assertThat(result.status()).as(result.err()).isZero();
+      assertThat(result.out()).contains("55 done, 0 failed");
       System.out.println(cluster.ok("job", victim.job().toString(), "--pieces"));
       Cluster.assertStored(cli, "lab/out/", work.resolve("expected"));
       cluster.ok("rm", "--recursive", "lab/out/100/");
