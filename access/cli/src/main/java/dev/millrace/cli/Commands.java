@@ -20,7 +20,7 @@ final class Commands {
           new Summary("mount", "BUCKET[/PREFIX] DIR", "Show a bucket as a folder, until stopped"),
           new Summary("ls", "[BUCKET[/PREFIX]]", "List buckets, or objects"),
           new Summary("stat", "BUCKET/KEY", "Show one object"),
-          new Summary("rm", "BUCKET/KEY…", "Remove objects; earlier versions stay"),
+          new Summary("rm", "BUCKET/KEY…", "Remove objects; for good if unversioned"),
           new Summary("versions", "BUCKET/KEY", "List all versions of one object"),
           new Summary("restore", "BUCKET/KEY", "Bring back an earlier version, or a whole folder"),
           new Summary("du", "[BUCKET[/PREFIX]…]", "Show the total size of each folder"),

@@ -34,7 +34,7 @@ final class CopyCommand implements Command {
             "From BUCKET/KEY to BUCKET/KEY, or into BUCKET or BUCKET/FOLDER/; * and ? are"
                 + " wildcards (put the name in quotes). Bytes are written again only when they"
                 + " have too few copies for the target"
-                + (move ? ", and earlier versions stay where they are" : ""))
+                + (move ? ", and earlier versions stay if the bucket keeps them" : ""))
         .example(move ? "millrace mv lab/nci archive/" : "millrace cp lab/nci archive/")
         .example(move ? "millrace mv -r lab/2026 lab/old" : "millrace cp -r lab/2026 archive/2026")
         .example(
