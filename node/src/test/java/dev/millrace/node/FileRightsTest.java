@@ -24,6 +24,7 @@ import dev.millrace.client.operation.HealthOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
 import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ListPage;
@@ -64,6 +65,16 @@ final class FileRightsTest {
   @AfterAll
   void close() {
     lab.close();
+  }
+
+  @Test
+  void aListedBucketSaysWhetherItKeepsVersions() {
+    var name = new BucketName("unversioned");
+    lab.node().files().objects().createBucket(name, BucketSettings.UNVERSIONED);
+    assertThat(lab.asHome().files().buckets())
+        .filteredOn(bucket -> bucket.settings().replaces())
+        .extracting(bucket -> bucket.name())
+        .containsExactly(name);
   }
 
   @ParameterizedTest

@@ -6,12 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.base.Clock;
 import dev.millrace.cli.CommandLine;
 import dev.millrace.cli.Terminal;
+import dev.millrace.client.ObjectStore;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.BucketSettings.Versioning;
 import dev.millrace.testkit.SettableClock;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneOffset;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +51,26 @@ final class RetentionCommandsTest {
     clock.advanceMillis(Duration.ofDays(1).toMillis());
     EmbeddedNode.open(temp.resolve("home"), clock).close();
     assertThat(versions()).isEqualTo(1);
+  }
+
+  @Test
+  void keepAndWhySayWhenABucketKeepsNoOldVersions() {
+    assertThat(run("keep lab", 0)).endsWith("old versions: always\n");
+    try (var node = EmbeddedNode.open(temp.resolve("home"))) {
+      ObjectStore objects = node.files().objects();
+      objects.createBucket(new BucketName("plain"), BucketSettings.UNVERSIONED);
+      objects.configure(new BucketName("lab"), it -> it.with(Versioning.SUSPENDED));
+    }
+    assertThat(run("keep plain", 0)).endsWith("old versions: not kept (versioning is off)\n");
+    assertThat(run("keep plain --old-versions 30d --json", 0)).contains("\"versioning\":\"off\"");
+    assertThat(run("keep lab", 0)).contains("suspended").endsWith("was enabled: always\n");
+
+    assertThat(run("why lab/d/a", 0)).startsWith("no end").doesNotContain("until");
+    for (String object : List.of("plain/a", "lab/d/a")) {
+      run("put - " + object, 0);
+      assertThat(run("why " + object, 0))
+          .startsWith("no end: it stays until its key is written or deleted");
+    }
   }
 
   @Test

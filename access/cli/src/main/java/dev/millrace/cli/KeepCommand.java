@@ -9,7 +9,11 @@ import dev.millrace.client.operation.RetentionOperations.OfBucket;
 import dev.millrace.client.operation.RetentionOperations.RuleEffect;
 import dev.millrace.client.operation.RetentionOperations.SetRule;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings.Versioning;
+import dev.millrace.model.Missing;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +54,8 @@ final class KeepCommand implements Command {
     if (oldVersions.isEmpty() && byRequests.isEmpty()) {
       KeepRule rule =
           session.millrace().call(RetentionOperations.GET_KEEP_RULE, new OfBucket(bucket));
-      session.answer(fields(rule), text(rule));
+      Versioning versioning = versioning(bucket, session);
+      session.answer(fields(rule, versioning), text(rule, versioning));
       return;
     }
     boolean dryRun = arguments.flag("--dry-run");
@@ -60,8 +65,9 @@ final class KeepCommand implements Command {
             .call(
                 RetentionOperations.SET_KEEP_RULE,
                 new SetRule(bucket, oldVersions, byRequests, dryRun));
+    Versioning versioning = versioning(bucket, session);
     if (session.json()) {
-      Map<String, @Nullable Object> fields = fields(effect.rule());
+      Map<String, @Nullable Object> fields = fields(effect.rule(), versioning);
       fields.put("notBeforeMillis", effect.notBeforeMillis());
       fields.put("dueVersions", effect.dueVersions());
       fields.put("dueBytes", effect.dueBytes());
@@ -70,7 +76,7 @@ final class KeepCommand implements Command {
       fields.put("dryRun", dryRun);
       JsonOut.object(session.out(), fields);
     } else {
-      session.out().line(text(effect.rule()));
+      session.out().line(text(effect.rule(), versioning));
       state(effect, dryRun, session);
     }
   }
@@ -115,28 +121,51 @@ final class KeepCommand implements Command {
     }
   }
 
-  private static Map<String, @Nullable Object> fields(KeepRule rule) {
+  private static Versioning versioning(BucketName name, Session session) {
+    return session.millrace().files().buckets().stream()
+        .filter(bucket -> bucket.name().equals(name))
+        .findFirst()
+        .orElseThrow(() -> Missing.bucket(name, List.of()))
+        .settings()
+        .versioning();
+  }
+
+  private static Map<String, @Nullable Object> fields(KeepRule rule, Versioning versioning) {
     Map<String, @Nullable Object> fields = new LinkedHashMap<>();
     fields.put("bucket", rule.bucket().value());
     fields.put("files", rule.byRequests() ? BY_REQUESTS : ALWAYS);
     fields.put("oldVersionsMillis", rule.oldVersionsMillis().orElse(null));
+    fields.put("versioning", versioning.name().toLowerCase(Locale.ROOT));
     return fields;
   }
 
-  private static String text(KeepRule rule) {
+  private static String text(KeepRule rule, Versioning versioning) {
+    String period = Durations.text(rule.periodMillis());
+    String files =
+        rule.byRequests()
+            ? "by requests ("
+                + period
+                + " from creation for each download, at least "
+                + period
+                + ")"
+            : ALWAYS;
+    String oldVersions =
+        switch (versioning) {
+          case ENABLED -> oldVersions(rule);
+          case SUSPENDED ->
+              "not kept (versioning is suspended); those stored while it was enabled: "
+                  + oldVersions(rule);
+          case OFF -> "not kept (versioning is off)";
+        };
+    return "files:        " + files + "\nold versions: " + oldVersions;
+  }
+
+  private static String oldVersions(KeepRule rule) {
     Optional<String> age =
         rule.oldVersionsMillis()
             .map(millis -> Durations.text(millis) + " after they were replaced or deleted");
-    if (!rule.byRequests()) {
-      return "files:        always\nold versions: " + age.orElse(ALWAYS);
-    }
-    String period = Durations.text(rule.periodMillis());
-    return "files:        by requests ("
-        + period
-        + " from creation for each download, at least "
-        + period
-        + ")"
-        + "\nold versions: by requests"
-        + age.map(text -> ", and at least " + text).orElse("");
+    return rule.byRequests()
+        ? "by requests" + age.map(text -> ", and at least " + text).orElse("")
+        : age.orElse(ALWAYS);
   }
 }

@@ -2,6 +2,8 @@ package dev.millrace.client.api;
 
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings;
+import dev.millrace.model.BucketSettings.Versioning;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
@@ -9,6 +11,7 @@ import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
+import java.util.Locale;
 import java.util.Optional;
 
 /// Buckets and listings as JSON.
@@ -22,7 +25,8 @@ public final class ListJson {
         .with("name", bucket.name().value())
         .with("policy", bucket.policy().toString())
         .with("createdMillis", bucket.createdMillis())
-        .with("fullWrites", bucket.fullWrites());
+        .with("fullWrites", bucket.fullWrites())
+        .with("versioning", bucket.settings().versioning().name().toLowerCase(Locale.ROOT));
   }
 
   public static Bucket bucket(JsonObject json) {
@@ -31,7 +35,10 @@ public final class ListJson {
         new BucketName(json.text("name")),
         json.parsed("policy", StoragePolicy::parse),
         json.number("createdMillis"),
-        json.has("fullWrites") && json.flag("fullWrites"));
+        json.has("fullWrites") && json.flag("fullWrites"),
+        json.optionalParsed("versioning", text -> Versioning.valueOf(text.toUpperCase(Locale.ROOT)))
+            .map(BucketSettings.VERSIONED::with)
+            .orElse(BucketSettings.VERSIONED));
   }
 
   public static JsonObject of(ListPage page) {

@@ -23,6 +23,7 @@ import dev.millrace.model.Missing;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -115,8 +116,19 @@ public final class KeepRules {
     String reason =
         bucket.system() && !bucket.equals(BucketName.RESULTS)
             ? "the inputs, logs and pieces of jobs are kept for " + Reasons.time(periodMillis)
-            : Reasons.of(rule, entry.replacedMillis().isPresent(), end, periodMillis);
+            : Reasons.of(
+                rule,
+                entry.replacedMillis().isPresent(),
+                isReplaceable(version),
+                end,
+                periodMillis);
     return new Why(end, rule.byRequests() ? count : 0, reason);
+  }
+
+  private boolean isReplaceable(ObjectVersion version) {
+    return version instanceof StoredVersion stored
+        && stored.nullVersion()
+        && catalog.query(new CatalogQuery.GetBucket(stored.bucket())).settings().replaces();
   }
 
   private long count(BucketName bucket, ObjectKey key, VersionId version) {

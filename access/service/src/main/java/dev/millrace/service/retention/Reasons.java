@@ -17,7 +17,17 @@ final class Reasons {
   private Reasons() {}
 
   /// @param old whether the version was replaced or deleted
-  static String of(Rule rule, boolean old, Optional<Long> end, long periodMillis) {
+  /// @param replaceable whether a put or a delete of its key destroys the version at once
+  static String of(
+      Rule rule, boolean old, boolean replaceable, Optional<Long> end, long periodMillis) {
+    if (!replaceable) {
+      return byRule(rule, old, end, periodMillis);
+    }
+    return (end.isEmpty() ? "it stays" : byRule(rule, old, end, periodMillis) + "; but only")
+        + " until its key is written or deleted, because its bucket keeps no old versions";
+  }
+
+  private static String byRule(Rule rule, boolean old, Optional<Long> end, long periodMillis) {
     Optional<String> age = rule.oldVersionsMillis().map(Reasons::time);
     if (end.isEmpty()) {
       return age.map(time ->
