@@ -76,6 +76,10 @@ public final class HttpServer implements AutoCloseable {
     // Otherwise Jetty replaces a value by a known one that differs in case, which breaks
     // signatures.
     http.setHeaderCacheCaseSensitive(config.rawPaths());
+    if (config.rawPaths()) {
+      // Each signed request has another Authorization header, which would only fill the cache.
+      http.setHeaderCacheSize(0);
+    }
     HttpConnectionFactory factory = new HttpConnectionFactory(http);
     factory.setInputBufferSize(INPUT_BUFFER_BYTES);
     Optional<ConnectionFactory> tls = tlsDetector(config, factory);

@@ -80,7 +80,15 @@ final class RequestRunner extends Handler.Abstract {
     } else {
       callback.failed(broken);
     }
+    letOthersRun();
     return true;
+  }
+
+  /// Virtual threads have no time slices. A connection whose next request has always arrived would
+  /// keep its carrier, while other connections wait for seconds.
+  @SuppressWarnings("ThreadPriorityCheck") // only fairness depends on it
+  private static void letOthersRun() {
+    Thread.yield();
   }
 
   /// @return the reason why the connection must be broken, or null after success
