@@ -1,5 +1,6 @@
 package dev.millrace.content;
 
+import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
@@ -15,7 +16,7 @@ final class BodyCopy {
   /// Of the first buffer when the length is unknown: the body may be short.
   private static final int FIRST_BYTES = 2 * Limits.INLINE_BYTES;
 
-  /// Of the buffer for a body of one frame at most. Many of them come at once.
+  /// Of the buffer for a body of a MiB at most. Many of them come at once.
   private static final int SMALL_BYTES = 4 * Limits.INLINE_BYTES;
 
   private final PutRequest request;
@@ -27,7 +28,7 @@ final class BodyCopy {
   /// @throws MillraceException INCOMPLETE_BODY when the body fails or has another length
   void copy(InputStream body, ContentWriter writer) {
     long limit = request.expectedBytes().orElse(Long.MAX_VALUE);
-    int most = limit <= Limits.FRAME_BYTES ? SMALL_BYTES : BUFFER_BYTES;
+    int most = limit <= ByteUnits.MIB ? SMALL_BYTES : BUFFER_BYTES;
     // One byte more than announced, so that a longer body shows.
     int first = request.expectedBytes().isPresent() ? most : FIRST_BYTES;
     byte[] buffer = new byte[Math.clamp(limit, 0, first - 1) + 1];

@@ -239,6 +239,10 @@ final class SealedContentReader implements ContentReader {
   private final class Window implements AutoCloseable {
     private final long end;
     private final Size size;
+
+    /// Serves as the reader's `frame` during the transfer, which saves making and clearing one.
+    private final byte @Nullable [] lentFrame;
+
     private final Deque<Fetch> fetches = new ArrayDeque<>();
     private final Deque<byte[]> idle = new ArrayDeque<>();
     private @Nullable Piece next;
@@ -251,6 +255,11 @@ final class SealedContentReader implements ContentReader {
       this.next = first(position, length, sealed);
       this.ahead = length >= LONG_TRANSFER_BYTES && pool.hasPlenty();
       idle.add(sealed);
+      this.lentFrame =
+          frame == null && pool.hasPlenty() ? pool.tryAcquire(Size.SMALL).orElse(null) : null;
+      if (lentFrame != null) {
+        frame = lentFrame;
+      }
     }
 
     void transferTo(OutputStream sink) {
@@ -289,6 +298,10 @@ final class SealedContentReader implements ContentReader {
     public void close() {
       fetches.forEach(fetch -> pool.release(fetch.finish()));
       idle.forEach(pool::release);
+      if (lentFrame != null) {
+        frame = null;
+        pool.release(lentFrame);
+      }
     }
   }
 

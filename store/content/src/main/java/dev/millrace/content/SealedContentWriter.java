@@ -165,8 +165,8 @@ final class SealedContentWriter implements ContentWriter {
     CountDownLatch done = new CountDownLatch(1);
     if (md5 == null) {
       done.countDown();
-    } else if (dispatched == 0 && digested == 0 && filled <= Limits.FRAME_BYTES) {
-      md5.update(full, 0, filled); // Shorter than the way to the lane.
+    } else if (dispatched == 0 && digested == 0 && filled <= DIGEST_STEP_BYTES) {
+      md5.update(full, 0, filled); // One step is not worth the way to the lane.
       done.countDown();
     } else {
       md5.add(full, digested, filled, done::countDown);
