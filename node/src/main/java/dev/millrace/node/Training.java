@@ -32,6 +32,8 @@ public final class Training {
             List.of("ls"),
             List.of("jobs"),
             List.of("nodes"),
+            List.of("users", "add", "trainee"),
+            List.of("users", "keys", "trainee"),
             List.of("cp", "training/sample", "training/copy"),
             List.of("versions", "training/copy"),
             List.of("rm", "training/copy"));
