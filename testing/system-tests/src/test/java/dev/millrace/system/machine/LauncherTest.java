@@ -56,6 +56,19 @@ final class LauncherTest {
   }
 
   @Test
+  void theHomeOnTheCommandLineDecidesWhetherACommandIsAClient() throws Exception {
+    Path served = Files.createDirectories(temp.resolve("served"));
+    Files.writeString(served.resolve("node"), ProcessHandle.current().pid() + "\n");
+    String client = " TieredStopAtLevel += 1 ";
+
+    assertThat(flags("", "--home", served.toString(), "run")).containsPattern(client);
+    assertThat(flags("", "run", "--home=" + served)).containsPattern(client);
+    Files.move(
+        served.resolve("node"), Files.createDirectories(temp.resolve("home")).resolve("node"));
+    assertThat(flags("", "--home", served.toString(), "run")).doesNotContainPattern(client);
+  }
+
+  @Test
   void slotsFollowTheHeap() throws Exception {
     Cli.Result nodes = run("-XX:ActiveProcessorCount=64 -XX:MaxRAM=2g", "nodes", "--json");
     assertThat(new ObjectMapper().readTree(nodes.out()).findValue("slots").asInt()).isEqualTo(8);
