@@ -103,6 +103,11 @@ final class Inbox {
     return tasks.isEmpty() && !closed;
   }
 
+  /// Whether the bell has not rung since [#fallAsleep].
+  boolean isAsleep() {
+    return asleep.get();
+  }
+
   void wakeUp() {
     asleep.set(false);
     try {

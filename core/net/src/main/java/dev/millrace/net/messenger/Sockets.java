@@ -142,8 +142,11 @@ final class Sockets {
   }
 
   /// Sleeps until there is something to read, at most so long.
-  void await(long millis) {
-    poller.poll(millis);
+  ///
+  /// @return whether a socket has a message
+  boolean await(long millis) {
+    // The bell was registered first. The poller may report it although it has not rung.
+    return poller.poll(millis) > (poller.pollin(0) ? 1 : 0);
   }
 
   void closeAll() {

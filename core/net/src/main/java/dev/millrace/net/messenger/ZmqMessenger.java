@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,6 +30,11 @@ public final class ZmqMessenger implements Messenger {
   private static final int BATCH = 256;
 
   private static final long LONGEST_SLEEP_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /// The pause after a wait that ended with nothing to do. JeroMQ's I/O thread writes a signal to a
+  /// pipe and then counts it, and in between every wait ends at once. The woken loop has often
+  /// taken that thread's processor, so without a pause it would spin for its whole time slice.
+  private static final long BACKOFF_NANOS = 50_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ZmqMessenger.class);
 
@@ -236,8 +242,10 @@ public final class ZmqMessenger implements Messenger {
       sleep = Math.min(sleep, dial.step() - now);
     }
     if (idle && sleep > 0) {
-      if (inbox.fallAsleep()) {
-        sockets.await(Math.ceilDiv(sleep, 1_000_000L));
+      if (inbox.fallAsleep()
+          && !sockets.await(Math.ceilDiv(sleep, 1_000_000L))
+          && inbox.isAsleep()) {
+        LockSupport.parkNanos(BACKOFF_NANOS);
       }
       inbox.wakeUp();
     }
