@@ -26,6 +26,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -232,6 +233,37 @@ final class S3ObjectsTest {
         ErrorCode.INVALID_ARGUMENT,
         () -> node.files().objects().configure(locked.bucket(), _ -> BucketSettings.VERSIONED));
     assertThat(read(locked.ref())).isEqualTo("evidence");
+  }
+
+  @Test
+  void whyPutsTheEndOfALockedVersionAfterItsLock() {
+    anna.ok("PUT /cases", "", "x-amz-bucket-object-lock-enabled", "true");
+    ObjectInfo old = put(ref("cases", "a"), "evidence");
+    put(ref("cases", "a"), "newer");
+    node.call(
+        RetentionOperations.SET_KEEP_RULE,
+        new RetentionOperations.SetRule(
+            old.bucket(), Optional.of(60_000L), Optional.empty(), false));
+    var request = new RetentionOperations.OfVersion(old.bucket(), old.key(), Optional.of(old.id()));
+    Instant until = Instant.parse("2999-01-01T00:00:00Z");
+    assertThat(node.call(RetentionOperations.WHY, request).keptUntilMillis().orElseThrow())
+        .isLessThan(until.toEpochMilli());
+
+    anna.ok(
+        "PUT /cases/a?retention&versionId=" + old.id(),
+        "<Retention><Mode>GOVERNANCE</Mode><RetainUntilDate>"
+            + until
+            + "</RetainUntilDate></Retention>");
+    var locked = node.call(RetentionOperations.WHY, request);
+    assertThat(locked.keptUntilMillis()).contains(until.toEpochMilli());
+    assertThat(locked.reason()).endsWith("an object lock keeps it until " + until);
+
+    anna.ok(
+        "PUT /cases/a?legal-hold&versionId=" + old.id(),
+        "<LegalHold><Status>ON</Status></LegalHold>");
+    var held = node.call(RetentionOperations.WHY, request);
+    assertThat(held.keptUntilMillis()).isEmpty();
+    assertThat(held.reason()).contains("legal hold");
   }
 
   private static String parts(List<String> etags) {

@@ -21,6 +21,7 @@ import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.Listed;
 import dev.millrace.model.Missing;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectLock;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.StoredVersion;
@@ -122,7 +123,12 @@ public final class KeepRules {
                 isReplaceable(version),
                 end,
                 periodMillis);
-    return new Why(end, rule.byRequests() ? count : 0, reason);
+    Why why = new Why(end, rule.byRequests() ? count : 0, reason);
+    ObjectLock lock =
+        version instanceof StoredVersion stored
+            ? stored.stored().details().lock()
+            : ObjectLock.NONE;
+    return lock.holds(clock.currentMillis(), false) ? Reasons.withLock(why, lock) : why;
   }
 
   private boolean isReplaceable(ObjectVersion version) {

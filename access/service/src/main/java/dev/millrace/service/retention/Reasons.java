@@ -1,5 +1,8 @@
 package dev.millrace.service.retention;
 
+import dev.millrace.client.operation.RetentionOperations.Why;
+import dev.millrace.model.ObjectLock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +28,21 @@ final class Reasons {
     }
     return (end.isEmpty() ? "it stays" : byRule(rule, old, end, periodMillis) + "; but only")
         + " until its key is written or deleted, because its bucket keeps no old versions";
+  }
+
+  /// Rules wait for a lock that holds.
+  static Why withLock(Why why, ObjectLock lock) {
+    if (lock.legalHold()) {
+      return new Why(
+          Optional.empty(),
+          why.requests(),
+          why.reason() + "; a legal hold keeps it until that is lifted");
+    }
+    long until = lock.retention().orElseThrow().untilMillis();
+    return new Why(
+        why.keptUntilMillis().map(end -> Math.max(end, until)),
+        why.requests(),
+        why.reason() + "; an object lock keeps it until " + Instant.ofEpochMilli(until));
   }
 
   private static String byRule(Rule rule, boolean old, Optional<Long> end, long periodMillis) {
