@@ -16,14 +16,14 @@
     <module>core/model</module>
     <module>core/wire</module>
     <module>core/http</module>
-    <module>store/erasure</module>
+    <module>core/erasure</module>
     <module>core/net</module>
     <module>testing/testkit</module>
+    <module>core/client</module>
     <module>store/volumes</module>
     <module>store/catalog</module>
     <module>store/cluster</module>
-    <module>access/client</module>
-    <module>access/mount</module>
+    <module>store/mount</module>
     <module>store/content</module>
     <module>store/storage</module>
     <module>jobs/program</module>
