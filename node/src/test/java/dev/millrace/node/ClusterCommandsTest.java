@@ -267,12 +267,12 @@ final class ClusterCommandsTest {
   @Test
   void anUpgradeIsFinishedOnlyWhenAllNodesKnowTheFormat() {
     assertThat(run(0, "upgrade finish")).contains("format 6");
-    nodes.subList(0, 3).forEach(node -> duties.formats.put(node.id(), 8));
+    nodes.subList(0, 3).forEach(node -> duties.formats.put(node.id(), FeatureFormat.newest()));
     assertThat(run(1, "upgrade finish")).contains("00000004");
     assertThat(duties.format()).isEqualTo(6);
-    duties.formats.put(nodes.getLast().id(), 8);
-    assertThat(run(0, "upgrade finish")).contains("format 8");
-    assertThat(duties.format()).isEqualTo(8);
+    duties.formats.put(nodes.getLast().id(), FeatureFormat.newest());
+    assertThat(run(0, "upgrade finish")).contains("format " + FeatureFormat.newest());
+    assertThat(duties.format()).isEqualTo(FeatureFormat.newest());
   }
 
   @Test

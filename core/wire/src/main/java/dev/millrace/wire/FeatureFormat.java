@@ -32,10 +32,14 @@ public final class FeatureFormat {
   /// with settings, striped volumes, and what S3 adds to buckets and versions.
   public static final int RECORDS = 8;
 
+  /// From this format on the catalog counts jobs, and has an index of them by owner and of those
+  /// that have not ended.
+  public static final int INDEXES = 9;
+
   private FeatureFormat() {}
 
   /// The highest that this version knows. Older ones are read and executed as they were.
   public static int newest() {
-    return RECORDS;
+    return INDEXES;
   }
 }
