@@ -1,6 +1,5 @@
 package dev.millrace.content;
 
-import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.Limits;
@@ -61,6 +60,7 @@ public final class LocalFiles implements Files {
   private final VolumeLeases leases;
   private final IdSource ids;
   private final VersionCopies copies;
+  private final VersionCommits commits;
   private final Consumer<ObjectInfo> downloads;
 
   public LocalFiles(Catalog catalog, ContentStore content, VolumeLeases leases, IdSource ids) {
@@ -80,6 +80,7 @@ public final class LocalFiles implements Files {
     this.leases = leases;
     this.ids = ids;
     this.copies = new VersionCopies(catalog, content, leases, ids);
+    this.commits = new VersionCommits(catalog, content);
   }
 
   @Override
@@ -102,7 +103,7 @@ public final class LocalFiles implements Files {
 
   @Override
   public ObjectStore objects() {
-    return new LocalObjects(this, catalog, content, leases, ids, copies);
+    return new LocalObjects(this, catalog, content, leases, ids, copies, commits);
   }
 
   @Override
@@ -130,10 +131,10 @@ public final class LocalFiles implements Files {
     Written written;
     if (body instanceof FileBody local && !file.equals(FileAttributes.NONE)) {
       SparseFiles.ZeroWatch watched = new SparseFiles.ZeroWatch(body);
-      written = fill(writer, request, watched);
+      written = new BodyCopy(request).write(watched, writer);
       file = file.withSparse(watched.zerosSeen() && SparseFiles.hasHoles(local.path()));
     } else {
-      written = fill(writer, request, body);
+      written = new BodyCopy(request).write(body, writer);
     }
     return commit(request.with(file), order, written);
   }
@@ -153,42 +154,32 @@ public final class LocalFiles implements Files {
 
   ObjectInfo commit(PutRequest request, WriteOrder order, Written written) {
     VersionId id = order.version();
-    String etag =
-        written
-            .md5()
-            .orElseThrow(() -> new IllegalStateException("bug: no MD5 of " + request.key()));
-    Stored stored =
-        new Stored(
-            written.sizeBytes(),
-            etag,
-            written.content(),
-            order.dataKey(),
-            request.metadata(),
-            Optional.empty(),
-            request.file(),
-            request.s3().details());
-    Runnable discard = () -> content.discard(written.content());
-    checkMd5(request, etag, discard);
-    ObjectInfo committed;
-    try {
-      committed =
-          ObjectInfo.of(
-              catalog.execute(
-                  new CatalogCommand.CommitVersion(
-                      request.bucket(), request.key(), id, stored, request.precondition())));
-    } catch (MillraceException e) {
-      if (!Catalog.inDoubt(e)) {
-        discard.run();
-      }
-      throw e;
-    }
+    StoredVersion committed =
+        commits.commit(
+            order,
+            written,
+            request.expectedMd5(),
+            md5 -> {
+              var stored =
+                  new Stored(
+                      written.sizeBytes(),
+                      md5,
+                      written.content(),
+                      order.dataKey(),
+                      request.metadata(),
+                      Optional.empty(),
+                      request.file(),
+                      request.s3().details());
+              return new CatalogCommand.CommitVersion(
+                  request.bucket(), request.key(), id, stored, request.precondition());
+            });
     // After an earlier put with this id, the chunks of this one are orphans.
-    if (!committed.etag().equals(etag)) {
+    if (!committed.etag().equals(written.md5().orElseThrow())) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
           "version " + id + ": it exists already, with other bytes: choose a new id");
     }
-    return committed;
+    return ObjectInfo.of(committed);
   }
 
   private VersionId versionOf(PutRequest request) {
@@ -202,34 +193,6 @@ public final class LocalFiles implements Files {
               + ": its time is more than a day ahead of the node's: set the caller's clock");
     }
     return id;
-  }
-
-  static Written fill(ContentWriter writer, PutRequest request, InputStream body) {
-    try {
-      new BodyCopy(request).copy(body, writer);
-      return writer.finish(true);
-    } catch (RuntimeException | Error e) {
-      writer.abort();
-      throw e;
-    }
-  }
-
-  static void checkMd5(PutRequest request, String etag, Runnable discard) {
-    Optional<Bytes> expected = request.expectedMd5();
-    if (expected.isPresent() && !Text.hex(expected.get().toArray()).equals(etag)) {
-      discard.run();
-      throw new MillraceException(
-          ErrorCode.DIGEST_MISMATCH,
-          "body of "
-              + request.bucket()
-              + "/"
-              + Text.printable(request.key().value())
-              + ": its MD5 is "
-              + etag
-              + ", not "
-              + Text.hex(expected.get().toArray())
-              + " as announced: send it again");
-    }
   }
 
   @Override

@@ -8,7 +8,6 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import dev.millrace.client.Files;
 import dev.millrace.client.MultipartUpload;
 import dev.millrace.client.ObjectStore;
 import dev.millrace.client.OpenObject;
@@ -41,12 +40,10 @@ import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.model.catalog.ObjectRules;
 import dev.millrace.model.catalog.Page;
-import dev.millrace.model.catalog.Precondition;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.VolumeLeases;
 import java.io.InputStream;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -58,7 +55,8 @@ record LocalObjects(
     ContentStore content,
     VolumeLeases leases,
     IdSource ids,
-    VersionCopies copies)
+    VersionCopies copies,
+    VersionCommits commits)
     implements ObjectStore {
   private static final int ATTEMPTS = 20;
 
@@ -134,44 +132,26 @@ record LocalObjects(
       Body body,
       Optional<Bytes> customerKey,
       Function<Stored, CatalogCommand<StoredVersion>> commit) {
-    var request =
-        new Files.PutRequest(
-            order.bucket(),
-            order.key(),
-            Map.of(),
-            new Precondition.None(),
-            body.lengthBytes(),
-            body.md5(),
-            _ -> {});
     ContentWriter writer =
         customerKey.map(key -> content.write(order, key)).orElseGet(() -> content.write(order));
-    ContentWriter.Written written = LocalFiles.fill(writer, request, body.bytes());
-    Stored stored;
-    try {
-      String md5 = written.md5().orElseThrow();
-      LocalFiles.checkMd5(request, md5, () -> {});
-      stored =
-          new Stored(
-              written.sizeBytes(),
-              customerKey.map(key -> conceal(md5, key)).orElse(md5),
-              written.content(),
-              order.dataKey(),
-              empty.metadata(),
-              Optional.empty(),
-              FileAttributes.NONE,
-              empty.details().withContent(body.checksum().get(), List.of()));
-    } catch (RuntimeException e) {
-      content.discard(written.content());
-      throw e;
-    }
-    try {
-      return catalog.execute(commit.apply(stored));
-    } catch (MillraceException e) {
-      if (!Catalog.inDoubt(e)) {
-        content.discard(written.content());
-      }
-      throw e;
-    }
+    ContentWriter.Written written =
+        new BodyCopy(order.bucket(), order.key(), body.lengthBytes(), _ -> {})
+            .write(body.bytes(), writer);
+    return commits.commit(
+        order,
+        written,
+        body.md5(),
+        md5 ->
+            commit.apply(
+                new Stored(
+                    written.sizeBytes(),
+                    customerKey.map(key -> conceal(md5, key)).orElse(md5),
+                    written.content(),
+                    order.dataKey(),
+                    empty.metadata(),
+                    Optional.empty(),
+                    FileAttributes.NONE,
+                    empty.details().withContent(body.checksum().get(), List.of()))));
   }
 
   /// A listing shows the ETag, and with a plain MD5 anyone could test a guess of the bytes.

@@ -47,7 +47,7 @@ final class PlannedPut implements ChunkPlaces {
               Optional.of(Md5Lane.newDigest()),
               DataKey.of(plan.dataKey().toArray()),
               new ChunksUnderWay(this, new Members(nodes)));
-      return plans.commit(plan.id(), LocalFiles.fill(writer, request, body).md5().orElseThrow());
+      return plans.commit(plan.id(), new BodyCopy(request).write(body, writer).md5().orElseThrow());
     }
   }
 

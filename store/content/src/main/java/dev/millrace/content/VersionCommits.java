@@ -1,0 +1,66 @@
+package dev.millrace.content;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.content.ContentWriter.Written;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.net.Catalog;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// Turns the content that a [BodyCopy] or a plan has written into a version. Files, S3 objects and
+/// the parts of multipart uploads all take this step, each with its own catalog command.
+/// Thread-safe.
+record VersionCommits(Catalog catalog, ContentStore content) {
+  /// Checks the MD5 and executes the command. After a failure the chunks are freed, unless the
+  /// catalog may have executed the command.
+  ///
+  /// @param command makes the command from the MD5 of the content, in hexadecimal. It may throw to
+  ///   refuse the content
+  /// @throws MillraceException DIGEST_MISMATCH, and the failures of the command
+  StoredVersion commit(
+      WriteOrder order,
+      Written written,
+      Optional<Bytes> expectedMd5,
+      Function<String, CatalogCommand<StoredVersion>> command) {
+    CatalogCommand<StoredVersion> made;
+    try {
+      made = command.apply(checkedMd5(order, written, expectedMd5));
+    } catch (RuntimeException e) {
+      content.discard(written.content());
+      throw e;
+    }
+    try {
+      return catalog.execute(made);
+    } catch (MillraceException e) {
+      if (!Catalog.inDoubt(e)) {
+        content.discard(written.content());
+      }
+      throw e;
+    }
+  }
+
+  private static String checkedMd5(WriteOrder order, Written written, Optional<Bytes> expected) {
+    String md5 =
+        written.md5().orElseThrow(() -> new IllegalStateException("bug: no MD5 of " + order.key()));
+    String announced = expected.map(bytes -> Text.hex(bytes.toArray())).orElse(md5);
+    if (!announced.equals(md5)) {
+      throw new MillraceException(
+          ErrorCode.DIGEST_MISMATCH,
+          "body of "
+              + order.bucket()
+              + "/"
+              + Text.printable(order.key().value())
+              + ": its MD5 is "
+              + md5
+              + ", not "
+              + announced
+              + " as announced: send it again");
+    }
+    return md5;
+  }
+}
