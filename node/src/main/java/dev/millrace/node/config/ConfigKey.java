@@ -130,8 +130,8 @@ enum ConfigKey {
       "7",
       1,
       3650,
-      "How long to keep the answers of jobs without a named output, and the copies of"
-          + " local files that jobs read. An answer is kept so long for each download."),
+      "How long to keep the results of jobs without a named output, and the copies of"
+          + " local files that jobs read. A result is kept so long for each download."),
   BACKUP_EVERY(
       "catalog.backup-every",
       Unit.SECONDS,
@@ -181,7 +181,7 @@ enum ConfigKey {
       "auto",
       0,
       0,
-      "Whether sealed chunks also travel under TLS: `on`, `off`, or `auto` for on at a public"
+      "Whether encrypted chunks also travel under TLS: `on`, `off`, or `auto` for on at a public"
           + " address. Set it alike on all nodes."),
   ELECTION_TIMEOUT(
       "cluster.election-timeout",

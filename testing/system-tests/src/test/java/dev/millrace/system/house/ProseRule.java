@@ -23,6 +23,14 @@ final class ProseRule implements JavaRule {
           Pattern.compile("(?i)\\bamid\\b"), "in the middle of, during",
           Pattern.compile("(?i)\\bhad (?:\\w+ )?back\\b"), "restored, got back");
 
+  /// Pages use the words that people search for. Comments may follow the names in the code.
+  static final Map<Pattern, String> SEARCHED_WORDS =
+      Map.of(
+          Pattern.compile("(?i)\\bsealed (?:bytes|chunks?|frames?|under|with)\\b"), "encrypted",
+          Pattern.compile("(?i)\\bpulses\\b"), "heartbeats",
+          Pattern.compile("(?i)\\bjob's answer|\\banswers? of (?:a |the )?jobs?\\b"), "result",
+          Pattern.compile("(?i)\\b(?:times|samples|rows) a second\\b"), "per second");
+
   @Override
   public List<Violation> violations(JavaSource source) {
     List<Violation> found = new ArrayList<>();
@@ -31,6 +39,7 @@ final class ProseRule implements JavaRule {
       int line = source.lineAt(comment.start());
       if (!source.isExcused(line)) {
         find(
+            WORDS,
             comment.group(),
             (word, instead) ->
                 found.add(new Violation(source.path(), line, "'" + word + "'", instead)));
@@ -45,15 +54,17 @@ final class ProseRule implements JavaRule {
     List<String> lines = PageRule.withoutCode(page);
     for (int i = 0; i < lines.size(); i++) {
       int line = i + 1;
-      find(
-          lines.get(i),
-          (word, instead) -> found.add(new Violation(name, line, "'" + word + "'", instead)));
+      BiConsumer<String, String> report =
+          (word, instead) -> found.add(new Violation(name, line, "'" + word + "'", instead));
+      find(WORDS, lines.get(i), report);
+      find(SEARCHED_WORDS, lines.get(i), report);
     }
     return found;
   }
 
-  private static void find(String text, BiConsumer<String, String> found) {
-    WORDS.forEach((pattern, instead) -> {
+  private static void find(
+      Map<Pattern, String> words, String text, BiConsumer<String, String> found) {
+    words.forEach((pattern, instead) -> {
       Matcher matcher = pattern.matcher(text);
       while (matcher.find()) {
         found.accept(matcher.group(), instead);

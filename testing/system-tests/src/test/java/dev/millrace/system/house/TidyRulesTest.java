@@ -175,6 +175,9 @@ final class TidyRulesTest {
     assertThat(found(new ProseRule(), MAIN, text)).isEmpty();
     assertThat(ProseRule.violations("a.md", "`behind` again\n```\nanew\n```\n")).isEmpty();
     assertThat(ProseRule.violations("a.md", "one\nafter the other, anew")).hasSize(1);
+    assertThat(ProseRule.violations("a.md", "sealed chunks, five pulses")).hasSize(2);
+    assertThat(ProseRule.violations("a.md", "a sealed volume, a pulse rate, a second try"))
+        .isEmpty();
   }
 
   @ParameterizedTest
