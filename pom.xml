@@ -261,6 +261,31 @@
   </build>
 
   <profiles>
+    <!-- A second run of tests in each module, for the slice of the full tier that ./check adds. -->
+    <profile>
+      <id>slice</id>
+      <activation><property><name>slice.classes</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>slice</id>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <test>${slice.classes}</test>
+                  <groups>${slice.tags}</groups>
+                  <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+                  <reportsDirectory>${project.build.directory}/surefire-reports/slice</reportsDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Everything that judges the code: on by default, off with -Pfast for the launcher's first build. -->
     <profile>
       <id>judge</id>
