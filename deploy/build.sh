@@ -35,10 +35,9 @@ build_millrace() {
   build_status=0
   if is_stale; then
     run_maven || build_status=1
-  elif is_untrained; then
-    echo "Preparing quick starts …" >&2
   fi
   if [ "$build_status" -eq 0 ] && is_untrained; then
+    echo "Preparing quick starts (about a minute and a half on two cores) …" >&2
     describe_sources > "$built/commit"
     take_out_libraries "$built"
     train_aot
@@ -65,21 +64,38 @@ run_maven() {
   if [ -d "$built/lib" ]; then
     echo "Building Millrace (its sources have changed) …" >&2
   else
-    echo "Building Millrace (first use, about a minute) …" >&2
+    echo "Building Millrace (first use, about three minutes in all on two cores) …" >&2
   fi
   rm -f "$built/stamp"
   : > "$built/started"
-  if ! (cd "$root" && JAVA_HOME=$jdk mvn -B -q -Dstyle.color=never -Dfast -Dmaven.test.skip=true \
-    -pl node -am package) > "$built/build.log" 2>&1 < /dev/null; then
+  # The status of a pipeline is that of its last command, so a failure removes a file.
+  (cd "$root" && JAVA_HOME=$jdk mvn -B -ntp -Dstyle.color=never -Dfast -Dmaven.test.skip=true \
+    -pl node -am package || rm -f "$built/started") 2>&1 < /dev/null | tee "$built/build.log" | show_progress >&2
+  if [ ! -e "$built/started" ]; then
     rm -f "$built/stamp"
-    # Leave out Maven's colours, and its advice for people who know Maven.
-    sed -e 's/\x1b\[[0-9;]*m//g' -e '/Help 1\|To see the full stack\|Re-run Maven\|^\[ERROR\] *$/d' \
+    # Leave out Maven's colours and progress, and its advice for people who know Maven.
+    sed -e 's/\x1b\[[0-9;]*m//g' -e '/^\[INFO\]/d' -e '/Help 1\|To see the full stack\|Re-run Maven\|^\[ERROR\] *$/d' \
       "$built/build.log" | head -n 40 >&2
     echo "millrace: build: failed: see above, the whole output is in $built/build.log" >&2
     return 1
   fi
   # A source that was edited while Maven ran is newer than the stamp, and is built next time.
   touch -r "$built/started" "$built/stamp"
+}
+
+# Reads the output of Maven, and counts the modules as they begin. On a terminal each line replaces the last.
+show_progress() {
+  while IFS= read -r maven_line; do
+    case $maven_line in
+      '[INFO] Building '*' ['*/*']')
+        progress_count=${maven_line##*\[}
+        progress="  module ${progress_count%/*} of ${progress_count#*/}"
+        progress=${progress%]}
+        if [ -t 1 ]; then printf '%s\033[K\r' "$progress"; else printf '%s\n' "$progress"; fi
+        ;;
+    esac
+  done
+  [ ! -t 1 ] || printf '\033[K'
 }
 
 # take_out_libraries FOLDER: puts the native libraries into FOLDER/native, where the JVM finds them.
