@@ -1,6 +1,7 @@
 # shellcheck shell=sh disable=SC2034
 # The options of the JVM, separated by spaces. A run and the training of its AOT cache must use the same
 # options. Sets `jvm_options`, `quick_options`, and `cluster_options`, which a node of a cluster adds.
+# Needs `jdk`, the folder of the JDK.
 
 # Programs that use OpenMP set these variables, and nproc would obey them.
 processors=$(
@@ -79,6 +80,14 @@ jvm_options="$jvm_options -XX:CompileCommand=quiet
 
 # Erasure coding loads the Vector API when it first needs it. With --add-modules, every start would be slower.
 jvm_options="$jvm_options --add-exports=java.base/jdk.internal.module=ALL-UNNAMED"
+
+# The class RatisTimeouts sets final fields. From Java 26 on that needs an option, which Java 25 refuses.
+while IFS='=' read -r release_key release_value; do
+  case $release_key=$release_value in
+    JAVA_VERSION=\"25[!0-9]*) ;;
+    JAVA_VERSION=*) jvm_options="$jvm_options --enable-final-field-mutation=ALL-UNNAMED" ;;
+  esac
+done < "$jdk/release"
 
 # Without this option, Java searches every jar for a selector provider before it uses its own.
 if [ -d /proc/self ]; then # Linux

@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2034,SC2154,SC3013,SC3067
-# What the launcher uses in a package, in place of find-jdk.sh and build.sh. Needs `root`, and the variables
-# of jvm.sh.
+# What the launcher uses in a package, in place of find-jdk.sh and build.sh. Needs `root`. Its functions
+# need the variables of jvm.sh.
 #
 # The package's folder may be read-only, and an AOT cache fits only jars with the times that it has seen. So
 # each user keeps the caches for each unpacked package in a folder of their own.

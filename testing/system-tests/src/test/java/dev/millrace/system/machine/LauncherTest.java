@@ -45,6 +45,44 @@ final class LauncherTest {
         .containsPattern(" AOTStubCaching += false .*command line");
   }
 
+  /// A master sets final fields of Ratis. Java 25 does not know the option that allows it.
+  @ParameterizedTest
+  @CsvSource({"25, false", "25.0.3, false", "26, true", "26-ea, true", "29.0.1, true"})
+  void laterJdksAllowFinalFieldsToBeSet(String version, boolean allowed) throws Exception {
+    Files.writeString(temp.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+
+    Cli.Result options =
+        Cli.of(temp, temp).shell("jdk=.; . \"${MILLRACE%/*}/deploy/jvm.sh\"; echo $quick_options");
+
+    assertThat(options.out()).contains("-XX:+UseSerialGC");
+    assertThat(options.out().contains(" --enable-final-field-mutation=ALL-UNNAMED "))
+        .isEqualTo(allowed);
+  }
+
+  @Test
+  void aBuildShowsItsProgressAndItsFailure() throws Exception {
+    Cli.Result build =
+        Cli.of(temp, temp)
+            .shell(
+                """
+                mkdir bin deploy && cp "${MILLRACE%/*}"/deploy/*.sh deploy/ && cp "$MILLRACE" . && : > pom.xml
+                cat > bin/mvn <<'END'
+                #!/bin/sh
+                echo '[INFO] Building Millrace base: clocks 0.3.0      [2/29]'
+                echo '[INFO] Building jar: base.jar'
+                echo '[ERROR] Clock.java: cannot find symbol'
+                exit 1
+                END
+                chmod +x bin/mvn && PATH=$PWD/bin:$PATH ./millrace version
+                """);
+
+    assertThat(build.status()).isEqualTo(1);
+    assertThat(build.err())
+        .containsSubsequence(
+            "first use", "  module 2 of 29\n", "cannot find symbol", "build: failed")
+        .doesNotContain("[INFO]");
+  }
+
   /// Without the optimizing compiler, AES is 50 times slower.
   @ParameterizedTest
   @CsvSource({"lab/file, 1", "http://localhost/s/link, 4", "https://localhost/s/link, 4"})
