@@ -1,7 +1,7 @@
 package dev.millrace.node;
 
 import dev.millrace.balancer.Balancer;
-import dev.millrace.balancer.JobContent;
+import dev.millrace.balancer.reuse.JobContent;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;

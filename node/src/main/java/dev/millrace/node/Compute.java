@@ -1,8 +1,8 @@
 package dev.millrace.node;
 
 import dev.millrace.balancer.Balancer;
-import dev.millrace.balancer.JobContent;
 import dev.millrace.balancer.ResumeRule;
+import dev.millrace.balancer.reuse.JobContent;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.Slots;

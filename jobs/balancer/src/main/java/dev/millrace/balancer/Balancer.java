@@ -1,9 +1,21 @@
 package dev.millrace.balancer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.millrace.balancer.JobAdmission.Admitted;
-import dev.millrace.balancer.JobAdmission.Asked;
 import dev.millrace.balancer.ResumeRule.Refusal;
+import dev.millrace.balancer.admission.EachInputs;
+import dev.millrace.balancer.admission.JobAdmission;
+import dev.millrace.balancer.admission.JobAdmission.Admitted;
+import dev.millrace.balancer.admission.JobAdmission.Asked;
+import dev.millrace.balancer.admission.OfferedPrograms;
+import dev.millrace.balancer.admission.VolunteerRule;
+import dev.millrace.balancer.reuse.JobContent;
+import dev.millrace.balancer.reuse.Origins;
+import dev.millrace.balancer.reuse.PartialReuse;
+import dev.millrace.balancer.reuse.Reuse;
+import dev.millrace.balancer.run.JobViews;
+import dev.millrace.balancer.schedule.AnswerFinder;
+import dev.millrace.balancer.schedule.LiveJobs;
+import dev.millrace.balancer.schedule.OwnedProgram;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;

@@ -1,5 +1,7 @@
 package dev.millrace.balancer;
 
+import dev.millrace.balancer.admission.ProgramText;
+import dev.millrace.balancer.schedule.OwnedProgram;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Job;

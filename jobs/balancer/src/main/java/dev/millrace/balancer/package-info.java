@@ -1,7 +1,5 @@
-/// Accepts jobs, places their tasks on slots, records what is finished, publishes answers. The
-/// decisions are in [dev.millrace.balancer.JobRun] and [dev.millrace.balancer.FairShare], which
-/// know no threads and no clock; [dev.millrace.balancer.Balancer] adds the lock, the threads and
-/// the catalog.
+/// Accepts jobs, runs them on the slots of workers, streams their answers, and removes their
+/// remains. [dev.millrace.balancer.Balancer] connects the packages below this one.
 @NullMarked
 package dev.millrace.balancer;
 

@@ -21,7 +21,7 @@ import java.util.function.LongPredicate;
 
 /// An instruction for tests: copies its input, in pieces of a few bytes, each of which waits until
 /// it is let through. A piece with `!` in it is bad input; one with `?` has a bug.
-final class GatedCopy implements Instruction {
+public final class GatedCopy implements Instruction {
   private static final long LOOK_MILLIS = 5;
 
   private final List<Long> begun = new ArrayList<>();
@@ -33,17 +33,17 @@ final class GatedCopy implements Instruction {
     notifyAll();
   }
 
-  void letAll() {
+  public void letAll() {
     let(_ -> true);
   }
 
   /// The offsets of all pieces that were begun so far, in the order of their beginning.
-  synchronized List<Long> begun() {
+  public synchronized List<Long> begun() {
     return List.copyOf(begun);
   }
 
   /// Waits until so many pieces were begun.
-  synchronized void awaitBegun(int count) throws InterruptedException {
+  public synchronized void awaitBegun(int count) throws InterruptedException {
     while (begun.size() < count) {
       wait();
     }

@@ -2,6 +2,7 @@ package dev.millrace.balancer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.balancer.reuse.JobContent;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
@@ -39,14 +40,14 @@ import java.util.List;
 import java.util.Optional;
 
 /// A balancer with two slots over a catalog and content in memory.
-final class JobHouse implements AutoCloseable {
-  static final BucketName BUCKET = new BucketName("files");
-  static final ObjectKey OUT = new ObjectKey("out");
-  static final int SLOTS = 2;
+public final class JobHouse implements AutoCloseable {
+  public static final BucketName BUCKET = new BucketName("files");
+  public static final ObjectKey OUT = new ObjectKey("out");
+  public static final int SLOTS = 2;
 
-  final MemoryCatalog catalog = new MemoryCatalog(Clock.system());
+  public final MemoryCatalog catalog = new MemoryCatalog(Clock.system());
   final MemoryContentStore store = new MemoryContentStore();
-  final GatedCopy copy = new GatedCopy();
+  public final GatedCopy copy = new GatedCopy();
   private final IdSource ids = new IdSource(Clock.system(), new SecureRandom());
   private final PlainSandbox sandbox = new PlainSandbox();
   private final LocalPrograms programs;
@@ -55,7 +56,7 @@ final class JobHouse implements AutoCloseable {
   private long epoch;
 
   /// @param more instructions beside those of Millrace
-  JobHouse(Instruction... more) {
+  public JobHouse(Instruction... more) {
     BucketName.SYSTEM.forEach(
         name -> catalog.withBucket(name.value(), new StoragePolicy.Replicated(1)));
     catalog.withBucket(BUCKET.value(), new StoragePolicy.Replicated(1));
@@ -79,12 +80,12 @@ final class JobHouse implements AutoCloseable {
         catalog, JobContent.of(store), Workers.of(worker), programs, epoch, ids, Clock.system());
   }
 
-  Balancer jobs() {
+  public Balancer jobs() {
     return balancer;
   }
 
   /// The balancer of the next epoch goes on with the same worker.
-  void takeOver() {
+  public void takeOver() {
     balancer.close();
     epoch++;
     balancer = newBalancer();
@@ -92,7 +93,7 @@ final class JobHouse implements AutoCloseable {
   }
 
   /// Stops the node and starts it again, without going on with its jobs.
-  void restart() {
+  public void restart() {
     stop();
     worker = newWorker();
     balancer = newBalancer();
@@ -104,11 +105,11 @@ final class JobHouse implements AutoCloseable {
     restart();
   }
 
-  ObjectRef put(String key, String content) {
+  public ObjectRef put(String key, String content) {
     return put(key, content.getBytes(UTF_8));
   }
 
-  ObjectRef put(String key, byte[] content) {
+  public ObjectRef put(String key, byte[] content) {
     StoredVersion version =
         catalog.execute(
             new CatalogCommand.CommitVersion(
@@ -130,7 +131,7 @@ final class JobHouse implements AutoCloseable {
         Optional.of(OUT));
   }
 
-  JobId submit(String program, ObjectRef... inputs) {
+  public JobId submit(String program, ObjectRef... inputs) {
     return balancer.submit(request(program, inputs)).job().id();
   }
 
@@ -149,7 +150,7 @@ final class JobHouse implements AutoCloseable {
   }
 
   /// The job when it has ended; follows its revisions as a client does.
-  JobProgress awaitEnd(JobId id) {
+  public JobProgress awaitEnd(JobId id) {
     JobProgress progress = balancer.progress(id);
     while (!progress.job().state().ended()) {
       progress = balancer.await(id, progress.revision(), Duration.ofMinutes(1));
@@ -166,7 +167,7 @@ final class JobHouse implements AutoCloseable {
     return progress;
   }
 
-  byte[] output(JobId id) {
+  public byte[] output(JobId id) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     balancer.output(id, out);
     return out.toByteArray();

@@ -1,5 +1,6 @@
 package dev.millrace.balancer;
 
+import dev.millrace.balancer.reuse.JobContent;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;

@@ -1,0 +1,71 @@
+package dev.millrace.balancer.admission;
+
+import dev.millrace.client.Jobs.PrefixInput;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Sha256;
+import dev.millrace.wire.task.ResultKey;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A job's inputs as they were asked for: some by name, some by what their keys begin with.
+/// Immutable.
+///
+/// @param parts in order
+record InputParts(List<Part> parts) {
+  InputParts {
+    parts = List.copyOf(parts);
+  }
+
+  /// A run of inputs.
+  sealed interface Part {}
+
+  /// Inputs that were named one by one.
+  ///
+  /// @param refs exact versions
+  record Exact(List<ObjectRef> refs, List<String> labels) implements Part {}
+
+  /// All objects under a prefix.
+  ///
+  /// @param digest of what is there
+  /// @param refs of what is there
+  record Prefixed(PrefixInput prefix, Sha256 digest, List<ObjectRef> refs) implements Part {}
+
+  /// The digest of all inputs.
+  Sha256 digest() {
+    ResultKey.Inputs digest = new ResultKey.Inputs();
+    for (Part part : parts) {
+      switch (part) {
+        case Exact exact -> digest.exact(exact.refs(), exact.labels());
+        case Prefixed prefixed -> digest.prefix(prefixed.digest());
+      }
+    }
+    return digest.digest();
+  }
+
+  /// All inputs in order.
+  List<ObjectRef> refs() {
+    List<ObjectRef> refs = new ArrayList<>();
+    for (Part part : parts) {
+      switch (part) {
+        case Exact exact -> refs.addAll(exact.refs());
+        case Prefixed prefixed -> refs.addAll(prefixed.refs());
+      }
+    }
+    return refs;
+  }
+
+  /// A label for each of [#refs].
+  List<String> labels() {
+    List<String> labels = new ArrayList<>();
+    for (Part part : parts) {
+      switch (part) {
+        case Exact exact -> labels.addAll(exact.labels());
+        case Prefixed prefixed ->
+            prefixed
+                .refs()
+                .forEach(ref -> labels.add(prefixed.prefix().labelHead() + ref.key().value()));
+      }
+    }
+    return labels;
+  }
+}

@@ -1,0 +1,358 @@
+package dev.millrace.balancer.admission;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.client.Jobs.PrefixInput;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.JobOwner;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.task.JobProgram;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.JobSources;
+import dev.millrace.program.Call;
+import dev.millrace.program.Combine;
+import dev.millrace.program.InputLayout;
+import dev.millrace.wire.task.ResultKey;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// Checks what is asked for and makes a job of it. Thread-safe.
+public final class JobAdmission {
+  static final int INPUTS = 100_000;
+
+  /// Prefixes that stand for inputs.
+  static final int PREFIXES = 1000;
+
+  /// UTF-8 bytes of one label, as the longest path on Linux.
+  static final int LABEL_BYTES = (int) (4 * ByteUnits.KIB);
+
+  /// UTF-8 bytes of all labels and keys of a job: it is one entry of the catalog's log.
+  static final long TEXT_BYTES = 8 * ByteUnits.MIB;
+
+  /// Inputs that are looked up at the same time in a cluster, where each query waits for the
+  /// masters.
+  private static final int LOOKUPS = 32;
+
+  private final Catalog catalog;
+  private final boolean inCluster;
+  private final OfferedPrograms programs;
+  private final Prefixes prefixes;
+
+  public JobAdmission(Catalog catalog, OfferedPrograms programs, boolean inCluster) {
+    this.inCluster = inCluster;
+    this.catalog = catalog;
+    this.programs = programs;
+    this.prefixes = new Prefixes(catalog, INPUTS);
+  }
+
+  /// A job that can be run.
+  ///
+  /// @param digest of the program
+  /// @param contents of the inputs
+  public record Admitted(
+      JobSpec spec, Call call, Sha256 digest, InputLayout layout, InputContents contents) {
+    public JobProgram program(JobId job) {
+      return new JobProgram(job, spec.program(), digest, spec.options(), layout.inputs());
+    }
+
+    /// What it has in common with jobs that can take over parts of its answer.
+    public Sha256 kin() {
+      boolean several = spec.inputs().size() > 1 && call.tellsOneInputFromSeveral();
+      return ResultKey.owned(ResultKey.kin(spec.program(), digest, several), spec.owner());
+    }
+  }
+
+  /// What is asked for, once it is known to make sense.
+  ///
+  /// @param inputs exact versions, of which those that were named so may be gone
+  /// @param found what is stored of the others
+  /// @param digest of the program
+  /// @param notLimited the resources that a worker can't limit for it
+  public record Asked(
+      Program program,
+      Call call,
+      Sha256 digest,
+      List<String> notLimited,
+      InputParts inputs,
+      FoundInputs found,
+      BucketName bucket,
+      ObjectKey key,
+      JobOptions options,
+      Optional<JobOwner> owner) {
+    Asked with(InputParts others) {
+      return new Asked(
+          program, call, digest, notLimited, others, found, bucket, key, options, owner);
+    }
+
+    /// The key of the answer.
+    public Sha256 result() {
+      return ResultKey.owned(ResultKey.result(program, digest, inputs.digest()), owner);
+    }
+  }
+
+  public Asked ask(JobId id, JobRequest request) {
+    Program program = WithVersions.fix(request.program(), catalog);
+    ProgramText.check(program);
+    OfferedPrograms.Prepared prepared = programs.prepare(program, request.options());
+    Call call = prepared.call();
+    checkShipped(program);
+    checkInputs(request, call);
+    if (request.outputBucket().isPresent() != request.outputKey().isPresent()) {
+      throw invalid("output", "its bucket or its key is missing", "give both, or neither");
+    }
+    FoundInputs found = new FoundInputs();
+    InputParts inputs = parts(request, found);
+    BucketName bucket = request.outputBucket().orElse(BucketName.RESULTS);
+    if (request.outputBucket().isPresent()) {
+      // The outputs for a local folder wait among the copies of local files.
+      boolean copies = bucket.equals(BucketName.INPUTS) && program.settings().each();
+      if (bucket.system() && !copies) {
+        throw new MillraceException(
+            ErrorCode.INVALID_BUCKET_NAME,
+            "output '" + bucket + "': the bucket belongs to Millrace itself: name one of yours");
+      }
+      catalog.query(new CatalogQuery.GetBucket(bucket));
+    }
+    return new Asked(
+        program,
+        call,
+        prepared.digest(),
+        prepared.notLimited(),
+        inputs,
+        found,
+        bucket,
+        outputKey(request, call).orElseGet(() -> new ObjectKey(id.toString())),
+        request.options(),
+        request.owner());
+  }
+
+  private InputParts parts(JobRequest request, FoundInputs found) {
+    List<InputParts.Part> parts = new ArrayList<>();
+    int from = 0;
+    for (PrefixInput prefix : request.prefixes()) {
+      parts.addAll(exact(request, from, prefix.before(), found));
+      parts.add(prefixes.list(prefix));
+      from = prefix.before();
+    }
+    parts.addAll(exact(request, from, request.inputs().size(), found));
+    return new InputParts(parts);
+  }
+
+  private List<InputParts.Part> exact(JobRequest request, int from, int to, FoundInputs found) {
+    if (from == to) {
+      return List.of();
+    }
+    List<ObjectRef> named = request.inputs().subList(from, to);
+    List<ObjectRef> open = named.stream().filter(input -> input.version().isEmpty()).toList();
+    Iterator<ObjectRef> fixed = lookUp(open, this::find).map(found::add).toList().iterator();
+    List<ObjectRef> refs =
+        named.stream().map(input -> input.version().isPresent() ? input : fixed.next()).toList();
+    return List.of(new InputParts.Exact(refs, request.labels().subList(from, to)));
+  }
+
+  public Admitted admit(Asked asked) {
+    JobSpec spec =
+        new JobSpec(
+            asked.program(),
+            asked.inputs().refs(),
+            asked.inputs().labels(),
+            asked.bucket(),
+            asked.key(),
+            asked.options(),
+            asked.owner());
+    checkMost(spec.inputs().size(), spec.program(), asked.call());
+    checkInputs(spec.inputs(), spec.labels(), spec.program());
+    return admitted(spec, asked.call(), asked.digest(), asked.found());
+  }
+
+  /// A job that was accepted before. It can't go on when its program gives other answers now, since
+  /// they don't go together with those of its finished tasks.
+  ///
+  /// @throws MillraceException UNAVAILABLE while the workers of its program are away
+  public Admitted readmit(Job job) {
+    JobSpec spec = job.spec();
+    OfferedPrograms.Prepared prepared =
+        job.provenance()
+            .filter(_ -> !job.state().ended())
+            .map(from -> programs.resume(spec.program(), spec.options(), from.program()))
+            .orElseGet(() -> programs.prepare(spec.program(), spec.options()));
+    checkShipped(spec.program());
+    Sha256 digest = prepared.digest();
+    if (job.provenance().filter(from -> !from.program().equals(digest)).isPresent()) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "job "
+              + job.id()
+              + ": '"
+              + Text.printable(spec.program().displayName())
+              + "' has changed since the job started: run the job again");
+    }
+    return admitted(spec, prepared.call(), digest, new FoundInputs());
+  }
+
+  /// The bytes of all inputs that can still be found.
+  public long inputBytes(JobSpec spec) {
+    long sizeBytes = 0;
+    for (ObjectRef input : spec.inputs()) {
+      try {
+        sizeBytes += find(input).sizeBytes();
+      } catch (MillraceException e) {
+        if (e.code().kind() != ErrorCode.Kind.USER) {
+          throw e;
+        }
+      }
+    }
+    return sizeBytes;
+  }
+
+  private Admitted admitted(JobSpec spec, Call call, Sha256 digest, FoundInputs found) {
+    InputContents contents =
+        new InputContents(
+            lookUp(spec.inputs(), input -> found.of(input).orElseGet(() -> find(input).stored())));
+    return new Admitted(
+        spec, call, digest, new InputLayout(contents.sizes(), spec.labels()), contents);
+  }
+
+  private <T> Stream<T> lookUp(List<ObjectRef> inputs, Function<ObjectRef, T> query) {
+    return inCluster && inputs.size() > 1
+        ? inputs.stream().gather(Gatherers.mapConcurrent(LOOKUPS, query))
+        : inputs.stream().map(query);
+  }
+
+  private StoredVersion find(ObjectRef input) {
+    return JobSources.input(catalog, input);
+  }
+
+  private void checkShipped(Program program) {
+    if (program instanceof Program.Executable executable) {
+      executable.shipped().forEach(file -> JobSources.shipped(catalog, file.content()));
+    }
+  }
+
+  /// Where the answer goes, without the `/` that a prefix may end with.
+  private static Optional<ObjectKey> outputKey(JobRequest request, Call call) {
+    if (!(call.combine() instanceof Combine.Files)) {
+      return request.outputKey();
+    }
+    Optional<ObjectKey> key = request.outputKey();
+    if (key.isEmpty() || !key.get().value().endsWith("/")) {
+      return key;
+    }
+    String prefix = key.get().value().substring(0, key.get().value().length() - 1);
+    if (prefix.isEmpty()) {
+      throw invalid("output", "files need a prefix of their keys", "name one, such as parts/");
+    }
+    return Optional.of(new ObjectKey(prefix));
+  }
+
+  private static void checkInputs(JobRequest request, Call call) {
+    if (request.inputs().isEmpty() && request.prefixes().isEmpty()) {
+      throw invalid("inputs", "none given", "name at least one");
+    }
+    if (request.prefixes().size() > PREFIXES) {
+      throw invalid(
+          "prefixes",
+          request.prefixes().size() + " are more than the " + PREFIXES + " a job may have",
+          "split the inputs among several jobs");
+    }
+    if (!request.program().settings().each()) { // there only the new ones count
+      checkMost(request.inputs().size(), request.program(), call);
+    }
+    if (request.labels().size() != request.inputs().size()) {
+      throw invalid(
+          "labels",
+          request.labels().size() + " for " + request.inputs().size() + " inputs",
+          "give one for each");
+    }
+    int from = 0;
+    for (PrefixInput prefix : request.prefixes()) {
+      if (prefix.before() < from || prefix.before() > request.inputs().size()) {
+        throw invalid(
+            "prefix '" + Text.printable(prefix.prefix()) + "'",
+            "it can't stand before input " + prefix.before(),
+            "name prefixes in order");
+      }
+      from = prefix.before();
+      checkLabel(prefix.labelHead() + prefix.prefix());
+    }
+    checkInputs(request.inputs(), request.labels(), request.program());
+  }
+
+  private static void checkMost(int inputs, Program program, Call call) {
+    if (inputs > call.mostInputs()) {
+      throw tooMany(
+          program,
+          inputs
+              + " are more than the "
+              + call.mostInputs()
+              + " that '"
+              + Text.printable(program.displayName())
+              + "' takes");
+    }
+  }
+
+  private static int checkLabel(String label) {
+    int length = label.getBytes(UTF_8).length;
+    if (length > LABEL_BYTES || label.indexOf('\0') >= 0) {
+      throw invalid(
+          "label '" + Text.printable(label) + "'",
+          length > LABEL_BYTES
+              ? length + " bytes are more than the " + LABEL_BYTES + " allowed"
+              : "it has a NUL character",
+          "use another name");
+    }
+    return length;
+  }
+
+  private static void checkInputs(List<ObjectRef> inputs, List<String> labels, Program program) {
+    if (inputs.size() > INPUTS) {
+      throw tooMany(program, inputs.size() + " are more than the " + INPUTS + " a job may have");
+    }
+    long textBytes = 0;
+    for (int i = 0; i < labels.size(); i++) {
+      textBytes += checkLabel(labels.get(i)) + inputs.get(i).key().utf8().length;
+    }
+    if (textBytes > TEXT_BYTES) {
+      throw tooMany(
+          program,
+          "their names have "
+              + textBytes
+              + " bytes, more than the "
+              + TEXT_BYTES
+              + " a job may have");
+    }
+  }
+
+  /// With `--each` the inputs are independent, so a client that gets TOO_LARGE can divide them.
+  private static MillraceException tooMany(Program program, String why) {
+    return program.settings().each()
+        ? new MillraceException(
+            ErrorCode.TOO_LARGE,
+            "job: inputs: " + why + ": use 'millrace run --each', which makes several jobs of them")
+        : invalid("inputs", why, "split the inputs among several jobs");
+  }
+
+  private static MillraceException invalid(String what, String why, String remedy) {
+    return new MillraceException(
+        ErrorCode.INVALID_ARGUMENT, "job: " + what + ": " + why + ": " + remedy);
+  }
+}

@@ -1,0 +1,253 @@
+package dev.millrace.balancer.admission;
+
+import dev.millrace.balancer.admission.KnownWorkers.Known;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.Missing;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.Program;
+import dev.millrace.model.ProgramShape;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.cluster.Equipment;
+import dev.millrace.model.task.WorkerOffer;
+import dev.millrace.net.Registration;
+import dev.millrace.net.Worker;
+import dev.millrace.net.Workers;
+import dev.millrace.program.Call;
+import dev.millrace.program.Programs;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The programs that jobs can name, by the offers of the live workers. Thread-safe.
+///
+/// The balancer plans commands and its own instructions itself. It accepts those also when there is
+/// no worker, and the job waits for one. Any other instruction is described by a worker that has
+/// it.
+public final class OfferedPrograms implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(OfferedPrograms.class);
+
+  private final Programs own;
+  private final Workers workers;
+  private final boolean inCluster;
+  private final KnownWorkers known = new KnownWorkers();
+  private final Registration watch;
+
+  /// A program with its arguments, ready to be planned.
+  ///
+  /// @param notLimited the resources that one of its workers can't limit
+  record Prepared(Call call, Sha256 digest, List<String> notLimited) {}
+
+  /// @param own in a cluster without plug-ins; its sandbox is not used there
+  public OfferedPrograms(Programs own, Workers workers, boolean inCluster) {
+    this.inCluster = inCluster;
+    this.own = own;
+    this.workers = workers;
+    this.watch = workers.watch(known);
+  }
+
+  /// The program of a new job.
+  ///
+  /// @throws MillraceException PRECONDITION_FAILED when versions differ, and what [Worker#describe]
+  ///   throws
+  Prepared prepare(Program program, JobOptions options) {
+    if (!inCluster) {
+      Call call = own.call(program, options);
+      return new Prepared(call, own.digest(program), call.notLimited());
+    }
+    return switch (program) {
+      case Program.Executable _ ->
+          new Prepared(
+              plan(program, options),
+              own.digest(program),
+              options.unsandboxed() ? List.of() : requireSandbox());
+      case Program.Instruction instruction ->
+          isOwn(instruction.name())
+              ? ofBalancer(instruction, options)
+              : described(instruction, options, onlyVersion(instruction.name()));
+    };
+  }
+
+  /// The program of a job that goes on. It has another digest when only other versions are left.
+  ///
+  /// @param digest with which the job began
+  /// @throws MillraceException UNAVAILABLE while no worker can describe it, since one may return
+  Prepared resume(Program program, JobOptions options, Sha256 digest) {
+    if (!inCluster) {
+      return prepare(program, options);
+    }
+    if (program instanceof Program.Instruction instruction && !isOwn(instruction.name())) {
+      List<String> offered = versions(instruction.name()).digests();
+      boolean replaced = !offered.isEmpty() && !offered.contains(digest.toString());
+      return described(instruction, options, replaced ? offered.getFirst() : digest.toString());
+    }
+    if (program instanceof Program.Executable && !options.unsandboxed()) {
+      known.testSandboxes();
+    }
+    return new Prepared(plan(program, options), own.digest(program), List.of());
+  }
+
+  /// A call that does not depend on the sandbox of this machine.
+  private Call plan(Program program, JobOptions options) {
+    return own.call(program, new JobOptions(options.limits(), true, options.priority()));
+  }
+
+  private Prepared ofBalancer(Program.Instruction program, JobOptions options) {
+    Sha256 digest = own.digest(program);
+    ProgramVersions versions = versions(program.name());
+    if (!versions.digests().isEmpty() && !versions.digests().contains(digest.toString())) {
+      throw versions.notOfBalancer();
+    }
+    return new Prepared(own.call(program, options), digest, List.of());
+  }
+
+  private Prepared described(Program.Instruction program, JobOptions options, String digest) {
+    ProgramShape shape = ask(program.name(), digest, worker -> worker.describe(program, options));
+    Call call = DescribedCall.of(shape).orElseThrow(() -> versions(program.name()).notOfBalancer());
+    return new Prepared(call, shape.digest(), List.of());
+  }
+
+  /// Refuses a command when every worker says that its sandbox is incomplete.
+  ///
+  /// @return the resources that are not limited
+  private List<String> requireSandbox() {
+    if (offers().stream().noneMatch(offer -> offer.equipment().sandboxComplete())) {
+      workers.awaitKnown();
+    }
+    Map<NodeId, CompletableFuture<ProgramShape>> tests = known.testSandboxes();
+    List<Equipment> complete =
+        offers().stream().map(WorkerOffer::equipment).filter(Equipment::sandboxComplete).toList();
+    return complete.isEmpty()
+        ? awaitSandbox(tests)
+        : complete.stream().flatMap(one -> one.notLimited().stream()).distinct().toList();
+  }
+
+  private static List<String> awaitSandbox(Map<NodeId, CompletableFuture<ProgramShape>> tests) {
+    List<String> refusals = new ArrayList<>();
+    for (Map.Entry<NodeId, CompletableFuture<ProgramShape>> test : tests.entrySet()) {
+      try {
+        return test.getValue().join().notLimited();
+      } catch (CompletionException e) {
+        if (e.getCause() instanceof MillraceException why
+            && why.code() == ErrorCode.SANDBOX_INCOMPLETE) {
+          refusals.add("node " + test.getKey().brief() + ": " + why.getMessage());
+        } else {
+          LOG.warn("event=sandbox-not-tested node={} reason=\"{}\"", test.getKey(), e.getMessage());
+        }
+      }
+    }
+    if (tests.isEmpty() || refusals.size() < tests.size()) {
+      return List.of(); // the job waits for a worker
+    }
+    throw new MillraceException(
+        ErrorCode.SANDBOX_INCOMPLETE,
+        "command: no worker has a complete sandbox ("
+            + ProgramVersions.nodes(tests.keySet())
+            + "): "
+            + refusals.getFirst());
+  }
+
+  /// All instructions, by name. One is left out while none of its workers answers.
+  public List<InstructionInfo> infos() {
+    List<InstructionInfo> infos = new ArrayList<>();
+    for (String name : names()) {
+      try {
+        infos.add(info(name));
+      } catch (MillraceException e) {
+        LOG.warn(
+            "event=instruction-not-listed instruction={} reason=\"{}\"",
+            Text.printable(name),
+            e.getMessage());
+      }
+    }
+    return infos;
+  }
+
+  /// Describes the instruction with this name.
+  ///
+  /// @throws MillraceException NO_SUCH_PROGRAM, UNAVAILABLE
+  public InstructionInfo info(String name) {
+    return !inCluster || isOwn(name)
+        ? own.instructions().find(name).info()
+        : ask(name, offered(name).digests().getFirst(), worker -> worker.instruction(name));
+  }
+
+  private String onlyVersion(String name) {
+    ProgramVersions versions = offered(name);
+    if (versions.digests().size() > 1) {
+      throw versions.differ();
+    }
+    return versions.digests().getFirst();
+  }
+
+  /// The versions of an instruction, of which there is at least one.
+  private ProgramVersions offered(String name) {
+    if (versions(name).digests().isEmpty()) {
+      workers.awaitKnown();
+    }
+    ProgramVersions versions = versions(name);
+    if (versions.digests().isEmpty()) {
+      List<NodeId> nodes = offers().stream().map(WorkerOffer::node).toList();
+      throw Missing.program(
+          name,
+          nodes.isEmpty() ? " (no worker is running)" : " on " + ProgramVersions.nodes(nodes),
+          names());
+    }
+    return versions;
+  }
+
+  /// Asks the workers that have this version one after the other, until one answers.
+  private <T> T ask(String name, String digest, Function<Worker, T> question) {
+    for (Known one : known.all()) {
+      if (digest.equals(one.offer().equipment().programs().get(name))) {
+        try {
+          return question.apply(one.worker());
+        } catch (MillraceException e) {
+          if (e.code().kind() != ErrorCode.Kind.RETRYABLE) {
+            throw e;
+          }
+          LOG.info("event=program-not-described node={} reason=\"{}\"", one.node(), e.getMessage());
+        }
+      }
+    }
+    throw new MillraceException(
+        ErrorCode.UNAVAILABLE,
+        "program '"
+            + Text.printable(name)
+            + "': no worker that has it answers: start one, see 'millrace nodes'");
+  }
+
+  private SortedSet<String> names() {
+    SortedSet<String> names = new TreeSet<>();
+    own.instructions().infos().forEach(info -> names.add(info.name()));
+    offers().forEach(offer -> names.addAll(offer.equipment().programs().keySet()));
+    return names;
+  }
+
+  private boolean isOwn(String name) {
+    return own.instructions().has(name);
+  }
+
+  private ProgramVersions versions(String name) {
+    return new ProgramVersions(name, offers());
+  }
+
+  private List<WorkerOffer> offers() {
+    return known.all().stream().map(Known::offer).toList();
+  }
+
+  @Override
+  public void close() {
+    watch.close();
+  }
+}

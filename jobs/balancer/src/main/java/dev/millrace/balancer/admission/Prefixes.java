@@ -1,0 +1,79 @@
+package dev.millrace.balancer.admission;
+
+import dev.millrace.balancer.admission.InputParts.Prefixed;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.Jobs.PrefixInput;
+import dev.millrace.model.KeySelection;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.Missing;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import dev.millrace.wire.task.ResultKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// What lies under prefixes. Thread-safe.
+final class Prefixes {
+  private final Catalog catalog;
+  private final int mostInputs;
+
+  /// @param mostInputs that may lie under a prefix
+  Prefixes(Catalog catalog, int mostInputs) {
+    this.catalog = catalog;
+    this.mostInputs = mostInputs;
+  }
+
+  /// What lies under a prefix now, each by name.
+  ///
+  /// @throws MillraceException NO_SUCH_BUCKET; NO_SUCH_KEY when there is nothing; INVALID_ARGUMENT
+  ///   when there is too much
+  Prefixed list(PrefixInput prefix) {
+    List<ObjectRef> refs = refs(prefix);
+    return new Prefixed(
+        prefix,
+        ResultKey.prefix(
+            prefix.bucket(), prefix.prefix(), prefix.labelHead(), ResultKey.listed(refs)),
+        refs);
+  }
+
+  private List<ObjectRef> refs(PrefixInput prefix) {
+    List<ObjectRef> refs = new ArrayList<>();
+    Optional<ListRequest> next = Optional.of(ListRequest.all(prefix.bucket(), prefix.prefix()));
+    while (next.isPresent()) {
+      ListRequest request = next.get();
+      ListPage page = catalog.query(new CatalogQuery.ListObjects(request));
+      for (Listed listed : page.entries()) {
+        if (prefix.only().isPresent() && !prefix.only().get().selects(listed.key().value())) {
+          continue;
+        }
+        refs.add(new ObjectRef(prefix.bucket(), listed.key(), Optional.of(listed.version())));
+      }
+      if (refs.size() > mostInputs) {
+        throw new MillraceException(
+            ErrorCode.INVALID_ARGUMENT,
+            name(prefix)
+                + ": it matches more than the "
+                + mostInputs
+                + " inputs a job may have: split the inputs among several jobs");
+      }
+      next = page.next().map(request::from);
+    }
+    if (refs.isEmpty()) {
+      throw prefix.only().isPresent()
+          ? Missing.selected(name(prefix), prefix.bucket())
+          : Missing.prefix(name(prefix), prefix.bucket());
+    }
+    return refs;
+  }
+
+  private static String name(PrefixInput prefix) {
+    return Text.printable(
+        prefix.labelHead() + prefix.only().map(KeySelection::name).orElse(prefix.prefix()));
+  }
+}

@@ -1,0 +1,101 @@
+package dev.millrace.balancer.admission;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.Program;
+import dev.millrace.model.Program.Shipped;
+
+/// How much text a program may consist of. It is a part of the job's record, and as long as the job
+/// is under way it is in memory, with what is made of it.
+public final class ProgramText {
+  /// Of all arguments of an instruction, or of the commands and names of an executable; half of
+  /// what Linux takes on a command line.
+  static final long MOST_BYTES = ByteUnits.MIB;
+
+  /// Of the text with which the first or the last line of a record begins.
+  static final int RECORD_END_BYTES = (int) (4 * ByteUnits.KIB);
+
+  /// What one argument takes besides its bytes.
+  private static final int EACH_BYTES = 16;
+
+  private ProgramText() {}
+
+  /// @throws MillraceException INVALID_ARGUMENT that names the program and the limit
+  static void check(Program program) {
+    long bytes = bytes(program);
+    if (bytes > MOST_BYTES) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          named(program)
+              + ": it has "
+              + ByteUnits.format(bytes)
+              + ", more than the "
+              + ByteUnits.format(MOST_BYTES)
+              + " of text a job may have, counting "
+              + EACH_BYTES
+              + " bytes more for each argument: "
+              + remedy(program));
+    }
+    if (program instanceof Program.Executable executable) {
+      checkLine("record start", executable.cut().recordStart());
+      checkLine("record end", executable.cut().recordEnd());
+    }
+  }
+
+  private static void checkLine(String what, String text) {
+    if (utf8(text) > RECORD_END_BYTES) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          what
+              + ": it has more than "
+              + RECORD_END_BYTES
+              + " bytes: give the beginning of that line only");
+    }
+  }
+
+  private static String named(Program program) {
+    return switch (program) {
+      case Program.Instruction instruction ->
+          "program '" + Text.printable(instruction.name()) + "'";
+      case Program.Executable _ -> "command";
+    };
+  }
+
+  private static String remedy(Program program) {
+    return switch (program) {
+      case Program.Instruction _ -> "give fewer or shorter ones";
+      case Program.Executable _ -> "put the command into a file and send it along with --ship";
+    };
+  }
+
+  public static long bytes(Program program) {
+    return ownBytes(program)
+        + program.settings().withVersions().stream().mapToLong(file -> each(file.toString())).sum()
+        + program.settings().words().stream().mapToLong(ProgramText::each).sum();
+  }
+
+  private static long ownBytes(Program program) {
+    return switch (program) {
+      case Program.Instruction instruction ->
+          utf8(instruction.name())
+              + instruction.arguments().stream().mapToLong(ProgramText::each).sum();
+      case Program.Executable executable ->
+          utf8(executable.command())
+              + executable.reduce().map(ProgramText::utf8).orElse(0L)
+              + utf8(executable.cut().recordStart() + executable.cut().recordEnd())
+              + executable.shipped().stream().map(Shipped::name).mapToLong(ProgramText::each).sum();
+    };
+  }
+
+  private static long each(String argument) {
+    return EACH_BYTES + utf8(argument);
+  }
+
+  private static long utf8(String text) {
+    return text.getBytes(UTF_8).length;
+  }
+}

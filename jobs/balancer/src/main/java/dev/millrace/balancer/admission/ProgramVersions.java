@@ -1,0 +1,76 @@
+package dev.millrace.balancer.admission;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.task.WorkerOffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// Which workers have which version of one instruction. Pure.
+public final class ProgramVersions {
+  private static final int NAMED_NODES = 8;
+  private static final int VERSION_DIGITS = 8;
+
+  private final String name;
+  private final SortedMap<String, List<NodeId>> byDigest = new TreeMap<>();
+
+  ProgramVersions(String name, List<WorkerOffer> offers) {
+    this.name = name;
+    for (WorkerOffer offer : offers) {
+      String digest = offer.equipment().programs().get(name);
+      if (digest != null) {
+        byDigest.computeIfAbsent(digest, _ -> new ArrayList<>()).add(offer.node());
+      }
+    }
+  }
+
+  /// In hexadecimal.
+  List<String> digests() {
+    return List.copyOf(byDigest.keySet());
+  }
+
+  /// The refusal of a job whose answer would depend on the choice of a version.
+  MillraceException differ() {
+    return refusal(
+        "its workers have different versions",
+        "install the same version on all of them, and restart them");
+  }
+
+  /// The refusal of a job that the balancer can't plan for the workers' version.
+  MillraceException notOfBalancer() {
+    return refusal(
+        "the balancer lacks the version of its workers",
+        "run the same release of Millrace on all nodes");
+  }
+
+  private MillraceException refusal(String why, String remedy) {
+    String versions =
+        byDigest.entrySet().stream()
+            .map(version -> brief(version.getKey()) + " on " + nodes(version.getValue()))
+            .collect(Collectors.joining("; "));
+    return new MillraceException(
+        ErrorCode.PRECONDITION_FAILED,
+        "program '" + Text.printable(name) + "': " + why + " (" + versions + "): " + remedy);
+  }
+
+  private static String brief(String digest) {
+    return Text.printable(digest.substring(0, Math.min(digest.length(), VERSION_DIGITS)));
+  }
+
+  /// `node 8c11`, or `nodes 8c11, 90ab`.
+  public static String nodes(Collection<NodeId> nodes) {
+    return (nodes.size() == 1 ? "node " : "nodes ")
+        + nodes.stream()
+            .sorted()
+            .limit(NAMED_NODES)
+            .map(NodeId::brief)
+            .collect(Collectors.joining(", "))
+        + (nodes.size() > NAMED_NODES ? " and " + (nodes.size() - NAMED_NODES) + " more" : "");
+  }
+}

@@ -1,0 +1,49 @@
+package dev.millrace.balancer.admission;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.model.ProgramSettings;
+import dev.millrace.net.VolunteerLedger;
+import dev.millrace.program.Call;
+import dev.millrace.program.Combine;
+import dev.millrace.program.Instructions;
+import java.util.stream.Stream;
+
+/// Refuses the jobs that volunteers may not, or can't, take part in.
+public final class VolunteerRule {
+  private VolunteerRule() {}
+
+  /// Refuses a request that volunteers may not take part in.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT for the program, ACCESS_DENIED for a bucket
+  public static void check(JobRequest request, Call call, VolunteerLedger ledger) {
+    if (!(request.program() instanceof Program.Instruction instruction)) {
+      throw refusal("volunteers run no shell commands");
+    }
+    if (!Instructions.load().has(instruction.name())) {
+      throw refusal("volunteers run only the programs that come with Millrace");
+    }
+    if (!instruction.settings().equals(ProgramSettings.NONE)) {
+      throw refusal("it does not work with " + String.join(" ", instruction.settings().words()));
+    }
+    if (call.combine() instanceof Combine.Stages) {
+      throw refusal(
+          "the pieces of '"
+              + instruction.name()
+              + "' differ between machines, so they can't be checked");
+    }
+    Stream.concat(
+            request.inputs().stream().map(ObjectRef::bucket),
+            request.prefixes().stream().map(prefix -> prefix.bucket()))
+        .distinct()
+        .forEach(ledger::requireAllowed);
+  }
+
+  private static MillraceException refusal(String why) {
+    return new MillraceException(
+        ErrorCode.INVALID_ARGUMENT, "--volunteers: " + why + ": leave the option out");
+  }
+}

@@ -1,0 +1,74 @@
+package dev.millrace.balancer.admission;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Missing;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.model.WithFiles;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.JobSources;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Fixes the files of `--with` to exact versions, before a job gets its identity.
+final class WithVersions {
+  private WithVersions() {}
+
+  /// @throws MillraceException NO_SUCH_BUCKET, NO_SUCH_KEY; INVALID_ARGUMENT for too many files
+  static Program fix(Program program, Catalog catalog) {
+    if (program.settings().with().isEmpty()) {
+      return program;
+    }
+    List<WithFiles> fixed = new ArrayList<>();
+    int count = 0;
+    for (WithFiles named : program.settings().with()) {
+      List<ObjectRef> versions =
+          named.versions().isEmpty() ? current(named, catalog) : named.versions();
+      count += versions.size();
+      if (count > WithFiles.MOST_FILES) {
+        throw new MillraceException(
+            ErrorCode.INVALID_ARGUMENT,
+            what(named)
+                + ": a job can show at most "
+                + WithFiles.MOST_FILES
+                + " files: name a smaller folder, or store the files as one archive");
+      }
+      fixed.add(new WithFiles(named.bucket(), named.path(), versions));
+    }
+    return program.with(program.settings().withFiles(fixed));
+  }
+
+  /// Stops listing when there are too many.
+  private static List<ObjectRef> current(WithFiles named, Catalog catalog) {
+    if (!named.isFolder()) {
+      ObjectRef ref = ObjectRef.current(named.bucket(), new ObjectKey(named.path()));
+      return List.of(ObjectRef.of(JobSources.with(catalog, ref)));
+    }
+    List<ObjectRef> versions = new ArrayList<>();
+    ListRequest first = ListRequest.all(named.bucket(), named.path());
+    for (Optional<ListRequest> next = Optional.of(first);
+        next.isPresent() && versions.size() <= WithFiles.MOST_FILES; ) {
+      ListPage page = catalog.query(new CatalogQuery.ListObjects(next.get()));
+      page.entries().stream()
+          .filter(file -> !file.key().value().endsWith("/")) // some tools mark folders so
+          .map(file -> new ObjectRef(named.bucket(), file.key(), Optional.of(file.version())))
+          .forEach(versions::add);
+      next = page.next().map(first::from);
+    }
+    if (versions.isEmpty()) {
+      throw Missing.prefix(what(named), named.bucket());
+    }
+    return versions;
+  }
+
+  private static String what(WithFiles named) {
+    return "--with " + Text.printable(named.name());
+  }
+}

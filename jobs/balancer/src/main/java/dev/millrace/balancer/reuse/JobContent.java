@@ -1,0 +1,64 @@
+package dev.millrace.balancer.reuse;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.content.ContentReader;
+import dev.millrace.content.ContentStore;
+import dev.millrace.model.Content;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stored;
+import dev.millrace.model.WrappedKey;
+import dev.millrace.net.VolumeLeases;
+import java.util.function.Supplier;
+
+/// What a balancer needs of stored content. Thread-safe.
+public interface JobContent {
+  WrappedKey newSessionKey();
+
+  /// As [ContentStore#hasAllCopies].
+  boolean hasAllCopies(Content content, StoragePolicy policy);
+
+  /// Opens an answer for a reader in the balancer's own process.
+  ContentReader open(Stored stored);
+
+  /// For a node without a cluster.
+  static JobContent of(ContentStore store) {
+    return new JobContent() {
+      @Override
+      public WrappedKey newSessionKey() {
+        return store.newDataKey();
+      }
+
+      @Override
+      public boolean hasAllCopies(Content content, StoragePolicy policy) {
+        return store.hasAllCopies(content, policy);
+      }
+
+      @Override
+      public ContentReader open(Stored stored) {
+        return store.open(stored);
+      }
+    };
+  }
+
+  /// For the primary of a cluster. It has no keys, so it opens nothing.
+  static JobContent withoutKeys(Supplier<WrappedKey> sessionKeys, VolumeLeases leases) {
+    return new JobContent() {
+      @Override
+      public WrappedKey newSessionKey() {
+        return sessionKeys.get();
+      }
+
+      @Override
+      public boolean hasAllCopies(Content content, StoragePolicy policy) {
+        return leases.hasAllCopies(content, policy);
+      }
+
+      @Override
+      public ContentReader open(Stored stored) {
+        throw new MillraceException(
+            ErrorCode.KEY_MISSING, "answer: a balancer has no keys: read it at a gateway");
+      }
+    };
+  }
+}

@@ -1,0 +1,123 @@
+package dev.millrace.balancer.reuse;
+
+import dev.millrace.balancer.admission.JobAdmission.Admitted;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.Content;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.WrappedKey;
+import dev.millrace.model.catalog.CatalogCommand.TakeOver;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.CatalogQuery.Kin;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.Pages;
+import dev.millrace.program.Combine;
+import dev.millrace.program.InputLayout;
+import dev.millrace.program.Piece;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// Finds an earlier job from whose answer a job can take parts over. Thread-safe.
+public final class PartialReuse {
+  private final Catalog catalog;
+  private final JobContent store;
+
+  public PartialReuse(Catalog catalog, JobContent store) {
+    this.catalog = catalog;
+    this.store = store;
+  }
+
+  /// What is taken over.
+  ///
+  /// @param key under which the job has to seal what it adds, when it takes sealed bytes over
+  /// @param rest the pieces that have to be run
+  public record Found(JobId from, Optional<WrappedKey> key, TakeOver takeOver, List<Piece> rest) {}
+
+  /// What saves the most input; absent when nothing does.
+  ///
+  /// @param cut the pieces of inputs, as if they were all there are
+  public Optional<Found> find(Admitted job, Function<InputLayout, List<Piece>> cut) {
+    if (job.call().moved(Bytes.EMPTY, 0).isEmpty()) {
+      return Optional.empty();
+    }
+    Sha256 kin = job.kin();
+    Optional<Found> best = Optional.empty();
+    long most = 0;
+    List<Kin> kindred =
+        Pages.all(
+            catalog,
+            before -> new CatalogQuery.FindKin(kin, before),
+            (Kin earlier) -> earlier.job().id());
+    for (Kin earlier : kindred) {
+      Optional<JobSpec> spec = spec(earlier.job().id());
+      if (spec.isEmpty()) {
+        continue; // it was removed since
+      }
+      TakenOver taken =
+          TakenOver.plan(
+              earlier.parts(),
+              spec.get(),
+              pieces(job, earlier),
+              job.spec(),
+              job.layout(),
+              job.call(),
+              cut);
+      if (taken.inputBytes() > most && hasAllCopies(job, earlier)) {
+        most = taken.inputBytes();
+        best = Optional.of(found(job, earlier, taken));
+      }
+    }
+    return best;
+  }
+
+  private boolean hasAllCopies(Admitted job, Kin earlier) {
+    Bucket target = catalog.query(new CatalogQuery.GetBucket(job.spec().outputBucket()));
+    return store.hasAllCopies(earlier.answer().stored().content(), target.policy());
+  }
+
+  /// What a job was, with its inputs; absent when it was removed.
+  private Optional<JobSpec> spec(JobId id) {
+    try {
+      return Optional.of(catalog.query(new CatalogQuery.GetJob(id)).spec());
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.NO_SUCH_JOB) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /// The extents of what the pieces wrote; those of an aggregate wrote nothing.
+  private static Manifest pieces(Admitted job, Kin earlier) {
+    return switch (job.call().combine()) {
+      case Combine.Aggregate _ -> new Manifest(List.of());
+      case Combine.ConcatenateInOrder _, Combine.Stages _ ->
+          switch (earlier.answer().stored().content()) {
+            case Content.Chunked chunked -> chunked.manifest();
+            case Content.Inline _ -> throw new IllegalStateException("bug: inlined pieces");
+          };
+      case Combine.Files _ -> throw new IllegalStateException("bug: parts of files");
+    };
+  }
+
+  private static Found found(Admitted job, Kin earlier, TakenOver taken) {
+    Optional<WrappedKey> key =
+        switch (job.call().combine()) {
+          case Combine.Aggregate _ -> Optional.empty();
+          case Combine.ConcatenateInOrder _, Combine.Stages _, Combine.Files _ ->
+              Optional.of(earlier.answer().stored().key());
+        };
+    return new Found(
+        earlier.job().id(),
+        key,
+        new TakeOver(ObjectRef.of(earlier.answer()), taken.results()),
+        taken.rest());
+  }
+}

@@ -1,0 +1,103 @@
+package dev.millrace.balancer.reuse;
+
+import dev.millrace.balancer.admission.JobAdmission.Asked;
+import dev.millrace.balancer.run.JobViews;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.RecordedResult;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogCommand.ReuseResult;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Answers a job from the recorded result of an earlier one. It costs a few look-ups and one entry
+/// of the catalog's log, however many inputs there are. Thread-safe.
+public final class Reuse {
+  private static final Logger LOG = LoggerFactory.getLogger(Reuse.class);
+  private static final int ATTEMPTS = 4;
+
+  private final Catalog catalog;
+  private final JobContent store;
+
+  public Reuse(Catalog catalog, JobContent store) {
+    this.catalog = catalog;
+    this.store = store;
+  }
+
+  /// The job `id`, which has succeeded; absent when it has to be run.
+  public Optional<JobProgress> answer(JobId id, Asked asked) {
+    Sha256 result = asked.result();
+    if (catalog
+        .query(new CatalogQuery.FindResult(result))
+        .filter(found -> suits(found, asked.bucket()))
+        .isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<Job> job =
+        execute(
+            new ReuseResult(
+                result, id, JobVersions.answer(id), asked.bucket(), asked.key(), asked.owner()));
+    job.ifPresent(given ->
+        LOG.info("event=job-reused job={} from={}", given.id(), given.reusedFrom().orElseThrow()));
+    return job.map(given -> JobViews.recorded(given, sizeBytes(given)));
+  }
+
+  /// An answer with too few copies for its new bucket is computed again. Many files are not counted
+  /// one by one: they must have been written under the same policy, and a missing copy must be
+  /// allowed.
+  private boolean suits(RecordedResult recorded, BucketName bucket) {
+    Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
+    try {
+      return switch (recorded.answer()) {
+        case RecordedResult.One(ObjectRef ref) ->
+            catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
+                && store.hasAllCopies(version.stored().content(), target.policy());
+        case RecordedResult.Many _ -> {
+          BucketName first =
+              catalog.query(new CatalogQuery.GetJob(recorded.job())).spec().outputBucket();
+          yield !target.fullWrites()
+              && catalog.query(new CatalogQuery.GetBucket(first)).policy().equals(target.policy());
+        }
+      };
+    } catch (MillraceException e) {
+      if (e.code().kind() != ErrorCode.Kind.USER) {
+        throw e;
+      }
+      return false; // It was removed since.
+    }
+  }
+
+  /// Executed again it gives the same job, so a lost reply is no harm.
+  private Optional<Job> execute(ReuseResult command) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return catalog.execute(command);
+      } catch (MillraceException e) {
+        if (e.code().kind() != ErrorCode.Kind.RETRYABLE || attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private long sizeBytes(Job job) {
+    if (job.files().isPresent()) {
+      return job.files().get().sizeBytes();
+    }
+    ObjectRef ref = new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output());
+    return catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
+        ? version.sizeBytes()
+        : 0;
+  }
+}

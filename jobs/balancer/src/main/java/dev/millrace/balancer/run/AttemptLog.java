@@ -1,0 +1,265 @@
+package dev.millrace.balancer.run;
+
+import dev.millrace.base.Text;
+import dev.millrace.model.JobSpread;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.NodeWork;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.model.task.TaskAttempt.Cause;
+import dev.millrace.model.task.TaskAttempt.Outcome;
+import dev.millrace.program.Piece;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/// The attempts of one job, for people and for [MissingAttempts]. Its changes go to the catalog
+/// with the job's other commands, so the next balancer continues it.
+///
+/// It keeps the first [#USUAL_ATTEMPTS] attempts. Of later ones it keeps the
+/// [unusual][TaskAttempt#unusual] ones, up to [#MOST_ATTEMPTS] in all. The sums count every
+/// attempt.
+///
+/// Not thread-safe. Times are nanoseconds of one monotonic clock.
+public final class AttemptLog {
+  static final int USUAL_ATTEMPTS = 2000;
+  static final int MOST_ATTEMPTS = 4000;
+  static final int DETAIL_CHARS = 200;
+
+  /// So many of its first attempts a balancer can always [announce][#announce].
+  private static final int FIRST_ATTEMPTS = 256;
+
+  /// How long a change waits for another command that takes it along.
+  static final long UNSAVED_NANOS = 1_000_000_000L;
+
+  private final Map<AttemptId, TaskAttempt> running = new HashMap<>();
+  private final NavigableMap<Integer, TaskAttempt> kept = new TreeMap<>();
+  private final Map<Integer, TaskAttempt> unsaved = new TreeMap<>();
+  private final Map<NodeId, NodeWork> nodes = new TreeMap<>();
+
+  /// Attempts from before [#begin] that left no result.
+  private final List<TaskAttempt> unfinished = new ArrayList<>();
+
+  /// Attempts whose orders wait until the catalog has them.
+  private final Set<AttemptId> announced = new HashSet<>();
+
+  private int firstIndex;
+  private int nextIndex;
+  private long beganMillis;
+  private long beganNanos;
+  private long savedNanos;
+
+  /// Sets the time of day, and continues what the catalog has. Call it before anything else.
+  ///
+  /// @param recorded the results that the catalog has
+  public void begin(JobHistory earlier, List<TaskResult> recorded, long nowMillis, long now) {
+    beganMillis = nowMillis;
+    beganNanos = now;
+    savedNanos = now;
+    nextIndex = earlier.totalAttempts();
+    firstIndex = nextIndex;
+    earlier.nodes().forEach(work -> nodes.put(work.node(), work));
+    Set<TaskId> done = recorded.stream().map(TaskResult::id).collect(Collectors.toSet());
+    for (TaskAttempt attempt : earlier.attempts()) {
+      kept.put(attempt.index(), attempt);
+      if (attempt.outcome() == Outcome.RUNNING
+          || (attempt.outcome() == Outcome.FINISHED && !done.contains(attempt.task()))) {
+        replace(attempt, attempt.with(Outcome.ABANDONED, ""));
+      }
+    }
+    kept.values().stream()
+        .filter(one -> one.outcome() != Outcome.FINISHED)
+        .forEach(unfinished::add);
+    nodes.replaceAll((_, work) -> work.stopped());
+  }
+
+  /// An attempt was ordered or adopted.
+  public void started(
+      AttemptId id, TaskId task, Piece piece, NodeId node, boolean local, Cause cause, long now) {
+    if (cause == Cause.ADOPTED && continues(id)) {
+      return;
+    }
+    Cause why = cause == Cause.FIRST && triedBefore(task, piece) ? Cause.RESUMED : cause;
+    add(
+        new TaskAttempt(
+            nextIndex++,
+            id,
+            task,
+            piece.offset(),
+            piece.lengthBytes(),
+            node,
+            TaskAttempt.NO_SLOT,
+            local,
+            millis(now),
+            0,
+            why,
+            Outcome.RUNNING,
+            ""));
+  }
+
+  /// Lets an attempt of an earlier balancer run again, if that balancer has saved it.
+  private boolean continues(AttemptId id) {
+    Optional<TaskAttempt> known = unfinished.stream().filter(one -> one.id().equals(id)).findAny();
+    known.ifPresent(attempt -> {
+      unfinished.remove(attempt);
+      replace(attempt, attempt.with(Outcome.RUNNING, ""));
+    });
+    return known.isPresent();
+  }
+
+  /// Changes how an attempt of an earlier balancer has ended.
+  void amend(TaskAttempt earlier, Outcome outcome) {
+    TaskAttempt attempt = Objects.requireNonNull(kept.get(earlier.index()));
+    replace(attempt, attempt.with(outcome, attempt.detail()));
+  }
+
+  /// Compares bytes, because the rest of a job is cut again when it goes on.
+  private boolean triedBefore(TaskId task, Piece piece) {
+    for (TaskAttempt earlier : unfinished) {
+      if (earlier.task().stage() == task.stage()
+          && earlier.inputOffset() < piece.offset() + piece.lengthBytes()
+          && piece.offset() < earlier.inputOffset() + earlier.inputBytes()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Asks for an attempt that has just started to be saved at once.
+  ///
+  /// @param brief whether it takes less time than saving it
+  /// @return false when it is not worth that, or there is no room for it
+  public boolean announce(AttemptId id, boolean brief) {
+    TaskAttempt attempt = Objects.requireNonNull(running.get(id));
+    int index = attempt.index();
+    boolean worth =
+        attempt.unusual()
+            || index - firstIndex < FIRST_ATTEMPTS
+            || (index < USUAL_ATTEMPTS && !brief);
+    if (!worth || kept.size() >= MOST_ATTEMPTS) {
+      return false;
+    }
+    kept.put(index, attempt);
+    unsaved.put(index, attempt);
+    return announced.add(id);
+  }
+
+  /// The announced attempts that are not saved yet.
+  public Set<AttemptId> announced() {
+    return Collections.unmodifiableSet(announced);
+  }
+
+  /// The worker has named the slot of a running attempt.
+  public void slot(AttemptId id, int slot) {
+    TaskAttempt attempt = running.get(id);
+    if (attempt != null && slot > 0 && slot != attempt.slot()) {
+      replace(attempt, attempt.inSlot(slot));
+    }
+  }
+
+  /// Does nothing when the attempt has ended before.
+  public void ended(AttemptId id, Outcome outcome, String detail, long now) {
+    TaskAttempt attempt = running.remove(id);
+    if (attempt != null) {
+      replace(
+          attempt, attempt.until(millis(now)).with(outcome, Text.printable(detail, DETAIL_CHARS)));
+    }
+  }
+
+  /// An adopted attempt has finished. Only its worker knows how long it took.
+  public void finishedAfter(AttemptId id, long elapsedMillis) {
+    TaskAttempt attempt = running.remove(id);
+    if (attempt != null) {
+      replace(
+          attempt,
+          attempt.until(attempt.startedMillis() + elapsedMillis).with(Outcome.FINISHED, ""));
+    }
+  }
+
+  /// A worker holds an attempt that is not adopted. It is added if its balancer has not saved it,
+  /// which is certain only while all attempts are kept.
+  public void passedOver(Inheritance.Item item, long now) {
+    AttemptId id = item.held().attempt();
+    if (nextIndex < USUAL_ATTEMPTS
+        && kept.values().stream().noneMatch(one -> one.id().equals(id))) {
+      started(id, item.held().task(), item.piece(), item.worker(), false, Cause.ADOPTED, now);
+      ended(id, Outcome.ABANDONED, "", now);
+      unfinished.add(kept.lastEntry().getValue());
+    }
+  }
+
+  private void replace(TaskAttempt before, TaskAttempt after) {
+    nodes.computeIfPresent(before.node(), (_, work) -> work.minus(before.work()));
+    add(after);
+  }
+
+  private void add(TaskAttempt attempt) {
+    nodes.merge(attempt.node(), attempt.work(), NodeWork::plus);
+    if (attempt.outcome() == Outcome.RUNNING) {
+      running.put(attempt.id(), attempt);
+    }
+    int index = attempt.index();
+    if (index < USUAL_ATTEMPTS
+        || kept.containsKey(index)
+        || (attempt.unusual() && kept.size() < MOST_ATTEMPTS)) {
+      kept.put(index, attempt);
+      unsaved.put(index, attempt);
+    }
+  }
+
+  /// Whether changes have waited so long that they need a command of their own. Then the wait
+  /// begins again.
+  public boolean asksForSave(long now) {
+    boolean due = !unsaved.isEmpty() && now - savedNanos >= UNSAVED_NANOS;
+    if (due || unsaved.isEmpty()) {
+      savedNanos = now;
+    }
+    return due;
+  }
+
+  /// What the catalog lacks.
+  public JobHistory unsaved() {
+    return new JobHistory(List.copyOf(unsaved.values()), List.copyOf(nodes.values()));
+  }
+
+  /// The catalog has what [#unsaved] returned. An attempt that has changed since stays unsaved.
+  public void saved(JobHistory change, long now) {
+    savedNanos = now;
+    for (TaskAttempt attempt : change.attempts()) {
+      unsaved.remove(attempt.index(), attempt);
+      announced.remove(attempt.id());
+    }
+  }
+
+  /// The kept and the running attempts from an index on.
+  public JobHistory page(int from, long now) {
+    NavigableMap<Integer, TaskAttempt> all = new TreeMap<>(kept);
+    running.values().forEach(attempt -> all.put(attempt.index(), attempt.until(millis(now))));
+    return new JobHistory(List.copyOf(all.values()), List.copyOf(nodes.values())).page(from);
+  }
+
+  /// How the job is spread over the nodes.
+  ///
+  /// @param slots that the job can count on
+  /// @param waiting why the job waits
+  public JobSpread spread(int slots, Optional<String> waiting) {
+    return new JobSpread(List.copyOf(nodes.values()), slots, waiting);
+  }
+
+  private long millis(long now) {
+    return beganMillis + TimeUnit.NANOSECONDS.toMillis(now - beganNanos);
+  }
+}

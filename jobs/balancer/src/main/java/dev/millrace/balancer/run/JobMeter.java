@@ -1,0 +1,89 @@
+package dev.millrace.balancer.run;
+
+import dev.millrace.balancer.plan.Estimate;
+import dev.millrace.balancer.plan.SpeedWindow;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobState;
+import dev.millrace.model.Remaining;
+import dev.millrace.model.TaskId;
+import dev.millrace.program.Combine;
+import java.util.Optional;
+
+/// How far a job has come and how fast, for people. Not thread-safe.
+final class JobMeter {
+  private static final long NANOS_PER_SECOND = 1_000_000_000L;
+
+  private final Combine combine;
+  private final SpeedWindow speed = new SpeedWindow();
+  private long seenBytes;
+  private long answerBytes;
+
+  JobMeter(Combine combine) {
+    this.combine = combine;
+  }
+
+  /// Takes note of the time.
+  ///
+  /// @return whether more was read since the last time
+  boolean tick(StageRun stage, long now) {
+    long bytes = stage.bytesDone();
+    boolean more = bytes != seenBytes;
+    seenBytes = bytes;
+    speed.sample(now, bytes);
+    return more;
+  }
+
+  /// The answer of a job that is there only at its end.
+  void answered(long bytes) {
+    answerBytes = bytes;
+  }
+
+  /// @param goesOn whether more tasks may run
+  /// @param usableSlots slots that this job can count on
+  JobProgress progress(
+      Job job, long revision, StageRun stage, boolean goesOn, long now, int usableSlots) {
+    long total = stage.totalBytes();
+    long done = job.state() == JobState.SUCCEEDED ? total : stage.bytesDone();
+    Optional<Remaining> remaining =
+        goesOn
+            ? Estimate.remaining(
+                total - done + laterBytes(stage),
+                stage.paces(now),
+                stage.pacesToCome(),
+                Math.min(usableSlots, stage.waitingTasks() + stage.runningTasks()))
+            : Optional.empty();
+    return new JobProgress(
+        JobInfo.of(job),
+        revision,
+        stage.stage(),
+        done,
+        total,
+        stage.finishedTasks(),
+        stage.setAsideTasks(),
+        stage.tasks(),
+        job.state().ended() ? 0 : speed.bytesPerSecond(),
+        remaining,
+        stall(stage, now),
+        combine instanceof Combine.ConcatenateInOrder ? stage.bytesInOrder() : answerBytes);
+  }
+
+  private static Optional<String> stall(StageRun stage, long now) {
+    return stage
+        .stall(now)
+        .map(stall ->
+            "task "
+                + new TaskId(stage.stage(), stall.task())
+                + " has read nothing for "
+                + stall.nanos() / NANOS_PER_SECOND
+                + " s");
+  }
+
+  /// About how many bytes later stages will read.
+  private long laterBytes(StageRun stage) {
+    return combine instanceof Combine.Stages stages
+        ? Math.max(0, stages.plan().passes() - stage.stage()) * stage.totalBytes()
+        : 0;
+  }
+}

@@ -1,0 +1,580 @@
+package dev.millrace.balancer.run;
+
+import dev.millrace.balancer.plan.Estimate.Pace;
+import dev.millrace.base.Check;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.FailureKind;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobState;
+import dev.millrace.model.Program;
+import dev.millrace.model.TaskFailure;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.VolunteerWork;
+import dev.millrace.model.task.ReductionInput;
+import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.program.Combine;
+import dev.millrace.program.InputKind;
+import dev.millrace.program.Piece;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/// The life of one job that has not ended, as a state machine without threads or clock. It goes
+/// through these phases:
+///
+/// | from | to | when |
+/// |---|---|---|
+/// | `Running` | `Planning` | all tasks of the stage are finished, and others may follow |
+/// | `Running` | `Publishing` | all tasks are finished, and no stage can follow |
+/// | `Planning` | `Running` | another stage follows |
+/// | `Planning` | `Publishing` | none does |
+/// | `Running`, `Planning` | `Stopping` | it was cancelled or can't succeed |
+/// | `Publishing` | `Stopping` | the answer can't be made or published, or is cancelled before |
+/// | `Planning`, `Publishing` | `Running` | the output of a task was lost |
+/// | `Publishing`, `Stopping` | `Ended` | the catalog says so |
+///
+/// A job that goes on after a restart begins with `Running`, or with the phase after it when all
+/// tasks of its first stage are recorded.
+///
+/// The tasks of the present stage are in [StageRun]. The result of a finished task is recorded in
+/// the catalog in batches, for a balancer that goes on after a restart. `Stopping` lasts until the
+/// running attempts have stopped, or for two seconds. What follows from a task that fails is up to
+/// the [FailureRule]. Files of an answer that can't be published together end the job, too.
+///
+/// Not thread-safe. Times are nanoseconds of one monotonic clock.
+public final class JobRun {
+  /// How long attempts may take to stop before a job ends without them.
+  private static final long STOP_NANOS = 2_000_000_000L;
+
+  /// How often results are sent again whose chunks are gone, while the volume map doesn't show
+  /// which.
+  public static final int UNEXPLAINED_REFUSALS = 8;
+
+  private final Combine combine;
+  private final AttemptLog attempts = new AttemptLog();
+  private final Optional<FilesAnswer> files;
+  private final Unrecorded unrecorded = new Unrecorded();
+  private final Backoff backoff = new Backoff();
+  private final JobMeter meter;
+  private final List<TaskFailure> failures = new ArrayList<>();
+  private Phase phase;
+  private Job job;
+  private StageRun stage;
+
+  /// All stages that have begun. The present one is the last, except while lost outputs of an
+  /// earlier one are computed again.
+  private final List<StageRun> stages = new ArrayList<>();
+
+  private FailureRule rule = FailureRule.ONE_MACHINE;
+  private boolean outputsLost;
+  private int refusals;
+
+  /// The stage that people see. A reduction is shown as the end of the stage before it.
+  private StageRun shown;
+
+  private long revision;
+
+  /// @param rest the pieces of the input still to run
+  /// @param done what was recorded of them already; together with `rest` the whole input
+  /// @param firstRevision above any that this job had before
+  public JobRun(
+      Job job, Combine combine, List<Piece> rest, List<TaskResult> done, long firstRevision) {
+    this.job = job;
+    this.combine = combine;
+    this.revision = firstRevision;
+    this.meter = new JobMeter(combine);
+    this.files =
+        combine instanceof Combine.Files
+            ? Optional.of(new FilesAnswer(job.spec().outputKey()))
+            : Optional.empty();
+    this.stage = new StageRun(0, rest, done);
+    this.shown = stage;
+    stages.add(stage);
+    this.phase = stage.complete() ? afterStage() : new Phase.Running(Optional.empty());
+    files.ifPresent(answer -> done.forEach(answer::add));
+    if (unpublishable().isPresent()) {
+      stop(unpublishable(), 0);
+    }
+  }
+
+  private Phase afterStage() {
+    boolean more =
+        combine instanceof Combine.Stages || (combine instanceof Combine.Aggregate && !reducing());
+    return more ? new Phase.Planning() : new Phase.Publishing(false);
+  }
+
+  /// Whether the present stage is the one task that aggregates the states of the pieces.
+  public boolean reducing() {
+    return combine instanceof Combine.Aggregate && stage.stage() > 0;
+  }
+
+  public boolean planning() {
+    return phase instanceof Phase.Planning;
+  }
+
+  /// Why the files that tasks wrote can't be published together.
+  private Optional<String> unpublishable() {
+    return files.flatMap(FilesAnswer::refusal);
+  }
+
+  public Job job() {
+    return job;
+  }
+
+  public StageRun stage() {
+    return stage;
+  }
+
+  public AttemptLog attempts() {
+    return attempts;
+  }
+
+  public FailureRule rule() {
+    return rule;
+  }
+
+  /// Sets the rule for failures, before the first task begins.
+  public void follow(FailureRule other) {
+    rule = other;
+  }
+
+  public boolean publishing() {
+    return phase instanceof Phase.Publishing;
+  }
+
+  /// Whether a later stage waits for lost outputs of the present one.
+  public boolean wentBack() {
+    return stage.stage() < stages.size() - 1;
+  }
+
+  /// Whether its results may have to replace recorded ones.
+  public boolean outputsLost() {
+    return outputsLost;
+  }
+
+  public int unrecordedTasks() {
+    return unrecorded.size();
+  }
+
+  /// Something that people see has changed outside of this.
+  public void touch() {
+    revision++;
+  }
+
+  public boolean ended() {
+    return phase instanceof Phase.Ended;
+  }
+
+  public boolean stopping() {
+    return phase instanceof Phase.Stopping;
+  }
+
+  /// Whether the answer that is being published isn't wanted any more.
+  public boolean cancelled() {
+    return phase instanceof Phase.Publishing publishing && publishing.cancelled();
+  }
+
+  public long revision() {
+    return revision;
+  }
+
+  /// Sets the pace that earlier jobs had with the pieces of their inputs.
+  public void expect(Pace pace) {
+    if (stage.stage() == 0) {
+      stage.expect(pace);
+    }
+  }
+
+  /// The first piece that can run now; it stays waiting until [#started].
+  public Optional<Piece> next(long now) {
+    return phase instanceof Phase.Running ? stage.next(now) : Optional.empty();
+  }
+
+  public void started(int task, long now) {
+    stage.started(task, now);
+    if (job.state() == JobState.ACCEPTED) {
+      job = job.running();
+    }
+    revision++;
+  }
+
+  public void finished(TaskResult result, long now) {
+    Check.that(result.stage() == stage.stage(), "task %s is of another stage", result.id());
+    stage.stopped(result.task());
+    if (ended()) {
+      return;
+    }
+    if (combine instanceof Combine.Stages && stage.departsFromLost(result)) {
+      // Later stages were planned from the lost result, and may have finished tasks.
+      if (!stopping()) {
+        stop(Optional.of(JobViews.notRepeatable(result.id())), now);
+      }
+      revision++;
+      return;
+    }
+    stage.take(result);
+    stage.learnPace(result);
+    unrecorded.add(result, now);
+    files.ifPresent(answer -> answer.add(result));
+    if (phase instanceof Phase.Running running) {
+      settle(running, now);
+    }
+    revision++;
+  }
+
+  /// A volunteer has finished a piece, which must be computed a second time.
+  public void check(Piece piece) {
+    stage.stopped(piece.task());
+    if (phase instanceof Phase.Running) {
+      stage.waitAgain(piece, TaskAttempt.Cause.CHECK);
+    }
+    revision++;
+  }
+
+  /// Runs finished pieces again whose results can't be believed. A reduction begins again after
+  /// them.
+  ///
+  /// @return whether there were any
+  public boolean withdraw(Predicate<TaskResult> doubted) {
+    if (stopping()
+        || ended()
+        || cancelled()
+        || stages.getFirst().finishedResults().stream().noneMatch(doubted)) {
+      return false;
+    }
+    stages.subList(1, stages.size()).clear();
+    unrecorded.removeIf(result -> result.stage() > 0);
+    turnTo(0);
+    repeat(doubted, TaskAttempt.Cause.CHECK);
+    return true;
+  }
+
+  /// A task failed: it is tried again when that makes sense, else it is set aside, or the job ends.
+  ///
+  /// @param how where and how the attempt failed
+  public void failed(Piece piece, TaskFailure how, long now) {
+    stage.stopped(piece.task());
+    if (phase instanceof Phase.Running running) {
+      stage.note(piece.task(), past -> past.failed(how));
+      rule.pauseNanos(stage.past(piece.task()), how.kind())
+          .ifPresentOrElse(
+              pause -> stage.waitAgain(piece, now + pause), () -> setAside(running, how, now));
+    }
+    revision++;
+  }
+
+  private void setAside(Phase.Running running, TaskFailure how, long now) {
+    // What a reduction refuses, such as unsorted lines, is the fault of no single piece.
+    boolean ofWholeJob = reducing() && how.kind() == FailureKind.FINAL;
+    if (failures.size() < Job.FAILURES && !ofWholeJob) {
+      failures.add(how);
+      job = job.withFailures(failures);
+    }
+    stage.setAside();
+    if (FailureRule.endsJob(how.kind(), stage, job.spec().program().settings().each())) {
+      stop(Optional.of(how.message()), now);
+    } else {
+      Phase.Running after =
+          new Phase.Running(running.setAside().or(() -> Optional.of(how.message())));
+      phase = after;
+      settle(after, now);
+    }
+  }
+
+  /// Goes on when nothing of the stage is left to run.
+  private void settle(Phase.Running running, long now) {
+    if (unpublishable().isPresent()) {
+      stop(unpublishable(), now);
+    } else if (stage.complete()) {
+      enter(afterStage());
+    } else if (stage.idle()) {
+      stop(running.setAside(), now);
+    }
+  }
+
+  /// Runs the tasks again whose outputs are lost and still needed. When the present stage reads
+  /// such an output, its running tasks wait again, and the job goes back to the stage before.
+  public void repeat(Predicate<TaskResult> lost) {
+    repeat(lost, TaskAttempt.Cause.OUTPUT_LOST);
+  }
+
+  private void repeat(Predicate<TaskResult> lost, TaskAttempt.Cause cause) {
+    unrecorded.removeIf(lost);
+    if (stopping() || ended() || cancelled()) {
+      return;
+    }
+    boolean any = repeat(stage, lost, cause);
+    stages.subList(stage.stage() + 1, stages.size()).forEach(later -> later.repeat(lost, cause));
+    while (!stage.complete()
+        && stage.setAsideTasks() == 0
+        && stage.stage() > 0
+        && repeat(stages.get(stage.stage() - 1), lost, cause)) {
+      stage.interrupt();
+      turnTo(stage.stage() - 1);
+      any = true;
+    }
+    if (any) {
+      outputsLost = true;
+      refusals = 0;
+      enter(phase instanceof Phase.Running ? phase : new Phase.Running(Optional.empty()));
+      revision++;
+    }
+  }
+
+  private boolean repeat(StageRun of, Predicate<TaskResult> lost, TaskAttempt.Cause cause) {
+    List<TaskResult> gone = of.repeat(lost, cause);
+    files.ifPresent(answer -> gone.forEach(answer::remove));
+    return !gone.isEmpty();
+  }
+
+  private void turnTo(int number) {
+    stage = stages.get(number);
+    shown = reducing() ? shown : stage;
+  }
+
+  private void enter(Phase next) {
+    phase = next;
+    backoff.reset();
+  }
+
+  /// @param why the job fails; absent when it was cancelled
+  private void stop(Optional<String> why, long now) {
+    stage.stop();
+    enter(new Phase.Stopping(why, now));
+  }
+
+  /// The plan has come to a further stage.
+  ///
+  /// @param rest its pieces still to run
+  /// @param done what was recorded of them already
+  public void begin(int number, List<Piece> rest, List<TaskResult> done) {
+    Check.that(
+        phase instanceof Phase.Planning && number == stage.stage() + 1,
+        "stage %d in %s",
+        number,
+        phase);
+    stages.add(new StageRun(number, rest, done));
+    turnTo(number);
+    if (!stage.complete()) {
+      enter(new Phase.Running(Optional.empty()));
+    }
+    revision++;
+  }
+
+  /// No stage follows: the output of the present one is the answer.
+  public void planned() {
+    Check.that(phase instanceof Phase.Planning, "planned in %s", phase);
+    enter(new Phase.Publishing(false));
+    revision++;
+  }
+
+  /// The plan failed.
+  public void planFailed(MillraceException why, long now) {
+    Check.that(phase instanceof Phase.Planning, "plan failed in %s", phase);
+    stop(Optional.of(String.valueOf(why.getMessage())), now);
+    revision++;
+  }
+
+  public void cancel(long now) {
+    switch (phase) {
+      case Phase.Running _, Phase.Planning _ -> stop(Optional.empty(), now);
+      case Phase.Publishing _ -> phase = new Phase.Publishing(true);
+      case Phase.Stopping _, Phase.Ended _ -> {
+        return;
+      }
+    }
+    revision++;
+  }
+
+  /// What to do in the catalog now.
+  public Duty duty(long now) {
+    Duty await = new Duty.Await();
+    if (!backoff.over(now)) {
+      return await;
+    }
+    return switch (phase) {
+      case Phase.Running _ ->
+          unrecorded.due(now) || !attempts.announced().isEmpty() ? new Duty.Save(batch()) : await;
+      // Recorded first: the next stage reads it from there, and publishing frees what the answer
+      // does not name. A small reduction has the results in its order, and they have no chunks.
+      case Phase.Planning _ ->
+          unrecorded.isEmpty()
+                  || (combine instanceof Combine.Aggregate
+                      && ReductionInput.carries(stage.results()))
+              ? new Duty.Plan(stage.stage(), stage.results())
+              : new Duty.Save(batch());
+      case Phase.Publishing _ ->
+          new Duty.Publish(job, stage.results(), stages.getFirst().results());
+      case Phase.Stopping stopping -> {
+        if (stage.runningTasks() > 0 && now - stopping.sinceNanos() < STOP_NANOS) {
+          yield await;
+        }
+        // Recorded first, so that ending the job frees what they wrote.
+        yield unrecorded.isEmpty() ? end(stopping.why()) : new Duty.Save(batch());
+      }
+      case Phase.Ended _ -> new Duty.Done();
+    };
+  }
+
+  private Duty end(Optional<String> failure) {
+    if (failure.isEmpty()) {
+      return new Duty.End(JobState.CANCELLED, JobViews.cancelled(job.id()), List.of(), false);
+    }
+    String why = failure.get();
+    if (!tasksCanRunAgain()) {
+      return new Duty.End(JobState.FAILED, why, List.copyOf(failures), false);
+    }
+    if (job.spec().program().settings().each()) {
+      String message = JobViews.inputsFailed(job.id(), stage, why);
+      return new Duty.End(
+          JobState.FAILED, message, List.copyOf(failures), stage.finishedTasks() > 0);
+    }
+    boolean keep = stage.stage() + stage.finishedTasks() > 0;
+    String message =
+        keep ? JobViews.setAside(job.id(), stage, why) : JobViews.failed(job.id(), why);
+    return new Duty.End(JobState.FAILED, message, List.copyOf(failures), keep);
+  }
+
+  /// Whether the job failed because of tasks that may succeed when they are run again alone.
+  private boolean tasksCanRunAgain() {
+    return !failures.isEmpty()
+        && unpublishable().isEmpty()
+        && failures.stream()
+            .noneMatch(how -> how.kind() == FailureKind.FINAL || how.kind() == FailureKind.LOST);
+  }
+
+  /// The result of a task for a reader of the answer, once the catalog has it. Until then another
+  /// balancer could compute other bytes in its place, and the reader would join two answers.
+  public Optional<TaskResult> readable(int task) {
+    return stage.result(task).filter(result -> ended() || !unrecorded.mayLack(result));
+  }
+
+  /// Has a finished task recorded at once, because a reader waits for it.
+  ///
+  /// @return whether that is news for the driver
+  public boolean hurry(int task) {
+    return stage.result(task).isPresent() && unrecorded.hurry();
+  }
+
+  /// What would be recorded if the node stopped now.
+  public List<TaskResult> batch() {
+    return unrecorded.batch();
+  }
+
+  /// The first `count` results of [#batch] are recorded.
+  public void recorded(int count, long now) {
+    unrecorded.recorded(count, now);
+    refusals = 0;
+    backoff.reset();
+    if (planning() && wentBack() && unrecorded.isEmpty()) {
+      turnTo(stage.stage() + 1);
+      enter(new Phase.Running(Optional.empty()));
+      revision++;
+    }
+  }
+
+  /// Recording failed. While the job runs it is tried again later: it only saves work.
+  public void recordFailed(MillraceException why, long now) {
+    if (stopping()) {
+      unrecorded.drop();
+    } else if (why.code() == ErrorCode.CHUNK_GONE && !awaitsExplanation()) {
+      stop(Optional.of(String.valueOf(why.getMessage())), now);
+    } else {
+      backoff.begin(now);
+    }
+  }
+
+  private boolean awaitsExplanation() {
+    refusals++;
+    return rule.clustered() && refusals <= UNEXPLAINED_REFUSALS;
+  }
+
+  /// Publishing failed: tried again when the failure may pass and no one cancelled.
+  public void publishFailed(MillraceException why, long now) {
+    Check.that(phase instanceof Phase.Publishing, "publish failed in %s", phase);
+    if (cancelled()) {
+      stop(Optional.empty(), now);
+    } else if (why.code().kind() == ErrorCode.Kind.RETRYABLE) {
+      backoff.begin(now);
+    } else if (why.code() == ErrorCode.CHUNK_GONE && awaitsExplanation()) {
+      backoff.begin(now);
+    } else {
+      stop(Optional.of(String.valueOf(why.getMessage())), now);
+    }
+    revision++;
+  }
+
+  /// Ending the job in the catalog failed: tried again when the failure may pass.
+  public void endFailed(MillraceException why, long now) {
+    if (why.code().kind() == ErrorCode.Kind.RETRYABLE
+        || why.code().kind() == ErrorCode.Kind.EXHAUSTED) {
+      backoff.begin(now);
+      revision++;
+      return;
+    }
+    Optional<String> failure =
+        phase instanceof Phase.Stopping stopping ? stopping.why() : Optional.empty();
+    ended(
+        job.stopped(
+            failure.isEmpty() ? JobState.CANCELLED : JobState.FAILED,
+            job.createdMillis(),
+            failure.orElseGet(() -> String.valueOf(why.getMessage())),
+            failures));
+  }
+
+  /// The job as the catalog ended it.
+  public void ended(Job last) {
+    Check.that(last.state().ended(), "job in %s", last.state());
+    job = last;
+    stage.stop();
+    unrecorded.drop();
+    enter(new Phase.Ended());
+    revision++;
+  }
+
+  /// Cuts again what was not begun of the input.
+  ///
+  /// @param cut the pieces from the one that it is given on
+  public void recut(Function<Piece, List<Piece>> cut) {
+    if (phase instanceof Phase.Running && stage.stage() == 0 && stage.totalBytes() > 0) {
+      stage.untouched().ifPresent(from -> stage.recut(cut.apply(from)));
+      revision++;
+    }
+  }
+
+  /// Takes note of the time.
+  public void tick(long now) {
+    if (meter.tick(shown, now)) {
+      revision++;
+    }
+  }
+
+  /// The answer of a job that is there only at its end.
+  public void answered(long bytes) {
+    meter.answered(bytes);
+  }
+
+  /// How far the job has come.
+  ///
+  /// @param usableSlots slots that this job can count on
+  public JobProgress progress(long now, int usableSlots) {
+    boolean goesOn =
+        switch (phase) {
+          case Phase.Running _, Phase.Planning _, Phase.Publishing _ -> true;
+          case Phase.Stopping _, Phase.Ended _ -> false;
+        };
+    Job seen =
+        job.spec().options().volunteers().wanted()
+            ? job.with(VolunteerWork.of(stages.getFirst().finishedResults().stream()))
+            : job;
+    JobProgress progress = meter.progress(seen, revision, shown, goesOn, now, usableSlots);
+    return ended() && job.spec().program() instanceof Program.Executable command
+        ? progress.withNotes(
+            InputKind.notes(stages.getFirst().finishedResults(), command.cut().headerLines() > 0))
+        : progress;
+  }
+}

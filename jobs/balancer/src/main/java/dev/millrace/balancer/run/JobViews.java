@@ -1,0 +1,154 @@
+package dev.millrace.balancer.run;
+
+import dev.millrace.model.FailureKind;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.TaskFailure;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.TaskResult;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// What people are told of jobs that don't run here, and why jobs ended.
+public final class JobViews {
+  /// The revision of every ended job: larger than any that a running one reaches, and still exact
+  /// as a double, for readers of JSON.
+  static final long ENDED_REVISION = (1L << 53) - 1;
+
+  /// Which try of its tasks ended when the node ended abnormally for the second time.
+  private static final int SUSPECT_ATTEMPT = 2;
+
+  private JobViews() {}
+
+  /// A job of which only the catalog's record is left.
+  public static JobProgress recorded(Job job, long outputBytes) {
+    long revision = job.state().ended() ? ENDED_REVISION : 0;
+    return new JobProgress(
+        JobInfo.of(job),
+        revision,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        outputBytes);
+  }
+
+  public static JobProgress ended(JobProgress last) {
+    return new JobProgress(
+        last.job(),
+        ENDED_REVISION,
+        last.stage(),
+        last.inputBytesDone(),
+        last.inputBytesTotal(),
+        last.piecesDone(),
+        last.piecesFailed(),
+        last.piecesTotal(),
+        0,
+        Optional.empty(),
+        Optional.empty(),
+        last.outputBytes(),
+        last.spread(),
+        last.notes());
+  }
+
+  /// Why a job failed, when its finished tasks are kept.
+  ///
+  /// @param first what the first task failed with
+  static String setAside(JobId id, StageRun stage, String first) {
+    return "job "
+        + id
+        + ": "
+        + stage.setAsideTasks()
+        + " of "
+        + stage.tasks()
+        + " tasks failed: "
+        + first
+        + ", then 'millrace retry "
+        + id
+        + " --failed', which keeps what is done";
+  }
+
+  /// Why a job failed that gives each input an output of its own.
+  static String inputsFailed(JobId id, StageRun stage, String first) {
+    return "job "
+        + id
+        + ": "
+        + stage.setAsideTasks()
+        + " of "
+        + stage.tasks()
+        + " inputs failed, see 'millrace job "
+        + id
+        + "': "
+        + first
+        + ", then run it again"
+        + (stage.finishedTasks() > 0 ? ": the outputs that are finished were stored" : "");
+  }
+
+  /// Why a job failed, when nothing of it is kept.
+  ///
+  /// @param first what its first task failed with
+  static String failed(JobId id, String first) {
+    return first + ", and see 'millrace job " + id + "'";
+  }
+
+  /// The failure of a job with which the node ended abnormally. It names all that is not finished
+  /// from the first gap on: which task was to blame is not known.
+  ///
+  /// @param inputBytes of the job
+  public static TaskFailure suspect(
+      List<TaskResult> done, long inputBytes, NodeId node, String why) {
+    List<TaskResult> pieces =
+        done.stream()
+            .filter(task -> task.stage() == 0)
+            .sorted(Comparator.comparingInt(TaskResult::task))
+            .toList();
+    int first = 0;
+    long offset = 0;
+    long end = inputBytes;
+    for (TaskResult piece : pieces) {
+      if (piece.task() != first) {
+        end = piece.inputOffset();
+        break;
+      }
+      first++;
+      offset = piece.inputOffset() + piece.inputBytes();
+    }
+    return new TaskFailure(
+        new TaskId(0, first),
+        SUSPECT_ATTEMPT,
+        node,
+        offset,
+        Math.max(0, end - offset),
+        FailureKind.FINAL,
+        why,
+        "");
+  }
+
+  public static String deadly(TaskId task, int deaths) {
+    return "task "
+        + task
+        + ": "
+        + deaths
+        + " workers stopped while running it: check their logs to see whether the program"
+        + " crashed them";
+  }
+
+  static String notRepeatable(TaskId task) {
+    return "task "
+        + task
+        + ": its output was lost, and running it again gave another result: run the job again";
+  }
+
+  public static String cancelled(JobId id) {
+    return "job " + id + ": it was cancelled: submit it again";
+  }
+}

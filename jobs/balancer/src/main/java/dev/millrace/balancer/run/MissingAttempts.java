@@ -1,0 +1,111 @@
+package dev.millrace.balancer.run;
+
+import dev.millrace.model.FailureKind;
+import dev.millrace.model.TaskFailure;
+import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.program.Piece;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/// Carries the blame for dead workers across a takeover, for one job. An attempt that runs or is
+/// blamed according to the job's history, and that no worker holds, counts as having ended its
+/// worker. Not thread-safe.
+public final class MissingAttempts {
+  /// How long a slow worker has to show that it still holds an attempt.
+  public static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /// Those of stages that have not begun.
+  private final List<TaskAttempt> running = new ArrayList<>();
+
+  private record Blamed(TaskAttempt attempt, StageRun stage) {}
+
+  private final Map<AttemptId, Blamed> missing = new LinkedHashMap<>();
+  private long blamedNanos;
+
+  /// @param earlier as the catalog has it
+  public MissingAttempts(JobHistory earlier) {
+    earlier.attempts().stream()
+        .filter(one ->
+            one.outcome() == TaskAttempt.Outcome.RUNNING
+                || one.outcome() == TaskAttempt.Outcome.BLAMED)
+        .forEach(running::add);
+  }
+
+  /// The pieces of the input that must be cut as before, to keep their blame.
+  public List<Piece> pieces() {
+    return running.stream()
+        .filter(one -> one.task().stage() == 0)
+        .map(MissingAttempts::piece)
+        .toList();
+  }
+
+  private static Piece piece(TaskAttempt attempt) {
+    return new Piece(attempt.task().task(), attempt.inputOffset(), attempt.inputBytes());
+  }
+
+  private static boolean waits(TaskAttempt attempt, StageRun stage) {
+    return attempt.task().stage() == stage.stage() && stage.waits(piece(attempt));
+  }
+
+  /// Blames the tasks of a stage, before any is adopted or begun.
+  public void blame(JobRun run, List<Inheritance.Item> held, long now) {
+    StageRun stage = run.stage();
+    for (TaskAttempt attempt : running) {
+      if (waits(attempt, stage)) {
+        int task = attempt.task().task();
+        if (attempt.cause() == TaskAttempt.Cause.TRIAL && stage.past(task).deaths() == 0) {
+          stage.note(task, past -> past.plusDeaths(1));
+        }
+        if (held.stream().noneMatch(item -> item.held().attempt().equals(attempt.id()))) {
+          stage.note(task, past -> past.plusDeaths(1).next(TaskAttempt.Cause.RESUMED));
+          missing.put(attempt.id(), new Blamed(attempt, stage));
+          run.attempts().amend(attempt, TaskAttempt.Outcome.BLAMED);
+          blamedNanos = now;
+        }
+      }
+    }
+    running.removeIf(attempt -> attempt.task().stage() <= stage.stage());
+  }
+
+  /// A worker that has answered late holds this attempt, so it has not ended.
+  public void pardon(JobRun run, AttemptId id) {
+    Blamed blamed = missing.remove(id);
+    if (blamed != null) {
+      blamed.stage().note(blamed.attempt().task().task(), past -> past.plusDeaths(-1));
+      run.attempts().amend(blamed.attempt(), TaskAttempt.Outcome.ABANDONED);
+    }
+  }
+
+  /// Sets the tasks aside that have ended too many workers, once the grace is over.
+  public void judge(JobRun run, long now) {
+    if (missing.isEmpty() || now - blamedNanos < GRACE_NANOS || run.wentBack()) {
+      return;
+    }
+    for (TaskAttempt attempt : missing.values().stream().map(Blamed::attempt).toList().reversed()) {
+      Piece piece = piece(attempt);
+      int deaths = run.stage().past(piece.task()).deaths();
+      if (waits(attempt, run.stage()) && deaths >= run.rule().deaths()) {
+        String message = JobViews.deadly(attempt.task(), deaths);
+        run.started(piece.task(), now);
+        run.failed(
+            piece,
+            new TaskFailure(
+                attempt.task(),
+                deaths,
+                attempt.node(),
+                piece.offset(),
+                piece.lengthBytes(),
+                FailureKind.PROGRAM,
+                message,
+                ""),
+            now);
+      }
+    }
+    missing.clear();
+  }
+}

@@ -1,0 +1,433 @@
+package dev.millrace.balancer.run;
+
+import dev.millrace.balancer.plan.Estimate.Pace;
+import dev.millrace.base.Check;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.model.task.TaskOrder.Try;
+import dev.millrace.program.Piece;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// The tasks of one stage of a job. Each is in one of these:
+///
+/// ```
+///             ┌──────── failed, and is tried again ───────┐
+///             ▼                                           │
+///          waiting ── started ──► running ── finished ──► finished
+///                                    └────── failed ────► set aside
+/// ```
+///
+/// A running task has one attempt or several. A finished task waits again when its output is lost.
+///
+/// Not thread-safe. Times are nanoseconds of one monotonic clock.
+public final class StageRun {
+  private static final int PACES = 64;
+  private static final long PACE_AFTER_NANOS = 1_000_000_000L;
+  private static final long NANOS_PER_MILLI = 1_000_000L;
+
+  /// For how long a task may read nothing before people are told.
+  static final long STALL_NANOS = 60_000_000_000L;
+
+  /// What a piece is expected to take before anything is known.
+  private static final long USUAL_PIECE_NANOS = 2_000_000_000L;
+
+  private static final long BRIEF_NANOS = 5 * NANOS_PER_MILLI;
+
+  private static final class Running {
+    private final Piece piece;
+    private final long startedNanos;
+    private long bytesRead;
+    private long readNanos;
+
+    Running(Piece piece, long startedNanos) {
+      this.piece = piece;
+      this.startedNanos = startedNanos;
+      this.readNanos = startedNanos;
+    }
+  }
+
+  private final int stage;
+  private final long totalBytes;
+  private @Nullable TaskResult[] results;
+  private final NavigableMap<Integer, Piece> waiting = new TreeMap<>();
+  private final Map<Integer, Running> running = new HashMap<>();
+  private final Map<Integer, TaskPast> past = new HashMap<>();
+  private final Map<Integer, Long> notBeforeNanos = new HashMap<>();
+
+  /// Results that were lost after the stage had been complete.
+  private final Map<Integer, TaskResult> lostWhenComplete = new HashMap<>();
+
+  private final Deque<Pace> paces = new ArrayDeque<>();
+
+  /// The pace of earlier jobs.
+  private Optional<Pace> expected = Optional.empty();
+
+  /// The sum of `paces`.
+  private Pace together = new Pace(0, 0);
+
+  private int finished;
+  private int setAside;
+  private int inOrder;
+  private long finishedBytes;
+  private long bytesInOrder;
+
+  /// @param rest the pieces still to run
+  /// @param done what was finished already; together with `rest` the whole stage
+  StageRun(int stage, List<Piece> rest, List<TaskResult> done) {
+    this.stage = stage;
+    this.results = new TaskResult[rest.size() + done.size()];
+    long total = 0;
+    for (Piece piece : rest) {
+      waiting.put(piece.task(), piece);
+      total += piece.lengthBytes();
+    }
+    for (TaskResult result : done) {
+      total += result.inputBytes();
+      take(result);
+    }
+    this.totalBytes = total;
+    Check.that(waiting.size() == rest.size(), "a task is there twice");
+  }
+
+  /// Which stage of the job, from 0.
+  public int stage() {
+    return stage;
+  }
+
+  public int tasks() {
+    return results.length;
+  }
+
+  int finishedTasks() {
+    return finished;
+  }
+
+  public int runningTasks() {
+    return running.size();
+  }
+
+  public int waitingTasks() {
+    return waiting.size();
+  }
+
+  int setAsideTasks() {
+    return setAside;
+  }
+
+  long totalBytes() {
+    return totalBytes;
+  }
+
+  boolean complete() {
+    return finished == results.length;
+  }
+
+  /// Whether nothing runs and nothing will.
+  boolean idle() {
+    return waiting.isEmpty() && running.isEmpty();
+  }
+
+  /// Absent while the task is not finished, and when there is no such task.
+  public Optional<TaskResult> result(int task) {
+    return task < results.length ? Optional.ofNullable(results[task]) : Optional.empty();
+  }
+
+  public List<TaskResult> finishedResults() {
+    return Arrays.stream(results).filter(Objects::nonNull).toList();
+  }
+
+  /// All results, when all are there.
+  public List<TaskResult> results() {
+    List<TaskResult> all = new ArrayList<>(results.length);
+    for (TaskResult result : results) {
+      if (result == null) {
+        throw new IllegalStateException("bug: a result is missing");
+      }
+      all.add(result);
+    }
+    return all;
+  }
+
+  /// The first piece that can run now; it stays waiting until [#started].
+  Optional<Piece> next(long now) {
+    for (Piece piece : waiting.values()) {
+      if (!paused(piece.task(), now)) {
+        return Optional.of(piece);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// In the order of their bytes.
+  public Collection<Piece> waiting() {
+    return waiting.values();
+  }
+
+  public boolean waits(Piece piece) {
+    return piece.equals(waiting.get(piece.task()));
+  }
+
+  /// Whether a task has failed, and it is too early for its next try.
+  public boolean paused(int task, long now) {
+    return now - notBeforeNanos.getOrDefault(task, now) < 0;
+  }
+
+  /// Which try of a task is its next, or is running.
+  public Try attempt(int task) {
+    return past(task).tried();
+  }
+
+  public TaskPast past(int task) {
+    return past.getOrDefault(task, TaskPast.NONE);
+  }
+
+  public void note(int task, UnaryOperator<TaskPast> change) {
+    past.put(task, change.apply(past(task)));
+  }
+
+  void started(int task, long now) {
+    Piece piece = waiting.remove(task);
+    if (piece == null) {
+      throw new IllegalStateException("bug: task " + task + " was not waiting");
+    }
+    running.put(task, new Running(piece, now));
+  }
+
+  /// How much of its piece a task has read by now.
+  public void read(int task, long bytes, long now) {
+    Running reader = running.get(task);
+    if (reader != null && bytes > reader.bytesRead) {
+      reader.bytesRead = bytes;
+      reader.readNanos = now;
+    }
+  }
+
+  /// A running task has ended, one way or the other.
+  public void stopped(int task) {
+    Check.that(running.remove(task) != null, "task %d was not running", task);
+  }
+
+  void take(TaskResult result) {
+    Check.that(
+        result.task() < results.length && results[result.task()] == null,
+        "task %s of %d finished twice",
+        result.id(),
+        results.length);
+    results[result.task()] = result;
+    finished++;
+    finishedBytes += result.inputBytes();
+    countInOrder();
+  }
+
+  private void countInOrder() {
+    for (; inOrder < results.length; inOrder++) {
+      TaskResult next = results[inOrder];
+      if (next == null) {
+        break;
+      }
+      bytesInOrder += next.output().sizeBytes();
+    }
+  }
+
+  /// A task that has ended waits for its next try.
+  void waitAgain(Piece piece, long notBefore) {
+    waitAgain(piece, TaskAttempt.Cause.RETRY);
+    notBeforeNanos.put(piece.task(), notBefore);
+  }
+
+  void waitAgain(Piece piece, TaskAttempt.Cause cause) {
+    waiting.put(piece.task(), piece);
+    note(piece.task(), before -> before.next(cause));
+  }
+
+  /// For a task whose latest worker has survived it.
+  private void waitBlameless(Piece piece, TaskAttempt.Cause cause) {
+    note(piece.task(), before -> before.plusDeaths(-before.deaths()));
+    waitAgain(piece, cause);
+  }
+
+  /// All running tasks wait again.
+  void interrupt() {
+    running.values().forEach(task -> waitBlameless(task.piece, TaskAttempt.Cause.RETRY));
+    running.clear();
+  }
+
+  /// The finished tasks whose outputs are lost wait again.
+  ///
+  /// @return their results
+  List<TaskResult> repeat(Predicate<TaskResult> lost, TaskAttempt.Cause cause) {
+    boolean wasComplete = complete() || !lostWhenComplete.isEmpty();
+    List<TaskResult> gone = new ArrayList<>();
+    for (TaskResult result : results) {
+      if (result != null && lost.test(result)) {
+        gone.add(result);
+        results[result.task()] = null;
+        finished--;
+        finishedBytes -= result.inputBytes();
+        waitBlameless(new Piece(result.task(), result.inputOffset(), result.inputBytes()), cause);
+      }
+    }
+    if (wasComplete) {
+      gone.forEach(result -> lostWhenComplete.put(result.task(), result));
+    }
+    inOrder = 0;
+    bytesInOrder = 0;
+    countInOrder();
+    return gone;
+  }
+
+  /// Whether a plan could tell this result from the lost one with which the stage had been
+  /// complete.
+  boolean departsFromLost(TaskResult result) {
+    TaskResult lost = lostWhenComplete.get(result.task());
+    return lost != null
+        && (!lost.state().equals(result.state())
+            || lost.output().sizeBytes() != result.output().sizeBytes());
+  }
+
+  /// A task that has ended is not tried again.
+  void setAside() {
+    setAside++;
+  }
+
+  /// Begins no more tasks.
+  void stop() {
+    waiting.clear();
+  }
+
+  /// The first of the pieces at the end of the input of which none was ever started.
+  Optional<Piece> untouched() {
+    Optional<Piece> first = Optional.empty();
+    int expected = results.length - 1;
+    for (Piece piece : waiting.descendingMap().values()) {
+      if (piece.task() != expected || past.containsKey(piece.task())) {
+        break;
+      }
+      first = Optional.of(piece);
+      expected--;
+    }
+    return first;
+  }
+
+  /// Puts others in the place of the pieces that were never started.
+  ///
+  /// @param pieces from the beginning of [#untouched] to the end of the input, in order
+  void recut(List<Piece> pieces) {
+    Piece from = untouched().orElseThrow();
+    long bytes = 0;
+    for (Piece piece : waiting.tailMap(from.task(), true).values()) {
+      bytes += piece.lengthBytes();
+    }
+    waiting.tailMap(from.task(), true).clear();
+    results = Arrays.copyOf(results, from.task() + pieces.size());
+    for (Piece piece : pieces) {
+      waiting.put(piece.task(), piece);
+      bytes -= piece.lengthBytes();
+    }
+    Check.that(bytes == 0 && waiting.lastKey() == results.length - 1, "cut to %s", pieces);
+  }
+
+  /// The running task that has read nothing for the longest time, when that is too long.
+  Optional<Stall> stall(long now) {
+    return running.entrySet().stream()
+        .map(task -> new Stall(task.getKey(), now - task.getValue().readNanos))
+        .filter(stall -> stall.nanos() >= STALL_NANOS)
+        .max(Comparator.comparingLong(Stall::nanos));
+  }
+
+  /// @param nanos since it read anything
+  record Stall(int task, long nanos) {}
+
+  /// Bytes that finished tasks and those that run have read.
+  long bytesDone() {
+    long bytes = finishedBytes;
+    for (Running task : running.values()) {
+      bytes += task.bytesRead;
+    }
+    return Math.min(bytes, totalBytes);
+  }
+
+  /// What the finished tasks wrote, up to the first that is not finished.
+  long bytesInOrder() {
+    return bytesInOrder;
+  }
+
+  /// Sets the pace that earlier jobs had.
+  void expect(Pace pace) {
+    expected = Optional.of(pace);
+  }
+
+  void learnPace(TaskResult result) {
+    if (result.inputBytes() > 0) {
+      Pace oldest = paces.size() == PACES ? paces.removeFirst() : new Pace(0, 0);
+      Pace pace = new Pace(result.inputBytes(), result.elapsedMillis() * NANOS_PER_MILLI);
+      paces.add(pace);
+      together =
+          new Pace(
+              together.bytes() + pace.bytes() - oldest.bytes(),
+              together.nanos() + pace.nanos() - oldest.nanos());
+    }
+  }
+
+  /// Whether the pace of one of its own tasks is known.
+  public boolean measured() {
+    return !paces.isEmpty();
+  }
+
+  /// Whether a piece is known to take no longer than a few messages.
+  public boolean brief(Piece piece) {
+    return measured() && expectedNanos(piece) < BRIEF_NANOS;
+  }
+
+  /// How long a piece takes at the mean pace.
+  public long expectedNanos(Piece piece) {
+    return (measured() ? Optional.of(together) : expected)
+        .map(pace -> pace.nanosFor(piece.lengthBytes()))
+        .orElse(USUAL_PIECE_NANOS);
+  }
+
+  /// The median time of the tasks that finished last, once it is [#measured]. Smaller tasks count
+  /// as if they had been as large as this piece.
+  public long medianNanos(Piece piece) {
+    return paces.stream()
+        .mapToLong(pace -> Math.max(pace.nanos(), pace.nanosFor(piece.lengthBytes())))
+        .sorted()
+        .toArray()[paces.size() / 2];
+  }
+
+  /// How many paces there can be to estimate from; one is enough when it is known from earlier
+  /// jobs.
+  int pacesToCome() {
+    return expected.isPresent() ? 1 : results.length;
+  }
+
+  /// The paces of the tasks that finished last, and of those that have run for a second or more.
+  List<Pace> paces(long now) {
+    List<Pace> all = new ArrayList<>(paces);
+    if (all.size() < PACES) {
+      expected.ifPresent(all::add);
+    }
+    for (Running task : running.values()) {
+      long elapsed = now - task.startedNanos;
+      if (elapsed >= PACE_AFTER_NANOS && task.bytesRead > 0) {
+        all.add(new Pace(task.bytesRead, elapsed));
+      }
+    }
+    return all;
+  }
+}

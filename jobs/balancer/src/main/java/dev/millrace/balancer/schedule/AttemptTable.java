@@ -1,0 +1,354 @@
+package dev.millrace.balancer.schedule;
+
+import dev.millrace.balancer.run.JobRun;
+import dev.millrace.balancer.run.JobViews;
+import dev.millrace.model.FailureKind;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.TaskFailure;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.Directive;
+import dev.millrace.model.task.TaskAttempt.Outcome;
+import dev.millrace.model.task.TaskReport;
+import dev.millrace.model.task.TaskStatus;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/// The attempts that workers have, and what follows for their tasks when they end.
+///
+/// A task can have several attempts at once. The first valid result wins, and only that one is sent
+/// to the catalog. The other attempts are discarded, and keep their places until their workers
+/// report their ends. A task has failed when its last attempt has.
+///
+/// Not thread-safe. Times are nanoseconds of one monotonic clock.
+final class AttemptTable {
+  /// A worker is silent for longer than this before it is suspected. So a younger attempt can't be
+  /// the reason.
+  static final long SILENCE_NANOS = 500_000_000L;
+
+  private final Map<AttemptId, LiveAttempt> attempts = new LinkedHashMap<>();
+  private final long epoch;
+  private final Consumer<Directive> directives;
+  private long lastNumber;
+  private long refusedReports;
+
+  AttemptTable(long epoch, Consumer<Directive> directives) {
+    this.epoch = epoch;
+    this.directives = directives;
+  }
+
+  /// The oldest first.
+  Collection<LiveAttempt> all() {
+    return attempts.values();
+  }
+
+  long refusedReports() {
+    return refusedReports;
+  }
+
+  /// Orders an attempt. If it can end its worker, it can end this balancer too. Then the order
+  /// waits until the next balancer would find the attempt in the catalog.
+  void start(TaskPlacement.Choice choice, long now) {
+    LiveAttempt attempt = add(new AttemptId(epoch, ++lastNumber), choice, now);
+    LiveJob live = choice.live();
+    var start = new Directive.Start(choice.worker().node(), live.order(attempt.id, choice.piece()));
+    if (live.run.rule().unconfined()
+        && live.run.attempts().announce(attempt.id, live.run.stage().brief(choice.piece()))) {
+      live.unsent.put(attempt.id, start);
+    } else {
+      directives.accept(start);
+    }
+  }
+
+  /// Sends the orders of a job whose attempts the catalog has by now.
+  void sendAnnounced(LiveJob live, long now) {
+    for (Directive.Start start : List.copyOf(live.unsent.values())) {
+      LiveAttempt attempt = Objects.requireNonNull(attempts.get(start.order().attempt()));
+      if (!attempt.worker.suspect && !live.run.attempts().announced().contains(attempt.id)) {
+        live.unsent.remove(attempt.id);
+        attempt.startedNanos = now;
+        directives.accept(start);
+      }
+    }
+  }
+
+  /// Counts an attempt as begun.
+  LiveAttempt add(AttemptId id, TaskPlacement.Choice choice, long now) {
+    LiveJob live = choice.live();
+    WorkerLoad worker = choice.worker();
+    int task = choice.piece().task();
+    if (live.attempts.containsKey(task)) {
+      live.run.stage().note(task, past -> past.next(choice.cause()));
+    } else {
+      live.run.started(task, now);
+    }
+    LiveAttempt attempt = new LiveAttempt(id, choice, now);
+    attempts.put(id, attempt);
+    live.attempts.computeIfAbsent(task, _ -> new ArrayList<>()).add(attempt);
+    live.workers.add(worker.node());
+    worker.takenPlaces++;
+    worker.trials += attempt.onTrial ? 1 : 0;
+    worker.countAttempts(live, 1);
+    boolean local = live.holders(choice.piece()).contains(worker.node());
+    if (local) {
+      live.placement.foundLocal(worker.node());
+    }
+    live.run
+        .attempts()
+        .started(
+            id,
+            attempt.task,
+            attempt.piece,
+            worker.node(),
+            local || epoch == 0,
+            attempt.cause,
+            now);
+    return attempt;
+  }
+
+  /// Takes note of what a running attempt has read. A status may be older than the attempt's end.
+  void read(NodeId from, TaskStatus status, long now) {
+    LiveAttempt attempt = attempts.get(status.attempt());
+    if (attempt == null || !attempt.wanted) {
+      return;
+    }
+    if (!attempt.worker.node().equals(from)
+        || status.bytesRead() < 0
+        || status.bytesRead() > attempt.piece.lengthBytes()) {
+      refusedReports++;
+      return;
+    }
+    attempt.live.run.stage().read(attempt.piece.task(), status.bytesRead(), now);
+    attempt.live.run.attempts().slot(attempt.id, status.slot());
+  }
+
+  /// Takes what a worker reports.
+  ///
+  /// @param accepted hears of a result that has won
+  /// @return the job that has changed, if one has
+  Optional<LiveJob> report(
+      NodeId from, TaskReport report, BiConsumer<LiveJob, TaskResult> accepted, long now) {
+    LiveAttempt attempt = attempts.get(report.attempt());
+    if (attempt == null || !attempt.worker.node().equals(from)) {
+      // It is not discarded, because it may repeat a result that is recorded. And a worker may
+      // rightly report an attempt of an earlier balancer after it has listed it.
+      refusedReports += report.attempt().epoch() < epoch ? 0 : 1;
+      return Optional.empty();
+    }
+    switch (report) {
+      case TaskReport.LeftSlot _ -> {
+        leavePlace(attempt);
+        return Optional.empty();
+      }
+      case TaskReport.Finished finished -> {
+        remove(attempt);
+        if (attempt.wanted) {
+          finish(attempt, finished.result(), now)
+              .ifPresent(result -> accepted.accept(attempt.live, result));
+        } else {
+          refusedReports++;
+        }
+      }
+      case TaskReport.Failed failed -> {
+        remove(attempt);
+        if (attempt.wanted) {
+          // A volunteer's word does not fail a job.
+          FailureKind kind =
+              attempt.worker.volunteer()
+                  ? FailureKind.LOST
+                  : attempt.live.run.rule().kind(failed.code());
+          fail(
+              attempt,
+              attempt.failure(kind, failed.message(), failed.log()),
+              Outcome.of(kind),
+              now);
+        }
+      }
+    }
+    return Optional.of(attempt.live);
+  }
+
+  /// Returns the result if it has won.
+  private Optional<TaskResult> finish(LiveAttempt attempt, TaskResult result, long now) {
+    LiveJob live = attempt.live;
+    Optional<String> flaw = attempt.flaw(result);
+    if (flaw.isPresent()) {
+      directives.accept(new Directive.Discard(attempt.worker.node(), attempt.id));
+      String message =
+          "task "
+              + attempt.task
+              + ": the result of node "
+              + attempt.worker.node().brief()
+              + " "
+              + flaw.get()
+              + ": look at that node's log";
+      fail(attempt, attempt.failure(FailureKind.LOST, message, ""), Outcome.REFUSED, now);
+      refusedReports++;
+      return Optional.empty();
+    }
+    live.run.attempts().slot(attempt.id, result.slot());
+    Optional<TaskResult> judged = live.checks.judge(result, attempt.worker.offer);
+    judged.ifPresentOrElse(winner -> accept(attempt, winner, now), () -> awaitCheck(attempt, now));
+    return judged;
+  }
+
+  /// Only the digest of the result is kept. An attempt that still runs serves as the check.
+  private void awaitCheck(LiveAttempt attempt, long now) {
+    directives.accept(new Directive.Discard(attempt.worker.node(), attempt.id));
+    detach(attempt, Outcome.COMPARED, "", now);
+    if (!attempt.live.attempts.containsKey(attempt.piece.task())) {
+      attempt.live.run.check(attempt.piece);
+    }
+  }
+
+  private void accept(LiveAttempt attempt, TaskResult result, long now) {
+    LiveJob live = attempt.live;
+    if (attempt.id.epoch() < epoch) {
+      live.run.attempts().finishedAfter(attempt.id, result.elapsedMillis());
+    }
+    detach(attempt, Outcome.FINISHED, "", now);
+    for (LiveAttempt loser : List.copyOf(live.attemptsOf(attempt.piece.task()))) {
+      discard(loser, Outcome.SUPERSEDED, "node " + result.node().brief() + " finished first", now);
+    }
+    live.unreleased.add(new LiveJob.Won(attempt.id, result));
+    live.run.finished(result, now);
+  }
+
+  private void fail(LiveAttempt attempt, TaskFailure how, Outcome outcome, long now) {
+    LiveJob live = attempt.live;
+    int task = attempt.piece.task();
+    detach(attempt, attempt.cancelled ? Outcome.CANCELLED : outcome, how.message(), now);
+    if (attempt.worker.volunteer()) {
+      live.checks.withhold(task);
+    }
+    if (how.kind() == FailureKind.LOST) {
+      live.placement.avoid(how.node(), now);
+    }
+    if (live.attempts.containsKey(task)) {
+      live.run.stage().note(task, past -> past.failed(how));
+    } else {
+      live.run.failed(attempt.piece, how, now);
+    }
+  }
+
+  /// A worker has stopped answering, or answers again.
+  void suspected(WorkerLoad worker, boolean suspect, long now) {
+    if (worker.suspect != suspect) {
+      worker.suspect = suspect;
+      for (LiveAttempt attempt : of(worker)) {
+        attempt.blamed =
+            suspect && attempt.computing() && now - attempt.startedNanos >= SILENCE_NANOS;
+      }
+    }
+  }
+
+  /// Ends the attempts of a worker that is gone.
+  void lost(WorkerLoad worker, long now) {
+    for (LiveAttempt attempt : of(worker)) {
+      boolean blamed =
+          !worker.volunteer() && (worker.suspect ? attempt.blamed : attempt.computing());
+      remove(attempt);
+      if (attempt.wanted) {
+        if (blamed) {
+          attempt.live.run.stage().note(attempt.piece.task(), past -> past.plusDeaths(1));
+        }
+        boolean noted = blamed && attempt.live.run.rule().unconfined();
+        fail(attempt, loss(attempt), noted ? Outcome.BLAMED : Outcome.LOST, now);
+      }
+    }
+  }
+
+  private static TaskFailure loss(LiveAttempt attempt) {
+    JobRun run = attempt.live.run;
+    int deaths = run.stage().past(attempt.piece.task()).deaths();
+
+    return deaths >= run.rule().deaths()
+        ? attempt.failure(FailureKind.PROGRAM, JobViews.deadly(attempt.task, deaths), "")
+        : attempt.failure(
+            FailureKind.LOST,
+            "task "
+                + attempt.task
+                + ": node "
+                + attempt.worker.node().brief()
+                + " was lost: see 'millrace nodes'",
+            "");
+  }
+
+  private List<LiveAttempt> of(WorkerLoad worker) {
+    return attempts.values().stream().filter(attempt -> attempt.worker.equals(worker)).toList();
+  }
+
+  /// Asks the attempts of a job to stop. The job does not wait for those of suspect workers.
+  void cancel(LiveJob live, long now) {
+    for (LiveAttempt attempt : live.allAttempts()) {
+      if (attempt.worker.suspect || !attempt.sent()) {
+        discard(attempt, Outcome.CANCELLED, "", now);
+        if (!live.attempts.containsKey(attempt.piece.task())) {
+          live.run.stage().stopped(attempt.piece.task());
+        }
+      } else if (!attempt.cancelled) {
+        attempt.cancelled = true;
+        directives.accept(new Directive.Cancel(attempt.worker.node(), attempt.id));
+      }
+    }
+  }
+
+  /// Gives up all attempts of a job. The caller takes care of their tasks.
+  void discardAll(LiveJob live, Outcome outcome, String detail, long now) {
+    live.allAttempts().forEach(attempt -> discard(attempt, outcome, detail, now));
+  }
+
+  /// Lets the workers forget the results that no longer wait for the catalog.
+  void release(LiveJob live) {
+    Map<NodeId, List<AttemptId>> recorded = new HashMap<>();
+    while (live.unreleased.size() > live.run.unrecordedTasks()) {
+      LiveJob.Won won = live.unreleased.removeFirst();
+      recorded.computeIfAbsent(won.result().node(), _ -> new ArrayList<>()).add(won.attempt());
+    }
+    recorded.forEach((node, ids) -> directives.accept(new Directive.Release(node, ids)));
+  }
+
+  private void discard(LiveAttempt attempt, Outcome outcome, String detail, long now) {
+    detach(attempt, outcome, detail, now);
+    if (attempt.sent()) {
+      directives.accept(new Directive.Discard(attempt.worker.node(), attempt.id));
+    } else {
+      remove(attempt);
+    }
+  }
+
+  /// Ends an attempt for its task.
+  private static void detach(LiveAttempt attempt, Outcome outcome, String detail, long now) {
+    attempt.wanted = false;
+    List<LiveAttempt> ofTask = attempt.live.attemptsOf(attempt.piece.task());
+    ofTask.remove(attempt);
+    if (ofTask.isEmpty()) {
+      attempt.live.attempts.remove(attempt.piece.task());
+    }
+    attempt.live.run.attempts().ended(attempt.id, outcome, detail, now);
+  }
+
+  /// Ends an attempt for its worker.
+  private void remove(LiveAttempt attempt) {
+    attempts.remove(attempt.id);
+    attempt.live.unsent.remove(attempt.id);
+    leavePlace(attempt);
+    attempt.worker.countAttempts(attempt.live, -1);
+  }
+
+  private static void leavePlace(LiveAttempt attempt) {
+    if (attempt.inPlace) {
+      attempt.inPlace = false;
+      attempt.worker.takenPlaces--;
+      attempt.worker.trials -= attempt.onTrial ? 1 : 0;
+    }
+  }
+}

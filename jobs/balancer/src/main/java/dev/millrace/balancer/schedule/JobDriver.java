@@ -1,0 +1,384 @@
+package dev.millrace.balancer.schedule;
+
+import dev.millrace.balancer.reuse.TakenOver;
+import dev.millrace.balancer.run.Duty;
+import dev.millrace.balancer.run.FilesAnswer;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.AnswerParts;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobFiles;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Provenance;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.VolunteerWork;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.Pages;
+import dev.millrace.program.Combine;
+import dev.millrace.program.Stage;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Does what one job needs in the catalog, from beginning to end, on a thread of its own.
+final class JobDriver implements Runnable {
+  private static final Logger LOG = LoggerFactory.getLogger(JobDriver.class);
+
+  /// How often progress is counted and delayed work looked at.
+  private static final long TICK_NANOS = 200_000_000L;
+
+  /// What a first stage wrote is kept for later jobs when it has at most a quarter of the input's
+  /// bytes. More is not worth its space, since it can be computed again.
+  private static final int KEPT_SHARE = 4;
+
+  /// Commands that are on their way at the same time, so that they share entries of the log.
+  private static final int COMMITS = 32;
+
+  private final LiveJobs jobs;
+  private final LiveJob live;
+  private final JobId id;
+  private final Catalog catalog;
+
+  /// The present stage, when it is a further one.
+  private Optional<Stage> stage = Optional.empty();
+
+  JobDriver(LiveJobs jobs, LiveJob live, Catalog catalog) {
+    this.jobs = jobs;
+    this.live = live;
+    this.id = live.job.id();
+    this.catalog = catalog;
+  }
+
+  JobId id() {
+    return id;
+  }
+
+  @Override
+  public void run() {
+    while (true) {
+      Optional<Duty> next = jobs.nextDuty(live, TICK_NANOS);
+      if (next.isEmpty()) {
+        recordAtClose();
+        return;
+      }
+      switch (next.get()) {
+        case Duty.Await _ -> {}
+        case Duty.Save duty -> record(duty.results());
+        case Duty.Note _ -> note();
+        case Duty.Plan duty -> plan(duty);
+        case Duty.Publish duty -> publish(duty);
+        case Duty.End duty -> end(duty);
+        case Duty.Done _ -> {
+          return;
+        }
+      }
+    }
+  }
+
+  private void note() {
+    try {
+      save(List.of());
+    } catch (MillraceException e) {
+      LOG.warn("event=attempts-not-recorded job={} reason=\"{}\"", id, e.getMessage());
+    }
+  }
+
+  private void save(List<TaskResult> results) {
+    saveVerdicts();
+    JobHistory history = jobs.unsaved(live);
+    catalog.execute(new CatalogCommand.RecordTasks(id, results, history, jobs.outputsLost(live)));
+    jobs.saved(live, history);
+  }
+
+  private void saveVerdicts() {
+    if (live.usesVolunteers()) {
+      jobs.volunteers().saveVerdicts();
+    }
+  }
+
+  private void record(List<TaskResult> results) {
+    try {
+      save(results);
+    } catch (MillraceException e) {
+      LOG.warn("event=tasks-not-recorded job={} reason=\"{}\"", id, e.getMessage());
+      jobs.change(live, (run, now) -> run.recordFailed(e, now));
+      return;
+    }
+    jobs.change(live, (run, now) -> run.recorded(results.size(), now));
+  }
+
+  private void plan(Duty.Plan duty) {
+    if (duty.stage() == 0 && live.call.combine() instanceof Combine.Aggregate) {
+      whilePlanning((_, _) -> live.beginReduction(duty.results()));
+      return;
+    }
+    Optional<Stage> next;
+    try {
+      next = after(duty);
+    } catch (MillraceException e) {
+      whilePlanning((run, now) -> run.planFailed(e, now));
+      return;
+    } catch (RuntimeException e) {
+      LOG.error("event=job-not-planned job={}", id, e);
+      MillraceException bug =
+          new MillraceException(
+              ErrorCode.BUG, "job " + id + ": its plan: " + e + ": report this", e);
+      whilePlanning((run, now) -> run.planFailed(bug, now));
+      return;
+    }
+    stage = next.or(() -> stage); // The last stage completes again after a lost output.
+    whilePlanning((run, now) ->
+        next.ifPresentOrElse(further -> live.begin(further, duty.results()), run::planned));
+  }
+
+  /// Changes the job unless it was cancelled while its plan was made.
+  private void whilePlanning(LiveJobs.StateChange change) {
+    jobs.change(
+        live,
+        (run, now) -> {
+          if (run.planning()) {
+            change.apply(run, now);
+          }
+        });
+  }
+
+  /// What follows a stage that is complete; absent when its output is the answer.
+  private Optional<Stage> after(Duty.Plan duty) {
+    if (stage.filter(Stage::last).isPresent()) {
+      return Optional.empty();
+    }
+    return switch (live.call.combine()) {
+      case Combine.Stages stages -> Optional.of(stages.plan().after(duty.stage(), duty.results()));
+      case Combine.ConcatenateInOrder _, Combine.Aggregate _, Combine.Files _ -> Optional.empty();
+    };
+  }
+
+  private void publish(Duty.Publish duty) {
+    if (live.call.combine() instanceof Combine.Files) {
+      publishFiles(duty);
+    } else {
+      publishObject(duty);
+    }
+  }
+
+  private void publishFiles(Duty.Publish duty) {
+    Job succeeded;
+    try {
+      saveVerdicts();
+      succeeded =
+          catalog.execute(
+              new CatalogCommand.PublishFiles(
+                  id,
+                  FilesAnswer.of(duty.job(), duty.results()),
+                  nodes(duty),
+                  jobs.unsaved(live),
+                  VolunteerWork.of(duty.pieces().stream())));
+    } catch (MillraceException e) {
+      refused(e);
+      return;
+    } catch (RuntimeException e) {
+      LOG.error("event=job-answer-failed job={}", id, e);
+      notPublished(
+          new MillraceException(
+              ErrorCode.BUG, "job " + id + ": its files: " + e + ": report this", e));
+      return;
+    }
+    JobFiles files = succeeded.files().orElseThrow();
+    LOG.info("event=job-succeeded job={} files={} bytes={}", id, files.count(), files.sizeBytes());
+    jobs.change(
+        live,
+        (run, now) -> {
+          run.answered(files.sizeBytes());
+          run.ended(succeeded);
+        });
+  }
+
+  private void publishObject(Duty.Publish duty) {
+    Optional<Stored> made = answer(duty);
+    if (made.isEmpty()) {
+      return;
+    }
+    StoredVersion version;
+    List<NodeId> nodes = nodes(duty);
+    try {
+      saveVerdicts();
+      version =
+          catalog.execute(
+              new CatalogCommand.PublishJob(
+                  id,
+                  JobVersions.answer(id),
+                  made.get(),
+                  nodes,
+                  kept(duty),
+                  jobs.unsaved(live),
+                  VolunteerWork.of(duty.pieces().stream())));
+    } catch (MillraceException e) {
+      refused(e);
+      return;
+    }
+    LOG.info("event=job-succeeded job={} bytes={}", id, version.sizeBytes());
+    jobs.change(
+        live,
+        (run, now) -> {
+          run.answered(version.sizeBytes());
+          run.ended(duty.job().succeeded(version.createdMillis(), version.id(), nodes));
+        });
+  }
+
+  /// Absent when it could not be made; the job was told then.
+  private Optional<Stored> answer(Duty.Publish duty) {
+    try {
+      return Optional.of(Publisher.answer(duty.job(), live.call.combine(), duty.results()));
+    } catch (MillraceException e) {
+      notPublished(e);
+      return Optional.empty();
+    } catch (RuntimeException | OutOfMemoryError e) {
+      // The job fails, the node goes on.
+      LOG.error("event=job-answer-failed job={}", id, e);
+      notPublished(
+          new MillraceException(
+              ErrorCode.BUG, "job " + id + ": its answer: " + e + ": report this", e));
+      return Optional.empty();
+    }
+  }
+
+  /// The catalog did not publish the answer.
+  private void refused(MillraceException why) {
+    if (why.code() == ErrorCode.CANCELLED) {
+      adoptEnd();
+    } else {
+      notPublished(why);
+    }
+  }
+
+  private void notPublished(MillraceException why) {
+    LOG.warn("event=job-not-published job={} reason=\"{}\"", id, why.getMessage());
+    jobs.change(live, (run, now) -> run.publishFailed(why, now));
+  }
+
+  /// What later jobs can take over. Only a job whose answer is recorded has any.
+  private Optional<AnswerParts> kept(Duty.Publish duty) {
+    if (duty.job().provenance().flatMap(Provenance::result).isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<AnswerParts> parts =
+        TakenOver.parts(live.admitted.kin(), live.call, live.layout, duty.pieces());
+    return switch (live.call.combine()) {
+      case Combine.Stages _ -> parts.flatMap(found -> keepApart(duty, found));
+      case Combine.ConcatenateInOrder _, Combine.Aggregate _, Combine.Files _ -> parts;
+    };
+  }
+
+  /// Keeps what the pieces wrote, which is not the answer here, unless it is too much.
+  private Optional<AnswerParts> keepApart(Duty.Publish duty, AnswerParts parts) {
+    long sizeBytes = duty.pieces().stream().mapToLong(piece -> piece.output().sizeBytes()).sum();
+    if (sizeBytes > live.layout.totalBytes() / KEPT_SHARE) {
+      return Optional.empty();
+    }
+    try {
+      StoredVersion version = catalog.execute(Publisher.keep(duty.job(), duty.pieces()));
+      return Optional.of(
+          new AnswerParts(parts.kin(), parts.groups(), Optional.of(ObjectRef.of(version))));
+    } catch (MillraceException e) {
+      LOG.warn("event=pieces-not-kept job={} reason=\"{}\"", id, e.getMessage());
+      return Optional.empty(); // later jobs compute more, and that is all
+    }
+  }
+
+  private static List<NodeId> nodes(Duty.Publish duty) {
+    return Stream.concat(duty.pieces().stream(), duty.results().stream())
+        .map(TaskResult::node)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private void adoptEnd() {
+    try {
+      Job ended = catalog.query(new CatalogQuery.GetJob(id));
+      jobs.change(live, (run, now) -> run.ended(ended));
+    } catch (MillraceException e) {
+      jobs.change(live, (run, now) -> run.publishFailed(e, now));
+    }
+  }
+
+  /// Stores the outputs of the inputs that succeeded, although their job fails. A file that is
+  /// stored twice, also by a retry of the job, is one version.
+  private void storeFinishedOutputs() {
+    List<TaskResult> finished =
+        Pages.all(catalog, after -> new CatalogQuery.GetTasks(id, after), TaskResult::id);
+    FilesAnswer.of(live.job, finished).stream()
+        .gather(Gatherers.mapConcurrent(COMMITS, this::store))
+        .forEach(_ -> {});
+  }
+
+  private boolean store(CatalogCommand.PublishedFile file) {
+    try {
+      catalog.execute(
+          new CatalogCommand.CommitVersion(
+              live.job.spec().outputBucket(),
+              file.key(),
+              file.versionId(),
+              file.stored(),
+              new Precondition.None()));
+      return true;
+    } catch (MillraceException e) {
+      if (e.code().kind() == ErrorCode.Kind.RETRYABLE) {
+        throw e;
+      }
+      LOG.warn("event=output-not-stored job={} reason=\"{}\"", id, e.getMessage());
+      return false; // the next job computes it again
+    }
+  }
+
+  private void end(Duty.End duty) {
+    try {
+      if (duty.keepTasks() && live.job.spec().program().settings().each()) {
+        storeFinishedOutputs();
+      }
+      Job ended =
+          catalog.execute(
+              new CatalogCommand.EndJob(
+                  id,
+                  duty.state(),
+                  duty.failure(),
+                  duty.failures(),
+                  duty.keepTasks(),
+                  jobs.unsaved(live)));
+      LOG.info(
+          "event=job-ended job={} state={} reason=\"{}\"",
+          ended.id(),
+          ended.state(),
+          duty.failure());
+      jobs.change(live, (run, now) -> run.ended(ended));
+    } catch (MillraceException e) {
+      LOG.warn("event=job-not-ended job={} reason=\"{}\"", id, e.getMessage());
+      jobs.change(live, (run, now) -> run.endFailed(e, now));
+    }
+  }
+
+  /// Records what is finished for the next start, if the catalog still takes it.
+  private void recordAtClose() {
+    List<TaskResult> results = jobs.unrecorded(live);
+    if (results.isEmpty()) {
+      return;
+    }
+    try {
+      save(results);
+    } catch (MillraceException e) {
+      LOG.warn("event=tasks-not-recorded job={} reason=\"{}\"", id, e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,424 @@
+package dev.millrace.balancer.schedule;
+
+import dev.millrace.balancer.admission.JobAdmission.Admitted;
+import dev.millrace.balancer.plan.LearnedCosts;
+import dev.millrace.balancer.plan.PieceCutter;
+import dev.millrace.balancer.plan.PieceSizes;
+import dev.millrace.balancer.run.Duty;
+import dev.millrace.balancer.run.FailureRule;
+import dev.millrace.balancer.run.Inheritance;
+import dev.millrace.balancer.run.JobViews;
+import dev.millrace.balancer.run.MissingAttempts;
+import dev.millrace.balancer.run.StageRun;
+import dev.millrace.balancer.schedule.TaskPlacement.Choice;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.Program;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.task.Directive;
+import dev.millrace.model.task.HeldAttempt;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.model.task.TaskReport;
+import dev.millrace.model.task.TaskStatus;
+import dev.millrace.model.task.WorkerOffer;
+import dev.millrace.program.Call;
+import dev.millrace.program.InputLayout;
+import dev.millrace.program.Piece;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// The jobs that have not ended, and the workers: which task goes where, and what follows when
+/// workers report, come and go. It takes events and yields [Directive]s. After any event, [#place]
+/// begins what can begin.
+///
+/// Not thread-safe. Times are nanoseconds of one monotonic clock.
+final class JobTable {
+  /// Ended jobs whose last progress is remembered.
+  private static final int ENDED_JOBS = 1000;
+
+  /// How often the workers are asked how far tasks have come.
+  private static final long STATUS_NANOS = 100_000_000L;
+
+  private final long epoch;
+  private final Consumer<Directive> directives;
+  private final AttemptTable attempts;
+  private final WorkerPool pool;
+  private final VolunteerTrust trust;
+  private final Inheritance inheritance = new Inheritance();
+  private final SequencedMap<JobId, LiveJob> jobs = new LinkedHashMap<>();
+  private final LearnedCosts costs = new LearnedCosts();
+  private final Map<JobId, JobProgress> ended =
+      new LinkedHashMap<>() {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<JobId, JobProgress> eldest) {
+          return size() > ENDED_JOBS;
+        }
+      };
+
+  private long statusAsked;
+
+  /// Whether the next [#place] looks for tasks that need [SecondAttempts].
+  private boolean reviewDue;
+
+  private boolean inheriting = true;
+  private boolean closed;
+
+  /// @param epoch of the balancer; 0 outside a cluster
+  /// @param here the node of the balancer
+  JobTable(
+      long epoch,
+      Optional<NodeId> here,
+      Consumer<Directive> directives,
+      VolunteerTrust trust,
+      long now) {
+    this.trust = trust;
+    this.epoch = epoch;
+    this.pool = new WorkerPool(here);
+    this.directives = directives;
+    this.attempts = new AttemptTable(epoch, directives);
+    this.statusAsked = now;
+  }
+
+  VolunteerTrust trust() {
+    return trust;
+  }
+
+  private boolean clustered() {
+    return epoch > 0;
+  }
+
+  void add(LiveJob live, long now) {
+    costs.pace(OwnedProgram.of(live.job.spec()).costName()).ifPresent(live.run::expect);
+    if (clustered()) {
+      live.run.follow(FailureRule.inCluster(live.admitted));
+    }
+    live.checks = new PieceChecks(live.program.options().volunteers(), trust);
+    live.cutForSlots = pool.slots(live.program);
+    jobs.put(live.job.id(), live);
+    changed(live, now);
+  }
+
+  Optional<LiveJob> find(JobId id) {
+    return Optional.ofNullable(jobs.get(id));
+  }
+
+  Collection<LiveJob> all() {
+    return jobs.values();
+  }
+
+  /// Begins no more tasks. In a cluster the attempts go on, for the next balancer. Elsewhere they
+  /// stop, and are run again after a restart.
+  void close(long now) {
+    closed = true;
+    if (!clustered()) {
+      jobs.values().forEach(live -> attempts.cancel(live, now));
+    }
+  }
+
+  boolean closed() {
+    return closed;
+  }
+
+  long refusedReports() {
+    return attempts.refusedReports();
+  }
+
+  /// What a job has come to, when it is here or ended lately.
+  Optional<JobProgress> progress(JobId id, long now) {
+    LiveJob live = jobs.get(id);
+    return live == null ? Optional.ofNullable(ended.get(id)) : Optional.of(progress(live, now));
+  }
+
+  JobProgress progress(LiveJob live, long now) {
+    int slots = pool.slots(live.program);
+    int share = Math.min(slots, Math.max(1, pool.slots() / Math.max(1, jobs.size())));
+    JobProgress progress = live.run.progress(now, share);
+    return clustered()
+        ? progress.with(
+            live.run
+                .attempts()
+                .spread(live.run.ended() ? 0 : share, WaitReason.of(live, pool, now))
+                .withRestriction(pool.restriction(live.program)))
+        : progress;
+  }
+
+  /// A worker has joined or returned, or its offer has changed.
+  ///
+  /// @param held what it has from before it joined or returned
+  void offered(WorkerOffer offer, List<HeldAttempt> held, long now) {
+    pool.offered(offer);
+    for (HeldAttempt attempt : held) {
+      Inheritance.Item item = new Inheritance.Item(offer.node(), attempt);
+      if (inheriting && attempt.attempt().epoch() < epoch && !jobs.containsKey(attempt.job())) {
+        inheritance.add(item);
+      } else {
+        find(attempt.job()).ifPresent(live -> live.missing.pardon(live.run, attempt.attempt()));
+        find(attempt.job()).ifPresent(live -> live.run.attempts().passedOver(item, now));
+        directives.accept(item.refusal());
+      }
+    }
+    workersChanged(now);
+  }
+
+  void suspected(NodeId node, boolean suspect, long now) {
+    pool.find(node).ifPresent(worker -> attempts.suspected(worker, suspect, now));
+    workersChanged(now);
+  }
+
+  void lost(NodeId node, long now) {
+    inheritance.take(item -> item.worker().equals(node));
+    pool.remove(node, now).ifPresent(worker -> attempts.lost(worker, now));
+    workersChanged(now);
+  }
+
+  private void workersChanged(long now) {
+    reviewDue = true;
+    for (LiveJob live : List.copyOf(jobs.values())) {
+      if (pool.slots(live.program) > live.cutForSlots) {
+        cutAgain(live);
+      }
+      live.run.touch();
+      changed(live, now);
+    }
+  }
+
+  /// What earlier balancers have left unfinished of a job, if its tasks can be to blame.
+  MissingAttempts missing(Admitted admitted, JobHistory earlier) {
+    return new MissingAttempts(
+        clustered() && FailureRule.inCluster(admitted).unconfined() ? earlier : JobHistory.NONE);
+  }
+
+  /// The pieces of a job that earlier balancers have begun, the best first.
+  List<Piece> inherited(JobId job, MissingAttempts missing) {
+    return Stream.concat(inheritance.pieces(job).stream(), missing.pieces().stream()).toList();
+  }
+
+  /// All jobs that go on were added. What workers hold of others is not needed.
+  void resumed() {
+    inheriting = false;
+    inheritance
+        .take(item -> !jobs.containsKey(item.held().job()))
+        .forEach(item -> directives.accept(item.refusal()));
+  }
+
+  /// Does what follows from a change of a job's `JobRun`.
+  void changed(LiveJob live, long now) {
+    adopt(live, now);
+    if (live.run.stopping()) {
+      attempts.cancel(live, now);
+    }
+    if (!live.run.ended()) {
+      attempts.release(live);
+      if (!closed) {
+        attempts.sendAnnounced(live, now);
+      }
+    } else if (jobs.remove(live.job.id(), live)) {
+      attempts.discardAll(live, TaskAttempt.Outcome.CANCELLED, "", now);
+      live.workers.forEach(node -> directives.accept(new Directive.EndJob(node, live.job.id())));
+      ended.put(live.job.id(), JobViews.ended(progress(live, now)));
+    }
+  }
+
+  /// Adopts each inherited attempt of the present stage whose piece waits, and refuses the others.
+  private void adopt(LiveJob live, long now) {
+    StageRun stage = live.run.stage();
+    List<Inheritance.Item> adopted = new ArrayList<>();
+    List<Inheritance.Item> held =
+        inheritance.take(one ->
+            one.held().job().equals(live.job.id())
+                && (one.held().task().stage() <= stage.stage() || live.run.ended()));
+    live.missing.blame(live.run, held, now);
+    for (Inheritance.Item item : held) {
+      if (item.held().task().stage() == stage.stage() && stage.waits(item.piece())) {
+        WorkerLoad worker = pool.find(item.worker()).orElseThrow();
+        attempts.add(
+            item.held().attempt(),
+            new Choice(live, item.piece(), worker, TaskAttempt.Cause.ADOPTED),
+            now);
+        adopted.add(item);
+      } else {
+        live.run.attempts().passedOver(item, now);
+        directives.accept(item.refusal());
+      }
+    }
+    // Only now, because a result can have the waiting pieces cut again.
+    for (Inheritance.Item item : adopted) {
+      item.held()
+          .result()
+          .ifPresent(result ->
+              report(item.worker(), new TaskReport.Finished(item.held().attempt(), result), now));
+    }
+  }
+
+  /// Orders the attempts that the workers have room for.
+  void place(long now) {
+    boolean review = reviewDue && pool.size() > 1;
+    reviewDue = false;
+    if (review) {
+      startAll(() -> SecondAttempts.forSuspect(attempts.all(), pool), now);
+    }
+    startAll(() -> nextWaiting(now), now);
+    if (review) {
+      startAll(() -> SecondAttempts.forStraggler(attempts.all(), pool, now), now);
+    }
+  }
+
+  private void startAll(Supplier<Optional<Choice>> choices, long now) {
+    for (Optional<Choice> next = choices.get(); next.isPresent() && !closed; next = choices.get()) {
+      attempts.start(next.get(), now);
+    }
+  }
+
+  private Optional<Choice> nextWaiting(long now) {
+    int slots = pool.slots();
+    for (WorkerLoad worker : pool.withRoom()) {
+      Optional<Choice> choice =
+          new FairShare(worker, slots, now)
+              .next(jobs.sequencedValues(), live -> live.placement.choose(worker, pool, now));
+      if (choice.isPresent()) {
+        return choice;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Whether it is time to ask the workers for [#read]; then they count as asked.
+  boolean asksForStatus(long now) {
+    boolean due = !attempts.all().isEmpty() && now - statusAsked >= STATUS_NANOS;
+    statusAsked = due ? now : statusAsked;
+    reviewDue |= due;
+    return due;
+  }
+
+  /// Takes note of what the running tasks of a worker have read.
+  void read(NodeId from, List<TaskStatus> statuses, long now) {
+    statuses.forEach(status -> attempts.read(from, status, now));
+  }
+
+  /// Takes what a worker reports.
+  ///
+  /// @return the job for which [#changed] must be called, if there is one
+  Optional<LiveJob> report(NodeId from, TaskReport report, long now) {
+    if (closed && report instanceof TaskReport.Failed) {
+      return Optional.empty();
+    }
+    inheritance.report(from, report);
+    return attempts.report(from, report, this::learn, now);
+  }
+
+  /// Looks after a job between two of its duties: takes the volume map, repeats the tasks whose
+  /// outputs are lost, and does what has waited for the time or the catalog.
+  void survey(LiveJob live, VolumeSites sites, long now) {
+    live.missing.judge(live.run, now);
+    if (live.checks.reviewDue()) {
+      repeatDoubted(live, now);
+    }
+    changed(live, now);
+    if (sites.equals(live.locality.sites())) {
+      return;
+    }
+    live.locality.use(sites);
+    if (sites.anyLost()) {
+      int stage = live.run.stage().stage();
+      live.run.repeat(sites::lost);
+      live.unreleased.removeIf(won -> sites.lost(won.result()));
+      if (live.run.stage().stage() != stage) {
+        attempts.discardAll(
+            live, TaskAttempt.Outcome.LOST, "an output of the stage before was lost", now);
+      }
+    }
+  }
+
+  /// Repeats the unchecked pieces of volunteers that were suspended or revoked.
+  private void repeatDoubted(LiveJob live, long now) {
+    boolean reducing = live.run.reducing();
+    if (live.run.withdraw(trust::doubts)) {
+      live.unreleased.removeIf(won -> won.result().stage() > 0 || trust.doubts(won.result()));
+      if (reducing) {
+        attempts.discardAll(
+            live, TaskAttempt.Outcome.LOST, "pieces of a volunteer are computed again", now);
+      }
+    }
+  }
+
+  /// What a job needs done in the catalog now.
+  Duty duty(LiveJob live, long now) {
+    return live.outputInDoubt(pool, now) ? new Duty.Await() : live.run.duty(now);
+  }
+
+  /// Learns what a program costs from pieces that an earlier balancer ran.
+  void recall(OwnedProgram program, List<TaskAttempt> pieces) {
+    for (TaskAttempt piece : pieces) {
+      costs.learn(
+          program.costName(),
+          piece.inputBytes(),
+          TimeUnit.MILLISECONDS.toNanos(piece.elapsedMillis()));
+    }
+  }
+
+  /// Cuts the rest of a job again, when its finished pieces tell that others would do better.
+  private void learn(LiveJob live, TaskResult result) {
+    OwnedProgram program = OwnedProgram.of(live.job.spec());
+    if (result.stage() == 0) {
+      costs.learn(program.costName(), result.inputBytes(), result.elapsedMillis() * 1_000_000);
+    }
+    PieceSizes sizes = sizes(program);
+    if (!sizes.probe() && !sizes.isLike(live.sizes)) {
+      live.sizes = sizes;
+      cutAgain(live);
+    }
+  }
+
+  private void cutAgain(LiveJob live) {
+    live.cutForSlots = pool.slots(live.program);
+    PieceCutter cutter =
+        cutter(
+            live.layout,
+            live.admitted,
+            live.cutForSlots,
+            live.sizes.probe() ? live.sizes : live.sizes.afterFirst());
+    live.run.recut(from -> cutter.tail(from.offset(), from.task()));
+  }
+
+  /// How inputs are cut for a job.
+  ///
+  /// @param layout of some of its inputs, as if they were all there are
+  PieceCutter cutter(JobId job, Admitted admitted, InputLayout layout) {
+    return cutter(
+        layout,
+        admitted,
+        pool.slots(admitted.program(job)),
+        sizes(OwnedProgram.of(admitted.spec())));
+  }
+
+  private PieceCutter cutter(InputLayout layout, Admitted job, int slots, PieceSizes sizes) {
+    Call call = job.call();
+    InputLayout cut =
+        call.readsInputsTogether()
+            ? new InputLayout(List.of(layout.totalBytes()), List.of(""))
+            : layout;
+    return new PieceCutter(
+        cut, call.split(), Math.max(1, slots), sizes, pool.size() > 1, Packing.inputsPerPiece(job));
+  }
+
+  /// What an instruction's start costs is next to nothing, and noise: left alone, the bytes of
+  /// answers that follow the cuts are the same each time.
+  PieceSizes sizes(OwnedProgram program) {
+    PieceSizes sizes = costs.sizes(program.costName());
+    return switch (program.program()) {
+      case Program.Instruction _ -> sizes.anyLeast();
+      case Program.Executable _ -> sizes;
+    };
+  }
+}

@@ -1,0 +1,92 @@
+package dev.millrace.balancer.schedule;
+
+import dev.millrace.balancer.run.FilesAnswer;
+import dev.millrace.model.FailureKind;
+import dev.millrace.model.TaskFailure;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.program.Combine;
+import dev.millrace.program.Piece;
+import java.util.Optional;
+
+/// An attempt whose end its worker has not reported. Only the [AttemptTable] changes it.
+final class LiveAttempt {
+  final AttemptId id;
+  final LiveJob live;
+  final TaskId task;
+  final Piece piece;
+  final WorkerLoad worker;
+  final TaskAttempt.Cause cause;
+
+  /// When its order was sent, or decided while it is not sent.
+  long startedNanos;
+
+  /// Which of the task's tries it is.
+  final int tried;
+
+  /// Whether its task is set aside if this worker ends too. A worker has one such attempt at a
+  /// time, so that a task is not blamed for running beside the culprit.
+  final boolean onTrial;
+
+  /// Whether it has not left its slot.
+  boolean inPlace = true;
+
+  /// Whether its task still waits for it.
+  boolean wanted = true;
+
+  /// Whether it was asked to stop.
+  boolean cancelled;
+
+  /// Whether it was computing when its worker fell silent.
+  boolean blamed;
+
+  LiveAttempt(AttemptId id, TaskPlacement.Choice choice, long now) {
+    this.id = id;
+    this.live = choice.live();
+    this.piece = choice.piece();
+    this.worker = choice.worker();
+
+    this.startedNanos = now;
+    this.task = new TaskId(live.run.stage().stage(), piece.task());
+    this.tried = live.run.stage().attempt(piece.task()).number();
+    this.onTrial = live.deathsLeft(piece.task()) == 1;
+    this.cause =
+        switch (choice.cause()) {
+          case SUSPECT, RETRY, RESUMED ->
+              onTrial && live.run.rule().unconfined() ? TaskAttempt.Cause.TRIAL : choice.cause();
+          case FIRST, STRAGGLER, TRIAL, OUTPUT_LOST, ADOPTED, CHECK -> choice.cause();
+        };
+  }
+
+  boolean sent() {
+    return !live.unsent.containsKey(id);
+  }
+
+  boolean computing() {
+    return inPlace && sent();
+  }
+
+  TaskFailure failure(FailureKind kind, String message, String log) {
+    return new TaskFailure(
+        task, tried, worker.node(), piece.offset(), piece.lengthBytes(), kind, message, log);
+  }
+
+  /// Why a result can't be that of this attempt.
+  Optional<String> flaw(TaskResult result) {
+    if (!result.id().equals(task) || !result.node().equals(worker.node())) {
+      return Optional.of("names another task or node");
+    }
+    if (result.inputOffset() != piece.offset() || result.inputBytes() != piece.lengthBytes()) {
+      return Optional.of("is for other bytes than were ordered");
+    }
+    if (result.state().length() > TaskResult.STATE_BYTES) {
+      return Optional.of("has a state of " + result.state().length() + " bytes");
+    }
+    if (live.call.combine() instanceof Combine.Files && !FilesAnswer.fits(live.job.id(), result)) {
+      return Optional.of("lists files that are not those of its task and its chunks");
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,537 @@
+package dev.millrace.balancer.schedule;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.balancer.admission.JobAdmission.Admitted;
+import dev.millrace.balancer.plan.PieceCutter;
+import dev.millrace.balancer.plan.PieceSizes;
+import dev.millrace.balancer.run.Duty;
+import dev.millrace.balancer.run.JobRun;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSpread;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.task.Directive;
+import dev.millrace.model.task.JobHistory;
+import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.model.task.TaskOrder;
+import dev.millrace.model.task.TaskReport;
+import dev.millrace.model.task.WorkerOffer;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.Registration;
+import dev.millrace.net.Worker;
+import dev.millrace.net.Workers;
+import dev.millrace.program.InputLayout;
+import dev.millrace.program.Piece;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
+
+/// The jobs that run here: adds the lock, the waiting and the threads to [JobTable]. One virtual
+/// thread for each job does what it needs in the catalog ([JobDriver]); tasks run at the workers.
+/// Thread-safe.
+public final class LiveJobs implements AutoCloseable {
+  private static final long CANCEL_WAIT_NANOS = 10_000_000_000L;
+  private static final int REVISIONS_PER_MILLI_SHIFT = 10;
+
+  /// A revision in a cluster is the epoch, followed by a counter of so many bits.
+  static final int REVISION_COUNTER_BITS = 29;
+
+  private final Catalog catalog;
+
+  private final Workers workers;
+  private final Map<NodeId, Worker> present = new ConcurrentHashMap<>();
+  private final Registration watch;
+  private final VolumeWatch volumes;
+  private final VolunteerWatch volunteers;
+  private final long epoch;
+  private final IdSource ids;
+  private final Clock clock;
+  private final Outbox outbox = new Outbox();
+  private final Set<Thread> drivers = ConcurrentHashMap.newKeySet();
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /// With all its jobs.
+  @GuardedBy("lock")
+  private final JobTable table;
+
+  /// @param epoch of the balancer; 0 outside a cluster
+  public LiveJobs(Catalog catalog, Workers workers, long epoch, IdSource ids, Clock clock) {
+    this.ids = ids;
+    this.catalog = catalog;
+    this.workers = workers;
+    this.epoch = epoch;
+    this.clock = clock;
+    this.volumes = new VolumeWatch(catalog, clock);
+    this.volunteers = new VolunteerWatch(this::withTrust, clock);
+    this.table =
+        new JobTable(
+            epoch, workers.here(), this::send, new VolunteerTrust(ids::random64), clock.nanoTime());
+    this.watch = workers.watch(new WorkerEvents());
+  }
+
+  private final class WorkerEvents implements Workers.Listener {
+    @Override
+    public void offered(Worker worker) {
+      WorkerOffer offer = worker.offer();
+      apply((jobs, now) -> {
+        boolean joins = present.put(offer.node(), worker) == null;
+        // Under the lock, so that no report overtakes the list of what it holds.
+        worker.reportTo(report -> report(offer.node(), report));
+        jobs.offered(offer, joins ? worker.held() : List.of(), now);
+      });
+    }
+
+    @Override
+    public void suspected(NodeId node, boolean suspect) {
+      apply((jobs, now) -> jobs.suspected(node, suspect, now));
+    }
+
+    @Override
+    public void lost(NodeId node) {
+      apply((jobs, now) -> {
+        present.remove(node);
+        jobs.lost(node, now);
+      });
+    }
+
+    private void apply(ObjLongConsumer<JobTable> event) {
+      locked(jobs -> {
+        if (!jobs.closed()) {
+          event.accept(jobs, clock.nanoTime());
+          decide(jobs);
+          jobs.all().forEach(live -> live.changed.signalAll());
+        }
+        return true;
+      });
+    }
+  }
+
+  /// Waits for at most a second until the workers have said what they hold. The jobs that begin
+  /// before [#resumed] adopt it.
+  public void askWorkers() {
+    workers.awaitKnown();
+  }
+
+  /// All jobs of earlier balancers that go on have begun.
+  public void resumed() {
+    locked(jobs -> {
+      jobs.resumed();
+      return true;
+    });
+  }
+
+  /// How many reports of workers were not valid, or came too late.
+  public long refusedReports() {
+    return locked(JobTable::refusedReports) + workers.refusedReports();
+  }
+
+  /// Does something with the table under the lock, and then tells the workers what was decided.
+  private <T> T locked(Function<JobTable, T> step) {
+    lock.lock();
+    try {
+      return step.apply(table);
+    } finally {
+      lock.unlock();
+      outbox.send();
+    }
+  }
+
+  private <T> T withTrust(Function<VolunteerTrust, T> step) {
+    return locked(jobs -> step.apply(jobs.trust()));
+  }
+
+  public VolunteerWatch volunteers() {
+    return volunteers;
+  }
+
+  /// Decides what the workers are to do now.
+  private void decide(JobTable jobs) {
+    jobs.place(clock.nanoTime());
+  }
+
+  /// A lost worker is told nothing. When it returns, what it still holds is refused.
+  private void send(Directive directive) {
+    Worker worker = present.get(directive.worker());
+    if (worker != null) {
+      outbox.add(() -> tell(worker, directive));
+    }
+  }
+
+  private void tell(Worker worker, Directive directive) {
+    switch (directive) {
+      case Directive.Start start -> start(worker, start.worker(), start.order());
+      case Directive.Cancel cancel -> worker.cancel(cancel.attempt());
+      case Directive.Discard discard -> worker.discard(List.of(discard.attempt()));
+      case Directive.Release release -> worker.release(release.attempts());
+      case Directive.EndJob end -> worker.endJob(end.job());
+    }
+  }
+
+  private void start(Worker worker, NodeId node, TaskOrder order) {
+    switch (worker.start(order)) {
+      case TAKEN -> {}
+      case CLOSED ->
+          report(
+              node,
+              new TaskReport.Failed(
+                  order.attempt(),
+                  ErrorCode.UNAVAILABLE,
+                  "task " + order.task() + ": the worker is stopping: submit the job again later",
+                  ""));
+    }
+  }
+
+  /// Refuses a job that there is no room for.
+  ///
+  /// @throws MillraceException BUSY, or UNAVAILABLE when the node stops
+  public void checkRoom() {
+    locked(jobs -> {
+      if (jobs.closed()) {
+        throw new MillraceException(
+            ErrorCode.UNAVAILABLE, "job: the node is stopping: submit it again later");
+      }
+      JobRoom.check(jobs.all());
+      return true;
+    });
+  }
+
+  /// As [JobTable#recall].
+  public void recall(OwnedProgram program, List<TaskAttempt> pieces) {
+    locked(jobs -> {
+      jobs.recall(program, pieces);
+      return true;
+    });
+  }
+
+  /// How inputs are cut for a job.
+  ///
+  /// @param layout of some of its inputs, as if they were all there are
+  public PieceCutter cutter(JobId job, Admitted admitted, InputLayout layout) {
+    return locked(jobs -> jobs.cutter(job, admitted, layout));
+  }
+
+  /// Begins to run a job that the catalog has just accepted, and of which nothing is done.
+  public JobProgress begin(Job job, Admitted admitted) {
+    return begin(
+        job,
+        admitted,
+        List.of(),
+        cutter(job.id(), admitted, admitted.layout()).rest(List.of(), List.of()));
+  }
+
+  /// Continues a job that may have run before.
+  ///
+  /// @param done its recorded tasks
+  public JobProgress begin(Job job, Admitted admitted, List<TaskResult> done) {
+    List<Piece> finished =
+        done.stream()
+            .filter(task -> task.stage() == 0)
+            .map(task -> new Piece(task.task(), task.inputOffset(), task.inputBytes()))
+            .toList();
+    JobHistory earlier =
+        JobHistory.whole(from -> catalog.query(new CatalogQuery.GetHistory(job.id(), from)));
+    List<Piece> begun = locked(jobs -> jobs.inherited(job.id(), jobs.missing(admitted, earlier)));
+    return begin(
+        job,
+        admitted,
+        done,
+        cutter(job.id(), admitted, admitted.layout()).rest(finished, begun),
+        earlier);
+  }
+
+  /// Begins to run a job that the catalog has.
+  ///
+  /// @param done tasks that the catalog has for it
+  /// @param rest the other pieces
+  public JobProgress begin(Job job, Admitted admitted, List<TaskResult> done, List<Piece> rest) {
+    return begin(job, admitted, done, rest, JobHistory.NONE);
+  }
+
+  private JobProgress begin(
+      Job job, Admitted admitted, List<TaskResult> done, List<Piece> rest, JobHistory earlier) {
+    List<TaskResult> pieces = done.stream().filter(task -> task.stage() == 0).toList();
+    boolean withVolunteers = job.spec().options().volunteers().wanted();
+    if (withVolunteers) {
+      volunteers.refresh();
+    }
+    // A recorded reduction may rest on pieces of a volunteer that have to be computed again.
+    List<TaskResult> later =
+        done.stream().filter(task -> task.stage() > 0 && !withVolunteers).toList();
+    // Above any revision that an earlier balancer gave the job, also when the clock was set back.
+    long revision =
+        epoch > 0
+            ? epoch << REVISION_COUNTER_BITS
+            : IdSource.millis(ids.timeOrdered()) << REVISIONS_PER_MILLI_SHIFT;
+    JobRun run = new JobRun(job, admitted.call().combine(), rest, pieces, revision);
+    run.attempts().begin(earlier, done, clock.currentMillis(), clock.nanoTime());
+    PieceSizes sizes = locked(jobs -> jobs.sizes(OwnedProgram.of(job.spec())));
+    LiveJob live =
+        new LiveJob(job, run, admitted, clock.nanoTime(), lock.newCondition(), sizes, later);
+    if (epoch > 0) {
+      live.locality.use(volumes.read(live.locality.locate(live.layout, admitted.contents())));
+    }
+    locked(jobs -> {
+      live.missing = jobs.missing(admitted, earlier);
+      jobs.add(live, clock.nanoTime());
+      decide(jobs);
+      return true;
+    });
+    drive(new JobDriver(this, live, catalog));
+    return progress(job.id()).orElseThrow();
+  }
+
+  private void drive(JobDriver driver) {
+    Thread thread =
+        Thread.ofVirtual()
+            .name("job-" + driver.id())
+            .unstarted(() -> {
+              try {
+                driver.run();
+              } finally {
+                // An ended thread would keep its job, with all its inputs, for as long as it is
+                // known.
+                drivers.remove(Thread.currentThread());
+              }
+            });
+    drivers.add(thread);
+    thread.start();
+  }
+
+  private void report(NodeId from, TaskReport report) {
+    locked(jobs -> {
+      Optional<LiveJob> changed = jobs.report(from, report, clock.nanoTime());
+      changed.ifPresent(live -> changed(jobs, live));
+      if (changed.isEmpty()) {
+        decide(jobs);
+      }
+      return true;
+    });
+  }
+
+  /// For the driver: changes the job's state.
+  void change(LiveJob live, StateChange change) {
+    locked(jobs -> {
+      change.apply(live.run, clock.nanoTime());
+      changed(jobs, live);
+      return true;
+    });
+  }
+
+  /// A step of [JobRun].
+  interface StateChange {
+    void apply(JobRun run, long nowNanos);
+  }
+
+  private void changed(JobTable jobs, LiveJob live) {
+    jobs.changed(live, clock.nanoTime());
+    decide(jobs);
+    live.changed.signalAll();
+  }
+
+  public Optional<LiveJob> find(JobId id) {
+    return locked(jobs -> jobs.find(id));
+  }
+
+  public Optional<JobProgress> progress(JobId id) {
+    return locked(jobs -> jobs.progress(id, clock.nanoTime()));
+  }
+
+  public Optional<JobProgress> await(JobId id, long revision, Duration atMost) {
+    return locked(jobs -> {
+      Optional<LiveJob> live = jobs.find(id);
+      if (live.isPresent()) {
+        JobRun run = live.get().run;
+        long left = atMost.toNanos();
+        while (run.revision() <= revision && !run.ended() && left > 0) {
+          if (epoch > 0) {
+            requireOpen(jobs); // the next balancer knows more
+          }
+          left = awaitChange(live.get(), left);
+        }
+      }
+      return jobs.progress(id, clock.nanoTime());
+    });
+  }
+
+  /// Stops a job and waits until it has ended, or ten seconds while the catalog can't be reached.
+  /// Absent when it doesn't run here and did not lately.
+  public Optional<JobProgress> cancel(JobId id) {
+    Optional<LiveJob> found = find(id);
+    found.ifPresent(live -> change(live, JobRun::cancel));
+    return locked(jobs -> {
+      if (found.isPresent()) {
+        long left = CANCEL_WAIT_NANOS;
+        while (!found.get().run.ended() && !jobs.closed() && left > 0) {
+          left = awaitChange(found.get(), left);
+        }
+        if (epoch > 0 && !found.get().run.ended()) {
+          requireOpen(jobs); // the next balancer has to be told
+        }
+      }
+      return jobs.progress(id, clock.nanoTime());
+    });
+  }
+
+  /// The job, if it has ended.
+  Optional<Job> ended(LiveJob live) {
+    return locked(_ -> live.run.ended() ? Optional.of(live.run.job()) : Optional.empty());
+  }
+
+  /// The recorded results of consecutive tasks of the present stage. Waits for the first one, or
+  /// for the end of the job.
+  List<TaskResult> awaitRecorded(LiveJob live, int first, int most, Duration atMost) {
+    return locked(jobs -> {
+      JobRun run = live.run;
+      long left = atMost.toNanos();
+      while (run.readable(first).isEmpty() && !run.ended() && left > 0) {
+        requireOpen(jobs);
+        if (run.hurry(first)) {
+          live.changed.signalAll();
+        }
+        left = awaitChange(live, left);
+      }
+      return Stream.iterate(first, task -> task + 1)
+          .limit(most)
+          .map(run::readable)
+          .takeWhile(Optional::isPresent)
+          .map(Optional::orElseThrow)
+          .toList();
+    });
+  }
+
+  private static void requireOpen(JobTable jobs) {
+    if (jobs.closed()) {
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE, "job: the node is stopping: ask again when it runs");
+    }
+  }
+
+  @SuppressWarnings("WaitNotInLoop") // each caller is a loop over its own condition
+  private static long awaitChange(LiveJob live, long nanos) {
+    try {
+      return live.changed.awaitNanos(nanos);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new MillraceException(
+          ErrorCode.INTERRUPTED,
+          "job " + live.job.id() + ": waiting was interrupted: ask again",
+          e);
+    }
+  }
+
+  /// For the driver: what to do next, after waiting for it; absent when the node stops.
+  Optional<Duty> nextDuty(LiveJob live, long tickNanos) {
+    Optional<Duty> next = duty(live);
+    while (next.isPresent() && next.get() instanceof Duty.Await) {
+      locked(jobs -> {
+        long now = clock.nanoTime();
+        boolean still = jobs.duty(live, now) instanceof Duty.Await;
+        if (still && !jobs.closed()) {
+          awaitChange(live, live.placement.nanosToNextLook(now, tickNanos));
+        }
+        return true;
+      });
+      next = duty(live);
+    }
+    return next;
+  }
+
+  private Optional<Duty> duty(LiveJob live) {
+    if (live.usesVolunteers()) {
+      volunteers.refreshIfDue();
+    }
+    VolumeSites sites = epoch > 0 ? volumes.read(List.of()) : VolumeSites.NONE;
+    return locked(jobs -> {
+      if (jobs.closed()) {
+        return Optional.empty();
+      }
+      long now = clock.nanoTime();
+      if (jobs.asksForStatus(now)) {
+        present.forEach((node, worker) -> jobs.read(node, worker.status(), now));
+      }
+      jobs.survey(live, sites, now);
+      live.run.tick(now);
+      decide(jobs);
+      live.changed.signalAll();
+      Duty duty = jobs.duty(live, now);
+      boolean note =
+          epoch > 0 && duty instanceof Duty.Await && live.run.attempts().asksForSave(now);
+      return Optional.of(note ? new Duty.Note() : duty);
+    });
+  }
+
+  /// For the driver: what is finished and not recorded, at most one batch.
+  List<TaskResult> unrecorded(LiveJob live) {
+    return locked(_ -> live.run.ended() ? List.of() : live.run.batch());
+  }
+
+  /// For the driver: whether the job's results may have to replace recorded ones.
+  boolean outputsLost(LiveJob live) {
+    return locked(_ -> live.run.outputsLost());
+  }
+
+  /// For the driver: the changes of the job's history that the catalog lacks.
+  JobHistory unsaved(LiveJob live) {
+    return locked(_ -> live.run.attempts().unsaved());
+  }
+
+  /// For the driver: the catalog has what [#unsaved] returned.
+  void saved(LiveJob live, JobHistory change) {
+    locked(_ -> {
+      live.run.attempts().saved(change, clock.nanoTime());
+      return true;
+    });
+  }
+
+  /// A page of the history of a job that runs here.
+  public Optional<JobHistory> history(JobId id, int from) {
+    return locked(
+        jobs -> jobs.find(id).map(live -> live.run.attempts().page(from, clock.nanoTime())));
+  }
+
+  /// In a cluster, adds the recorded work of the nodes to a job that does not run here.
+  public JobProgress withSpread(JobProgress recorded) {
+    if (epoch == 0) {
+      return recorded;
+    }
+    JobHistory sums = catalog.query(CatalogQuery.GetHistory.sums(recorded.job().id()));
+    return recorded.with(JobSpread.stopped(sums.nodes()));
+  }
+
+  /// Jobs that have not ended.
+  public List<JobId> unended() {
+    return locked(jobs -> jobs.all().stream().map(live -> live.job.id()).toList());
+  }
+
+  /// Stops all; jobs stay as they are in the catalog.
+  @Override
+  public void close() {
+    watch.close();
+    locked(jobs -> {
+      jobs.close(clock.nanoTime());
+      jobs.all().forEach(live -> live.changed.signalAll());
+      return true;
+    });
+    try {
+      for (Thread driver : drivers) {
+        driver.join();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package dev.millrace.balancer.schedule;
+
+import dev.millrace.balancer.admission.InputContents;
+import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stored;
+import dev.millrace.model.Stripe;
+import dev.millrace.model.VolumeId;
+import dev.millrace.program.InputLayout;
+import dev.millrace.program.Piece;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// Which nodes hold the pieces of one job's input. Not thread-safe.
+final class Locality {
+  /// Bytes of the input that follow each other on one volume.
+  private record Stretch(long offset, long end, VolumeId volume) {}
+
+  private final NavigableMap<Long, Stretch> stretches = new TreeMap<>();
+
+  /// The lengths of the chunks of each stretch, by its offset.
+  private final Map<Long, List<Integer>> chunks = new HashMap<>();
+
+  private final Map<Piece, Set<NodeId>> holders = new HashMap<>();
+  private VolumeSites sites = VolumeSites.NONE;
+
+  /// Looks where the inputs are. Without this, no node holds any piece.
+  ///
+  /// @return their volumes
+  Set<VolumeId> locate(InputLayout layout, InputContents contents) {
+    for (int input = 0; input < layout.inputs(); input++) {
+      if (contents.kept(input).map(Stored::content).orElse(null)
+          instanceof Content.Chunked chunked) {
+        long offset = layout.start(input);
+        for (Extent extent : chunked.manifest().extents()) {
+          add(offset, extent);
+          offset += extent.lengthBytes();
+        }
+      }
+    }
+    return stretches.values().stream().map(Stretch::volume).collect(Collectors.toSet());
+  }
+
+  private void add(long offset, Extent extent) {
+    if (!extent.chunk().inline()) {
+      VolumeId volume = extent.chunk().volume();
+      Map.Entry<Long, Stretch> last = stretches.lastEntry();
+      long from =
+          last != null && last.getValue().end() == offset && last.getValue().volume().equals(volume)
+              ? last.getKey()
+              : offset;
+      stretches.put(from, new Stretch(from, offset + extent.lengthBytes(), volume));
+      chunks.computeIfAbsent(from, _ -> new ArrayList<>()).add(extent.lengthBytes());
+    }
+  }
+
+  VolumeSites sites() {
+    return sites;
+  }
+
+  void use(VolumeSites newer) {
+    sites = newer;
+    holders.clear();
+  }
+
+  /// The nodes that hold more than half of a piece.
+  Set<NodeId> holders(Piece piece) {
+    return stretches.isEmpty() ? Set.of() : holders.computeIfAbsent(piece, this::find);
+  }
+
+  private Set<NodeId> find(Piece piece) {
+    long from = Objects.requireNonNullElse(stretches.floorKey(piece.offset()), piece.offset());
+    Map<NodeId, Long> heldBytes = new HashMap<>();
+    for (Stretch stretch : stretches.subMap(from, piece.end()).values()) {
+      Optional<StoragePolicy.Erasure> policy = sites.stripes(stretch.volume());
+      if (policy.isPresent()) {
+        addShards(stretch, policy.get(), piece, heldBytes);
+      } else {
+        long bytes = overlap(piece, stretch.offset(), stretch.end());
+        sites.members(stretch.volume()).forEach(node -> heldBytes.merge(node, bytes, Long::sum));
+      }
+    }
+    heldBytes.values().removeIf(bytes -> 2 * bytes <= piece.lengthBytes());
+    return Set.copyOf(heldBytes.keySet());
+  }
+
+  /// Each member of a stripe holds one run of frames of each chunk.
+  private void addShards(
+      Stretch stretch, StoragePolicy.Erasure policy, Piece piece, Map<NodeId, Long> heldBytes) {
+    List<NodeId> members = sites.members(stretch.volume());
+    long at = stretch.offset();
+    for (int chunkBytes : chunks.getOrDefault(stretch.offset(), List.of())) {
+      Stripe stripe = new Stripe(policy, chunkBytes);
+      for (int index = 0; index < policy.data() && at < piece.end(); index++) {
+        long end = at + stripe.shardBytes(index);
+        heldBytes.merge(members.get(index), overlap(piece, at, end), Long::sum);
+        at = end;
+      }
+    }
+  }
+
+  private static long overlap(Piece piece, long offset, long end) {
+    return Math.max(0, Math.min(end, piece.end()) - Math.max(offset, piece.offset()));
+  }
+}

@@ -1,0 +1,117 @@
+package dev.millrace.balancer.schedule;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.millrace.base.Text;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Stored;
+import dev.millrace.model.TaskId;
+import dev.millrace.model.TaskResult;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.program.Combine;
+import dev.millrace.wire.task.ReducedAnswer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Puts a job's answer together from its finished tasks, without reading or writing its bytes.
+/// Pure.
+final class Publisher {
+  private Publisher() {}
+
+  /// How a piece of the job's answer is written.
+  static WriteOrder orderOf(Job job, int piece, boolean whole) {
+    return order(job, JobVersions.answer(job.id()), piece, whole);
+  }
+
+  /// How a task writes what the next stage reads. All such tasks of a stage write one version,
+  /// which has no last piece, so that `catalog rebuild` takes it for one that was never finished.
+  static WriteOrder orderOfStage(Job job, TaskId task) {
+    return order(job, JobVersions.ofStage(job.id(), task.stage()), task.task(), false);
+  }
+
+  /// Keeps what the first stage of a job wrote, for later jobs.
+  static CatalogCommand.CommitVersion keep(Job job, List<TaskResult> pieces) {
+    return new CatalogCommand.CommitVersion(
+        BucketName.PIECES,
+        new ObjectKey(job.id().toString()),
+        JobVersions.ofStage(job.id(), 0),
+        concatenation(job, pieces),
+        new Precondition.None());
+  }
+
+  private static WriteOrder order(Job job, VersionId version, int piece, boolean whole) {
+    return new WriteOrder(
+        job.spec().outputBucket(),
+        job.spec().outputKey(),
+        version,
+        job.sessionKey(),
+        piece,
+        whole,
+        whole);
+  }
+
+  /// The answer, ready to be published.
+  ///
+  /// @param results of the last stage
+  static Stored answer(Job job, Combine combine, List<TaskResult> results) {
+    return switch (combine) {
+      case Combine.ConcatenateInOrder _, Combine.Stages _ -> concatenation(job, results);
+      case Combine.Aggregate _ -> reduced(job, results.getFirst());
+      case Combine.Files _ -> throw new IllegalStateException("bug: files are no one answer");
+    };
+  }
+
+  private static Stored concatenation(Job job, List<TaskResult> results) {
+    Manifest manifest = Manifest.concatenation(results.stream().map(TaskResult::output).toList());
+    return new Stored(
+        manifest.sizeBytes(),
+        tag(results),
+        new Content.Chunked(manifest),
+        job.sessionKey(),
+        Map.of(),
+        Optional.of(job.id()));
+  }
+
+  /// The etag of a concatenation, whose MD5 is not known: the MD5 of each piece's number, and of
+  /// the ids and lengths of its chunks, then `-` and how many pieces there are. As with S3's
+  /// multipart uploads it is opaque, differs whenever the bytes differ, and its `-` says that it is
+  /// not the MD5 of the content. (Two runs that make the same bytes have different tags.)
+  private static String tag(List<TaskResult> results) {
+    MessageDigest digest;
+    try {
+      digest = MessageDigest.getInstance("MD5");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("bug: every JDK has MD5", e);
+    }
+    for (TaskResult result : results) {
+      digest.update((result.task() + "\n").getBytes(US_ASCII));
+      for (Extent extent : result.output().extents()) {
+        digest.update((extent.chunk() + " " + extent.lengthBytes() + "\n").getBytes(US_ASCII));
+      }
+    }
+    return Text.hex(digest.digest()) + "-" + results.size();
+  }
+
+  private static Stored reduced(Job job, TaskResult result) {
+    ReducedAnswer answer = ReducedAnswer.of(result.output(), result.state());
+    return new Stored(
+        answer.sizeBytes(),
+        answer.md5(),
+        answer.content(),
+        job.sessionKey(),
+        Map.of(),
+        Optional.of(job.id()));
+  }
+}

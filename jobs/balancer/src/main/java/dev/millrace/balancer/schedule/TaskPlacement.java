@@ -1,0 +1,181 @@
+package dev.millrace.balancer.schedule;
+
+import dev.millrace.balancer.run.StageRun;
+import dev.millrace.balancer.run.TaskPast;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.task.TaskAttempt;
+import dev.millrace.program.Piece;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Decides which piece of one job a worker gets. It has no threads and no clock, and is not
+/// thread-safe.
+///
+/// A worker gets the first waiting piece that it holds, or that no possible worker holds. If there
+/// is none, it waits for a moment, in which a holder may become free (delay scheduling: Zaharia et
+/// al., 2010). Then it takes pieces that others hold, until it finds one of its own again. So a
+/// worker without any data waits only once.
+///
+/// A task avoids the workers on which it has failed, as long as there is any other. The whole job
+/// avoids a worker for a while after an attempt was lost there: a worker with a full disk fails
+/// fast, and would otherwise be offered every piece.
+final class TaskPlacement {
+  /// How many waiting pieces are searched. These are several runs even of the smallest pieces.
+  static final int LOOK_AHEAD = 256;
+
+  /// The longest wait for a slot of a holder.
+  static final long LOCAL_WAIT_NANOS = 500_000_000L;
+
+  /// How long a job avoids a worker.
+  static final long AVOID_NANOS = 2_000_000_000L;
+
+  /// The wait is at most the expected time of the piece, divided by this.
+  private static final int WAITS_PER_PIECE = 10;
+
+  /// An attempt to begin.
+  record Choice(LiveJob live, Piece piece, WorkerLoad worker, TaskAttempt.Cause cause) {}
+
+  private final LiveJob live;
+
+  /// Since when each worker has found only pieces that others hold.
+  private final Map<NodeId, Long> passedOverNanos = new HashMap<>();
+
+  /// When each worker last lost an attempt.
+  private final Map<NodeId, Long> lostNanos = new HashMap<>();
+
+  private long waitNanos;
+
+  TaskPlacement(LiveJob live) {
+    this.live = live;
+  }
+
+  /// The waiting piece that a worker with room should begin now. Its wait begins with the first
+  /// call that finds only pieces of others.
+  Optional<Choice> choose(WorkerLoad worker, WorkerPool pool, long now) {
+    if (live.run.next(now).isEmpty() || !worker.offer.canRun(live.program)) {
+      return Optional.empty();
+    }
+    StageRun stage = live.run.stage();
+    List<WorkerLoad> capable = pool.capable(live.program);
+    List<WorkerLoad> usual = preferred(capable, TaskPast.NONE, now);
+    // Pieces before one that has begun can't be cut again, so a probe runs in order.
+    int left = live.sizes.probe() && !stage.measured() ? 1 : LOOK_AHEAD;
+    Piece remote = null;
+    for (Iterator<Piece> pieces = stage.waiting().iterator(); left > 0 && pieces.hasNext(); ) {
+      Piece piece = pieces.next();
+      boolean first = stage.past(piece.task()).cause() == TaskAttempt.Cause.FIRST;
+      left -= first ? 1 : 0;
+      List<WorkerLoad> possible =
+          first && !live.usesVolunteers()
+              ? usual
+              : forRepeat(piece, live.admitted(piece, capable), pool, now);
+      if (!possible.contains(worker)) {
+        continue;
+      }
+      List<WorkerLoad> holders = holders(piece, possible);
+      if (holders.isEmpty() || holders.contains(worker)) {
+        return Optional.of(choice(piece, worker));
+      }
+      if (remote == null && holders.stream().noneMatch(WorkerLoad::slotFree)) {
+        remote = piece;
+      }
+    }
+    return remote != null && hasWaited(worker, remote, now)
+        ? Optional.of(choice(remote, worker))
+        : Optional.empty();
+  }
+
+  private Choice choice(Piece piece, WorkerLoad worker) {
+    return new Choice(live, piece, worker, live.run.stage().past(piece.task()).cause());
+  }
+
+  private List<WorkerLoad> holders(Piece piece, List<WorkerLoad> among) {
+    Set<NodeId> nodes = live.holders(piece);
+    return nodes.isEmpty()
+        ? List.of()
+        : among.stream().filter(worker -> nodes.contains(worker.node())).toList();
+  }
+
+  private List<WorkerLoad> forRepeat(
+      Piece piece, List<WorkerLoad> capable, WorkerPool pool, long now) {
+    StageRun stage = live.run.stage();
+    return stage.paused(piece.task(), now)
+        ? List.of()
+        : riskable(piece, preferred(capable, stage.past(piece.task()), now), pool);
+  }
+
+  private List<WorkerLoad> preferred(List<WorkerLoad> capable, TaskPast past, long now) {
+    lostNanos.values().removeIf(since -> now - since >= AVOID_NANOS);
+    return without(without(capable, past.failedOn()), lostNanos.keySet());
+  }
+
+  /// The workers that are not avoided, or all if none would be left.
+  private static List<WorkerLoad> without(List<WorkerLoad> workers, Set<NodeId> avoided) {
+    if (avoided.isEmpty()) {
+      return workers;
+    }
+    List<WorkerLoad> others =
+        workers.stream().filter(worker -> !avoided.contains(worker.node())).toList();
+    return others.isEmpty() ? workers : others;
+  }
+
+  /// The workers that may end with a task. Its last chance is not beside another one's, and if
+  /// possible not beside the balancer.
+  private List<WorkerLoad> riskable(Piece piece, List<WorkerLoad> workers, WorkerPool pool) {
+    int deathsLeft = live.deathsLeft(piece.task());
+    return deathsLeft > 1
+        ? workers
+        : without(workers, pool.here()).stream()
+            .filter(worker -> deathsLeft == 1 && worker.trials == 0)
+            .toList();
+  }
+
+  private boolean hasWaited(WorkerLoad worker, Piece piece, long now) {
+    waitNanos = Math.min(LOCAL_WAIT_NANOS, live.run.stage().expectedNanos(piece) / WAITS_PER_PIECE);
+    return now - passedOverNanos.computeIfAbsent(worker.node(), _ -> now) >= waitNanos;
+  }
+
+  /// The worker for a further attempt of a running task: one with a free slot before others, and
+  /// then a holder before others. It is never a volunteer.
+  ///
+  /// @param withRoom the least loaded first
+  Optional<WorkerLoad> another(Piece piece, List<WorkerLoad> withRoom, WorkerPool pool) {
+    Set<NodeId> excluded = new HashSet<>(live.run.stage().past(piece.task()).failedOn());
+    live.attemptsOf(piece.task()).forEach(attempt -> excluded.add(attempt.worker.node()));
+    List<WorkerLoad> others =
+        pool.capable(live.program).stream()
+            .filter(worker -> !worker.volunteer() && !excluded.contains(worker.node()))
+            .toList();
+    return withRoom.stream()
+        .filter(riskable(piece, others, pool)::contains)
+        .max(
+            Comparator.comparing(WorkerLoad::slotFree)
+                .thenComparing(worker -> live.holders(piece).contains(worker.node())));
+  }
+
+  /// A worker has begun a piece that it holds.
+  void foundLocal(NodeId node) {
+    passedOverNanos.remove(node);
+  }
+
+  /// A worker has lost an attempt.
+  void avoid(NodeId node, long now) {
+    lostNanos.put(node, now);
+  }
+
+  /// The time until the next wait of a worker ends, but at most `mostNanos`.
+  long nanosToNextLook(long now, long mostNanos) {
+    long least = mostNanos;
+    for (long since : passedOverNanos.values()) {
+      long left = since + waitNanos - now;
+      least = left > 0 ? Math.min(least, left) : least;
+    }
+    return least;
+  }
+}

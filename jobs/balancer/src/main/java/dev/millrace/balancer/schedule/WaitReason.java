@@ -1,0 +1,71 @@
+package dev.millrace.balancer.schedule;
+
+import dev.millrace.base.Text;
+import dev.millrace.model.Program;
+import dev.millrace.model.TaskId;
+import dev.millrace.program.Piece;
+import java.util.List;
+import java.util.Optional;
+
+/// Says in one sentence why nothing of a job is being computed. Pure.
+final class WaitReason {
+  private WaitReason() {}
+
+  /// Absent when the job does not wait.
+  static Optional<String> of(LiveJob live, WorkerPool pool, long now) {
+    if (live.outputInDoubt(pool, now)) {
+      return Optional.of("a part of its answer is only on nodes that don't answer");
+    }
+    List<LiveAttempt> attempts = live.allAttempts();
+    if (attempts.stream().anyMatch(attempt -> !attempt.worker.suspect)) {
+      return Optional.empty();
+    }
+    if (!attempts.isEmpty()) {
+      LiveAttempt first = attempts.getFirst();
+      return Optional.of(
+          "node "
+              + first.worker.node().brief()
+              + " has task "
+              + first.task
+              + " and doesn't answer");
+    }
+    return live.run.stage().waitingTasks() == 0
+        ? Optional.empty()
+        : Optional.of(ofWaitingTasks(live, pool, now));
+  }
+
+  private static String ofWaitingTasks(LiveJob live, WorkerPool pool, long now) {
+    if (pool.size() == 0) {
+      return "the cluster has no worker";
+    }
+    if (pool.slots() == 0) {
+      return "every worker is silent or draining";
+    }
+    List<WorkerLoad> capable = pool.capable(live.program);
+    if (capable.isEmpty()) {
+      return switch (live.program.program()) {
+        case Program.Instruction instruction ->
+            "no worker that answers has its version of '"
+                + Text.printable(instruction.name())
+                + "'";
+        case Program.Executable _ ->
+            "no worker that answers has a complete sandbox and free scratch space";
+      };
+    }
+    Optional<Piece> next = live.run.next(now);
+    if (next.isEmpty()) {
+      return "an attempt was lost, and its task is tried again in a moment";
+    }
+    if (live.deathsLeft(next.get().task()) <= 0) {
+      return "the worker that had task "
+          + new TaskId(live.run.stage().stage(), next.get().task())
+          + " before the takeover has not returned";
+    }
+    if (capable.stream().noneMatch(WorkerLoad::slotFree)) {
+      return "other jobs use all slots that can run it";
+    }
+    return live.run.stage().past(next.get().task()).failedOn().isEmpty()
+        ? "the nodes that hold its input are busy"
+        : "the workers on which its next task has not failed are busy";
+  }
+}

@@ -1,0 +1,64 @@
+package dev.millrace.balancer.schedule;
+
+import dev.millrace.model.NodeId;
+import dev.millrace.model.task.WorkerOffer;
+import java.util.HashMap;
+import java.util.Map;
+
+/// A worker as the balancer sees it: what it offers, and what it has been given. Not thread-safe.
+final class WorkerLoad {
+  WorkerOffer offer;
+  boolean suspect;
+
+  /// Its attempts that have not left their slot.
+  int takenPlaces;
+
+  /// Its attempts that are [on trial][LiveAttempt#onTrial].
+  int trials;
+
+  private final Map<LiveJob, Integer> attemptsByJob = new HashMap<>();
+
+  WorkerLoad(WorkerOffer offer) {
+    this.offer = offer;
+  }
+
+  NodeId node() {
+    return offer.node();
+  }
+
+  boolean volunteer() {
+    return offer.volunteer().isPresent();
+  }
+
+  /// Whether it may be given tasks.
+  boolean usable() {
+    return !suspect && offer.places() > 0;
+  }
+
+  boolean placeFree() {
+    return takenPlaces < offer.places();
+  }
+
+  boolean slotFree() {
+    return takenPlaces < offer.slots() && placeFree();
+  }
+
+  /// Whether at most the places are left that [FairShare] keeps for young, small jobs.
+  boolean onlyKeptLeft() {
+    return !slotFree() && takenPlaces >= offer.places() - offer.slots();
+  }
+
+  double tasksPerSlot() {
+    return (double) takenPlaces / offer.slots();
+  }
+
+  int attemptsOf(LiveJob live) {
+    return attemptsByJob.getOrDefault(live, 0);
+  }
+
+  void countAttempts(LiveJob live, int change) {
+    if (attemptsByJob.merge(live, change, Integer::sum) == 0) {
+      attemptsByJob.remove(live);
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package dev.millrace.balancer.schedule;
+
+import dev.millrace.balancer.admission.ProgramVersions;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.task.JobProgram;
+import dev.millrace.model.task.WorkerOffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/// The workers of a balancer. Not thread-safe. Times are nanoseconds of one monotonic clock.
+final class WorkerPool {
+  /// The time after the loss of a node within which the volume map says what was lost with it.
+  static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private static final Comparator<WorkerLoad> BY_LOAD =
+      Comparator.comparingDouble(WorkerLoad::tasksPerSlot);
+
+  private final Map<NodeId, WorkerLoad> workers = new LinkedHashMap<>();
+  private final Map<NodeId, Long> lostNanos = new HashMap<>();
+
+  /// The node of the balancer, if it has one.
+  private final Set<NodeId> here;
+
+  WorkerPool(Optional<NodeId> here) {
+    this.here = here.map(Set::of).orElse(Set.of());
+  }
+
+  Set<NodeId> here() {
+    return here;
+  }
+
+  /// Adds a worker, or takes its new offer.
+  void offered(WorkerOffer offer) {
+    lostNanos.remove(offer.node());
+    workers.computeIfAbsent(offer.node(), _ -> new WorkerLoad(offer)).offer = offer;
+  }
+
+  Optional<WorkerLoad> find(NodeId node) {
+    return Optional.ofNullable(workers.get(node));
+  }
+
+  Optional<WorkerLoad> remove(NodeId node, long now) {
+    lostNanos.put(node, now);
+    return Optional.ofNullable(workers.remove(node));
+  }
+
+  int size() {
+    return workers.size();
+  }
+
+  /// The usable workers that have a free place, the least loaded first.
+  List<WorkerLoad> withRoom() {
+    List<WorkerLoad> found = usable(WorkerLoad::placeFree);
+    found.sort(BY_LOAD);
+    return found;
+  }
+
+  /// The usable workers that have the program of a job.
+  List<WorkerLoad> capable(JobProgram program) {
+    return usable(worker -> worker.offer.canRun(program));
+  }
+
+  /// Names the workers that can run a job, when some usable ones can and others can't.
+  Optional<String> restriction(JobProgram program) {
+    List<NodeId> able = capable(program).stream().map(WorkerLoad::node).toList();
+    // A foreign worker has only its own program, which is not worth saying.
+    int all = usable(worker -> !worker.offer.foreign() || worker.offer.canRun(program)).size();
+    return able.isEmpty() || able.size() == all
+        ? Optional.empty()
+        : Optional.of(
+            "only "
+                + able.size()
+                + " of "
+                + all
+                + " workers can run it ("
+                + ProgramVersions.nodes(able)
+                + ")");
+  }
+
+  private List<WorkerLoad> usable(Predicate<WorkerLoad> wanted) {
+    List<WorkerLoad> found = new ArrayList<>();
+    for (WorkerLoad worker : workers.values()) {
+      if (worker.usable() && wanted.test(worker)) {
+        found.add(worker);
+      }
+    }
+    return found;
+  }
+
+  /// The slots of all usable workers, with those of volunteers.
+  int slots() {
+    return slotsOf(usable(_ -> true));
+  }
+
+  /// The slots on which a job can run.
+  int slots(JobProgram program) {
+    return slotsOf(capable(program));
+  }
+
+  private static int slotsOf(List<WorkerLoad> some) {
+    int slots = 0;
+    for (WorkerLoad worker : some) {
+      slots += worker.offer.slots();
+    }
+    return slots;
+  }
+
+  /// The nodes that are suspect, or were lost less than [#SETTLE_NANOS] ago.
+  Set<NodeId> inDoubt(long now) {
+    lostNanos.values().removeIf(since -> now - since >= SETTLE_NANOS);
+    Set<NodeId> nodes = new HashSet<>(lostNanos.keySet());
+    for (WorkerLoad worker : workers.values()) {
+      if (worker.suspect) {
+        nodes.add(worker.node());
+      }
+    }
+    return nodes;
+  }
+}
