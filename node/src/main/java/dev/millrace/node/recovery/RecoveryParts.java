@@ -12,6 +12,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.Stored;
 import dev.millrace.net.Catalog;
 import dev.millrace.node.recovery.Salvage.Salvaged;
+import dev.millrace.service.StoredKinds;
 import dev.millrace.service.accounts.RestoredAccess;
 import dev.millrace.volumes.Disks;
 import dev.millrace.wire.seal.RecoveryCodec;
@@ -46,7 +47,7 @@ public record RecoveryParts(
   /// @param inUseIsNewest false when the catalog in use may lack changes that were acknowledged
   /// @return what a person has to know
   Optional<String> keepRevocations(Catalog next, boolean inUseIsNewest) {
-    var access = new RestoredAccess(next);
+    var access = new RestoredAccess(next, StoredKinds.all());
     if (!inUseIsNewest || !(PresentCatalog.look(config(catalog)) instanceof PresentCatalog.Whole)) {
       return access.suspend();
     }

@@ -47,7 +47,7 @@ final class AccessKeys {
       int masterKey,
       String wrapped) {}
 
-  static final Kind<Stored> KIND = new Kind<>("access-key", Stored.class);
+  static final Kind<Stored> KIND = new Kind<>("access-key", Stored.class, Kind.Access.GRANTS);
 
   private final Accounts.Parts parts;
   private final Records records;

@@ -18,11 +18,11 @@ record Account(
     List<StoredGrant> grants,
     long createdMillis,
     Optional<Long> signedInMillis) {
-  static final Kind<Account> KIND = new Kind<>("user", Account.class);
+  static final Kind<Account> KIND = new Kind<>("user", Account.class, Kind.Access.ACCOUNTS);
 
   /// The id of an account, under its name.
   record Name(String id) {
-    static final Kind<Name> KIND = new Kind<>("user-name", Name.class);
+    static final Kind<Name> KIND = new Kind<>("user-name", Name.class, Kind.Access.ACCOUNTS);
   }
 
   Account with(Role newRole, boolean newEnabled, boolean commands) {

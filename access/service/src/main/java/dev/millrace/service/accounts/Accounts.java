@@ -13,10 +13,12 @@ import dev.millrace.service.audit.Audit;
 import dev.millrace.service.records.Exports;
 import dev.millrace.service.records.FreshCache;
 import dev.millrace.service.records.Handlers;
+import dev.millrace.service.records.Kind;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
 import dev.millrace.wire.seal.MasterKeys;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -75,6 +77,16 @@ public final class Accounts {
     signIn.addTo(handlers);
     new Groups(parts.records(), directory, parts.audit()).addTo(handlers, exports);
     new FirstRun(parts, directory, users, signIn).addTo(handlers);
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(
+        Account.KIND,
+        Account.Name.KIND,
+        StoredGroup.KIND,
+        Credentials.KIND,
+        AccessKeys.KIND,
+        FirstRun.KIND);
   }
 
   /// As [dev.millrace.client.Access#authenticate].

@@ -54,7 +54,7 @@ final class Credentials {
       long createdMillis,
       Optional<Long> expiresMillis) {}
 
-  static final Kind<Stored> KIND = new Kind<>("credential", Stored.class);
+  static final Kind<Stored> KIND = new Kind<>("credential", Stored.class, Kind.Access.GRANTS);
 
   private final Records records;
   private final Directory directory;

@@ -29,7 +29,7 @@ final class FirstRun {
 
   record Nonce(String value) {}
 
-  private static final Kind<Nonce> KIND = new Kind<>("setup", Nonce.class);
+  static final Kind<Nonce> KIND = new Kind<>("setup", Nonce.class, Kind.Access.GRANTS);
 
   private final Accounts.Parts parts;
   private final Directory directory;

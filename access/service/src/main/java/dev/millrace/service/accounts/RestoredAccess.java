@@ -6,43 +6,26 @@ import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.net.Catalog;
+import dev.millrace.service.records.Kind;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
-import dev.millrace.service.volunteers.VolunteerRecords;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /// Keeps a catalog that is restored, or put back, from reviving access that was revoked. It changes
 /// this catalog before it replaces the one in use. Not thread-safe.
 public final class RestoredAccess {
-  /// The kind of record with the policy and the ACL of a bucket.
-  public static final String BUCKET_ACCESS = "bucket-access";
-
-  /// The kinds of record that let their holder in.
-  private static final List<String> SECRETS =
-      Stream.concat(
-              Stream.of(
-                  Credentials.KIND.name(),
-                  AccessKeys.KIND.name(),
-                  BUCKET_ACCESS,
-                  "link",
-                  "link-of-user",
-                  "setup"),
-              VolunteerRecords.ACCESS_KINDS.stream())
-          .toList();
-
-  private static final List<String> PEOPLE =
-      List.of(Account.KIND.name(), Account.Name.KIND.name(), StoredGroup.KIND.name());
-
   /// So many of the largest records fit into one command.
   private static final int PAGE_RECORDS = RecordChange.COMMAND_BYTES / RecordChange.VALUE_BYTES;
 
   private final Catalog restored;
+  private final List<Kind<?>> kinds;
 
-  public RestoredAccess(Catalog restored) {
+  /// @param kinds all that there are
+  public RestoredAccess(Catalog restored, List<Kind<?>> kinds) {
     this.restored = restored;
+    this.kinds = List.copyOf(kinds);
   }
 
   /// Takes accounts, groups, credentials, links and the audit log from the catalog that is
@@ -55,9 +38,11 @@ public final class RestoredAccess {
     if (!has(newest, Account.KIND.name()) && has(restored, Account.KIND.name())) {
       return suspend();
     }
-    for (String kind : Stream.concat(SECRETS.stream(), PEOPLE.stream()).toList()) {
-      change(restored, kind, record -> RecordChange.delete(kind, record.key()));
-      copy(newest, kind);
+    for (Kind<?> kind : kinds) {
+      if (kind.access() != Kind.Access.NONE) {
+        deleteAll(kind);
+        copy(newest, kind.name());
+      }
     }
     copy(newest, "audit");
     return has(restored, Account.KIND.name())
@@ -71,8 +56,7 @@ public final class RestoredAccess {
   /// @return what a person has to know
   public Optional<String> suspend() {
     boolean any = has(restored, Account.KIND.name()) || has(restored, "link");
-    SECRETS.forEach(
-        kind -> change(restored, kind, record -> RecordChange.delete(kind, record.key())));
+    kinds.stream().filter(kind -> kind.access() == Kind.Access.GRANTS).forEach(this::deleteAll);
     var records = new Records(restored);
     for (Row<Account> row : records.all(Account.KIND, "")) {
       Account account = row.value();
@@ -84,6 +68,10 @@ public final class RestoredAccess {
             "the last changes to access may be missing, so all sessions, tokens and links have ended, and all"
                 + " accounts are disabled: check them with 'millrace users ls', then run 'millrace users enable NAME'")
         : Optional.empty();
+  }
+
+  private void deleteAll(Kind<?> kind) {
+    change(restored, kind.name(), record -> kind.delete(record.key()));
   }
 
   private void copy(Catalog from, String kind) {

@@ -7,5 +7,6 @@ import java.util.List;
 ///
 /// @param members the ids of accounts. Those of removed accounts may remain
 record StoredGroup(String name, List<String> members, List<StoredGrant> grants) {
-  static final Kind<StoredGroup> KIND = new Kind<>("group", StoredGroup.class);
+  static final Kind<StoredGroup> KIND =
+      new Kind<>("group", StoredGroup.class, Kind.Access.ACCOUNTS);
 }

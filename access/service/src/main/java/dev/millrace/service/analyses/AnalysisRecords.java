@@ -47,7 +47,7 @@ public final class AnalysisRecords {
   private static final int FAILURE_BYTES = 1 << 20;
 
   /// The key is `BUCKET/PATH`.
-  private static final Kind<Started> KIND = new Kind<>("analysis", Started.class);
+  private static final Kind<Started> KIND = new Kind<>("analysis", Started.class, Kind.Access.NONE);
 
   /// A stored analysis.
   ///
@@ -71,6 +71,10 @@ public final class AnalysisRecords {
     this.records = records;
     this.guard = guard;
     this.engine = engine;
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(KIND);
   }
 
   public void addTo(Handlers handlers) {

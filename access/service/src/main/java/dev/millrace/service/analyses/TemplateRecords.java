@@ -26,7 +26,8 @@ public final class TemplateRecords {
   private static final String SHARED = "shared/";
 
   /// The key is `shared/NAME`, or the id of a user, `/` and the name.
-  private static final Kind<NamedTemplate> KIND = new Kind<>("template", NamedTemplate.class);
+  private static final Kind<NamedTemplate> KIND =
+      new Kind<>("template", NamedTemplate.class, Kind.Access.NONE);
 
   private final Records records;
   private final Audit audit;
@@ -34,6 +35,10 @@ public final class TemplateRecords {
   public TemplateRecords(Records records, Audit audit) {
     this.records = records;
     this.audit = audit;
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(KIND);
   }
 
   public void addTo(Handlers handlers) {

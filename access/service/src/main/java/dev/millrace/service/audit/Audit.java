@@ -46,7 +46,7 @@ public final class Audit implements AutoCloseable {
   /// Entries of about the same time, oldest first. The keys sort newest first.
   record Batch(List<AuditEntry> entries) {}
 
-  static final Kind<Batch> BATCHES = new Kind<>("audit", Batch.class);
+  static final Kind<Batch> BATCHES = new Kind<>("audit", Batch.class, Kind.Access.NONE);
 
   private record Event(String user, String address, String action, String subject) {}
 
@@ -70,6 +70,10 @@ public final class Audit implements AutoCloseable {
     this.records = records;
     this.clock = clock;
     this.ids = ids;
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(BATCHES);
   }
 
   /// Notes what a caller did. It does not block, and does not fail.

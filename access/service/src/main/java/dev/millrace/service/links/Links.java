@@ -37,6 +37,7 @@ import dev.millrace.service.links.StoredLink.Target;
 import dev.millrace.service.links.StoredLink.Terms;
 import dev.millrace.service.records.Exports;
 import dev.millrace.service.records.Handlers;
+import dev.millrace.service.records.Kind;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
 import dev.millrace.service.records.Updates;
@@ -80,6 +81,10 @@ public final class Links {
     this.parts = parts;
     this.records = new Records(parts.catalog());
     this.random = random;
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(StoredLink.KIND, StoredLink.BY_USER);
   }
 
   public void addTo(Handlers handlers, Exports exports) {

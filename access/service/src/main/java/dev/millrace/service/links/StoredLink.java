@@ -15,10 +15,10 @@ record StoredLink(
     long createdMillis,
     Terms terms,
     Usage usage) {
-  static final Kind<StoredLink> KIND = new Kind<>("link", StoredLink.class);
+  static final Kind<StoredLink> KIND = new Kind<>("link", StoredLink.class, Kind.Access.GRANTS);
 
   /// The index of links by account, newest first.
-  static final Kind<OfUser> BY_USER = new Kind<>("link-of-user", OfUser.class);
+  static final Kind<OfUser> BY_USER = new Kind<>("link-of-user", OfUser.class, Kind.Access.GRANTS);
 
   record OfUser(String id) {}
 

@@ -33,6 +33,7 @@ import dev.millrace.net.Catalog;
 import dev.millrace.service.accounts.RightCheck;
 import dev.millrace.service.audit.Audit;
 import dev.millrace.service.records.Handlers;
+import dev.millrace.service.records.Kind;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
 import dev.millrace.service.retention.ExpiryPlan.Entry;
@@ -77,6 +78,17 @@ public final class KeepRules {
     this.requests = requests;
     this.clock = clock;
     this.periodMillis = requests.period().toMillis();
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(
+        RetentionRecords.RULES,
+        RetentionRecords.CHANGED,
+        RetentionRecords.DUE,
+        RetentionRecords.SURVEYS,
+        RetentionRecords.COUNTS,
+        RetentionRecords.PERIOD,
+        RetentionRecords.RETIRED);
   }
 
   public void addTo(Handlers handlers) {

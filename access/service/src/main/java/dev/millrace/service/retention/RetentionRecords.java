@@ -28,26 +28,26 @@ final class RetentionRecords {
   record Period(long millis) {}
 
   /// By bucket. With it, the catalog writes [#CHANGED] for each new version in the bucket.
-  static final Kind<Rule> RULES = new Kind<>(ChangeFeed.WATCHED, Rule.class);
+  static final Kind<Rule> RULES = new Kind<>(ChangeFeed.WATCHED, Rule.class, Kind.Access.NONE);
 
   /// `BUCKET/KEY`: keys whose ends have to be computed.
-  static final Kind<Mark> CHANGED = new Kind<>(ChangeFeed.CHANGED, Mark.class);
+  static final Kind<Mark> CHANGED = new Kind<>(ChangeFeed.CHANGED, Mark.class, Kind.Access.NONE);
 
   /// `TIME/BUCKET/KEY`: the index by due time. An entry may be too early, and is never too late.
-  static final Kind<Mark> DUE = new Kind<>("due-key", Mark.class);
+  static final Kind<Mark> DUE = new Kind<>("due-key", Mark.class, Kind.Access.NONE);
 
   /// By bucket.
-  static final Kind<Survey> SURVEYS = new Kind<>("keep-survey", Survey.class);
+  static final Kind<Survey> SURVEYS = new Kind<>("keep-survey", Survey.class, Kind.Access.NONE);
 
   /// `BUCKET/KEY`, NUL, and the version.
-  static final Kind<Count> COUNTS = new Kind<>("requests", Count.class);
+  static final Kind<Count> COUNTS = new Kind<>("requests", Count.class, Kind.Access.NONE);
 
   /// One record, with an empty key.
-  static final Kind<Period> PERIOD = new Kind<>("keep-period", Period.class);
+  static final Kind<Period> PERIOD = new Kind<>("keep-period", Period.class, Kind.Access.NONE);
 
   /// The revisions of rules that were replaced. Many commands can depend on the absence of such a
   /// record at once, while a condition on the rule itself would have to write the rule.
-  private static final Kind<Mark> RETIRED = new Kind<>("retired-keep-rule", Mark.class);
+  static final Kind<Mark> RETIRED = new Kind<>("retired-keep-rule", Mark.class, Kind.Access.NONE);
 
   private RetentionRecords() {}
 

@@ -23,9 +23,10 @@ public final class StoredBucketRules {
   record Tags(long bucketId, List<BucketRules.Tag> tags) {}
 
   /// By the name of the bucket.
-  static final Kind<Lifecycle> LIFECYCLES = new Kind<>("lifecycle", Lifecycle.class);
+  static final Kind<Lifecycle> LIFECYCLES =
+      new Kind<>("lifecycle", Lifecycle.class, Kind.Access.NONE);
 
-  private static final Kind<Tags> TAGS = new Kind<>("bucket-tags", Tags.class);
+  private static final Kind<Tags> TAGS = new Kind<>("bucket-tags", Tags.class, Kind.Access.NONE);
 
   private final Catalog catalog;
   private final Records records;
@@ -37,6 +38,10 @@ public final class StoredBucketRules {
     this.records = new Records(catalog);
     this.audit = audit;
     this.recent = new FreshCache<>(clock);
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(LIFECYCLES, TAGS);
   }
 
   /// ACCESS_DENIED for a user. The S3 endpoint acts as an administrator once its guard agrees.

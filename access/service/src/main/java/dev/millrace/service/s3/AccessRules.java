@@ -13,7 +13,6 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
-import dev.millrace.service.accounts.RestoredAccess;
 import dev.millrace.service.records.FreshCache;
 import dev.millrace.service.records.Kind;
 import dev.millrace.service.records.Records;
@@ -32,7 +31,7 @@ public final class AccessRules {
   /// name, which has another id.
   record Stored(long bucketId, BucketAccess access) {}
 
-  static final Kind<Stored> KIND = new Kind<>(RestoredAccess.BUCKET_ACCESS, Stored.class);
+  static final Kind<Stored> KIND = new Kind<>("bucket-access", Stored.class, Kind.Access.GRANTS);
 
   record Rules(BucketAccess access, Policy policy) {}
 
@@ -57,6 +56,10 @@ public final class AccessRules {
     this.catalog = catalog;
     this.records = new Records(catalog);
     this.cache = new FreshCache<>(clock);
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(KIND);
   }
 
   /// The rules of a bucket. That it does not exist is never taken from the cache.

@@ -9,10 +9,11 @@ import java.util.Optional;
 /// @param modified in the form of `Instant.toString`
 /// @param parts how many hold the bytes before the offset
 record OpenUpload(Upload upload, Optional<String> modified, int parts, SealedState sealed) {
-  static final Kind<OpenUpload> OPEN = new Kind<>("upload", OpenUpload.class);
+  static final Kind<OpenUpload> OPEN = new Kind<>("upload", OpenUpload.class, Kind.Access.NONE);
 
   /// Replaces the other record, under the same key, for a client that has lost the last answer.
-  static final Kind<Upload> FINISHED = new Kind<>("finished-upload", Upload.class);
+  static final Kind<Upload> FINISHED =
+      new Kind<>("finished-upload", Upload.class, Kind.Access.NONE);
 
   static String key(String owner, String id) {
     return owner + "." + id;

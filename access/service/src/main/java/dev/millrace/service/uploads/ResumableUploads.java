@@ -28,6 +28,7 @@ import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
 import dev.millrace.service.audit.Audit;
 import dev.millrace.service.records.Handlers;
+import dev.millrace.service.records.Kind;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
 import dev.millrace.wire.seal.MasterKeys;
@@ -67,6 +68,10 @@ public final class ResumableUploads {
     this.audit = audit;
     this.parts = new StoredParts(catalog);
     this.writer = new PartWriter(records, parts, content, keys, ids, clock);
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(OpenUpload.OPEN, OpenUpload.FINISHED);
   }
 
   public void addTo(Handlers handlers) {

@@ -54,16 +54,15 @@ public final class VolunteerRecords implements VolunteerLedger {
 
   public static final long PRESENCE_MILLIS = 60_000;
 
-  static final Kind<Token> TOKENS = new Kind<>("volunteer", Token.class);
-  static final Kind<Reputation> REPUTATIONS = new Kind<>("job-volunteer", Reputation.class);
-  static final Kind<Allowed> BUCKETS = new Kind<>("job-volunteer-bucket", Allowed.class);
-  static final Kind<Presence> PRESENCES = new Kind<>("volunteer-presence", Presence.class);
+  static final Kind<Token> TOKENS = new Kind<>("volunteer", Token.class, Kind.Access.GRANTS);
+  static final Kind<Reputation> REPUTATIONS =
+      new Kind<>("job-volunteer", Reputation.class, Kind.Access.GRANTS);
+  static final Kind<Allowed> BUCKETS =
+      new Kind<>("job-volunteer-bucket", Allowed.class, Kind.Access.GRANTS);
+  static final Kind<Presence> PRESENCES =
+      new Kind<>("volunteer-presence", Presence.class, Kind.Access.NONE);
   private static final Kind<GatewayAddress> GATEWAYS =
-      new Kind<>("volunteer-gateway", GatewayAddress.class);
-
-  /// The kinds of record that give a volunteer access.
-  public static final List<String> ACCESS_KINDS =
-      List.of(TOKENS.name(), REPUTATIONS.name(), BUCKETS.name());
+      new Kind<>("volunteer-gateway", GatewayAddress.class, Kind.Access.NONE);
 
   /// It needs no quotes in a shell, and is no option.
   static final String NAME = "[a-z0-9][a-z0-9._-]{0,39}";
@@ -74,6 +73,10 @@ public final class VolunteerRecords implements VolunteerLedger {
   public VolunteerRecords(Catalog catalog) {
     this.catalog = catalog;
     this.records = new Records(catalog);
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(TOKENS, REPUTATIONS, BUCKETS, PRESENCES, GATEWAYS);
   }
 
   static String hash(String token) {

@@ -44,7 +44,9 @@ final class AccessRulesTest {
 
   @Test
   void anUnreadableRecordRefusesAccess() {
-    records.change(new Kind<>(AccessRules.KIND.name(), Unknown.class).put("lab", new Unknown("?")));
+    records.change(
+        new Kind<>(AccessRules.KIND.name(), Unknown.class, Kind.Access.GRANTS)
+            .put("lab", new Unknown("?")));
     assertRefused();
   }
 

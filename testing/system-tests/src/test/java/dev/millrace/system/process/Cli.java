@@ -23,7 +23,8 @@ public record Cli(Path home, Path work, List<String> wrapper, Path launcher) {
   /// it.
   private static final List<String> HEARS_INTERRUPTS = List.of("env", "--default-signal=INT");
 
-  private static final Path LAUNCHER = Path.of("../..", "millrace").toAbsolutePath().normalize();
+  /// The launcher of this build.
+  public static final Path LAUNCHER = Path.of("../..", "millrace").toAbsolutePath().normalize();
 
   public Cli {
     wrapper = List.copyOf(wrapper);

@@ -1,0 +1,37 @@
+package dev.millrace.service;
+
+import dev.millrace.service.accounts.Accounts;
+import dev.millrace.service.analyses.AnalysisRecords;
+import dev.millrace.service.analyses.TemplateRecords;
+import dev.millrace.service.audit.Audit;
+import dev.millrace.service.links.Links;
+import dev.millrace.service.records.Kind;
+import dev.millrace.service.retention.KeepRules;
+import dev.millrace.service.retention.StoredBucketRules;
+import dev.millrace.service.s3.AccessRules;
+import dev.millrace.service.uploads.ResumableUploads;
+import dev.millrace.service.volunteers.VolunteerRecords;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Every kind of record, for code that treats them by what they declare. The build fails for a kind
+/// that is missing here.
+public final class StoredKinds {
+  private StoredKinds() {}
+
+  public static List<Kind<?>> all() {
+    return Stream.of(
+            Accounts.kinds(),
+            AnalysisRecords.kinds(),
+            TemplateRecords.kinds(),
+            Audit.kinds(),
+            Links.kinds(),
+            KeepRules.kinds(),
+            StoredBucketRules.kinds(),
+            AccessRules.kinds(),
+            ResumableUploads.kinds(),
+            VolunteerRecords.kinds())
+        .flatMap(List::stream)
+        .toList();
+  }
+}
