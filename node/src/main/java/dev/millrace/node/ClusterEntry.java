@@ -3,7 +3,7 @@ package dev.millrace.node;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.cli.NodeAccess.Waiting;
+import dev.millrace.cli.command.NodeAccess.Waiting;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.remote.AuthorityTrust;

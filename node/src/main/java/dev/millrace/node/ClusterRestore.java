@@ -5,7 +5,7 @@ import dev.millrace.base.IdSource;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.raft.CatalogFolder;
 import dev.millrace.catalog.raft.RaftCatalog;
-import dev.millrace.cli.NodeAccess.CatalogReport;
+import dev.millrace.cli.command.NodeAccess.CatalogReport;
 import dev.millrace.net.member.StandIn;
 import dev.millrace.net.peer.Procedures;
 import dev.millrace.node.config.ConfigReader;

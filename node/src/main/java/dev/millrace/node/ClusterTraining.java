@@ -1,7 +1,7 @@
 package dev.millrace.node;
 
 import dev.millrace.base.Waits;
-import dev.millrace.cli.CommandLine;
+import dev.millrace.cli.command.ExitStatus;
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
@@ -31,7 +31,7 @@ public final class ClusterTraining {
   /// Ends the process with the status of the first command that fails, or 0. The nodes do not close
   /// their homes, which are thrown away.
   public static void main(String[] args) {
-    int status = CommandLine.FAILED;
+    int status = ExitStatus.FAILED;
     try {
       status = run(args[0]);
     } finally {
@@ -51,7 +51,7 @@ public final class ClusterTraining {
       var _ = start(first.resolveSibling("second"), "--join=" + token);
       var _ = await(() -> cluster.status().filter(status -> status.masters().size() == 2));
       int status = Training.run(sample);
-      return status == CommandLine.DONE ? getLink(client, first.resolveSibling("linked")) : status;
+      return status == ExitStatus.DONE ? getLink(client, first.resolveSibling("linked")) : status;
     }
   }
 

@@ -10,7 +10,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.raft.CatalogFolder;
 import dev.millrace.catalog.raft.RaftCatalog;
-import dev.millrace.cli.NodeAccess;
+import dev.millrace.cli.command.NodeAccess;
 import dev.millrace.client.Admin;
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs;

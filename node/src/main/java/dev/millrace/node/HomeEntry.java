@@ -4,7 +4,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
-import dev.millrace.cli.NodeAccess.Waiting;
+import dev.millrace.cli.command.NodeAccess.Waiting;
 import dev.millrace.client.login.Login;
 import dev.millrace.node.home.Home;
 import dev.millrace.node.home.RunningNode;

@@ -1,6 +1,6 @@
 package dev.millrace.node;
 
-import dev.millrace.cli.CommandLine;
+import dev.millrace.cli.command.ExitStatus;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -37,9 +37,9 @@ public final class Training {
             List.of("cp", "training/sample", "training/copy"),
             List.of("versions", "training/copy"),
             List.of("rm", "training/copy"));
-    int status = CommandLine.DONE;
+    int status = ExitStatus.DONE;
     for (List<String> command : commands) {
-      if (status == CommandLine.DONE) {
+      if (status == ExitStatus.DONE) {
         status = Main.run(command.toArray(String[]::new));
       }
     }

@@ -2,7 +2,7 @@ package dev.millrace.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.cli.Terminal;
+import dev.millrace.cli.command.Terminal;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.foreign.volunteer.VolunteerDesk;
 import dev.millrace.node.config.NodeConfig;

@@ -9,7 +9,7 @@ import dev.millrace.analysis.run.Templates;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.cli.CommandLine;
-import dev.millrace.cli.Terminal;
+import dev.millrace.cli.command.Terminal;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.operation.AnalysisOperations.Analysis;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
-import dev.millrace.cli.NodeAccess.CatalogReport;
-import dev.millrace.cli.NodeAccess.Waiting;
+import dev.millrace.cli.command.NodeAccess.CatalogReport;
+import dev.millrace.cli.command.NodeAccess.Waiting;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Millrace;
 import dev.millrace.model.JobInfo;

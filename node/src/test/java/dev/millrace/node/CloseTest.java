@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
-import dev.millrace.cli.NodeAccess;
-import dev.millrace.cli.NodeAccess.UpRequest;
-import dev.millrace.cli.NodeAccess.Waiting;
-import dev.millrace.cli.Terminal;
+import dev.millrace.cli.command.NodeAccess;
+import dev.millrace.cli.command.NodeAccess.UpRequest;
+import dev.millrace.cli.command.NodeAccess.Waiting;
+import dev.millrace.cli.command.Terminal;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Millrace;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Id128;
 import dev.millrace.cli.CommandLine;
-import dev.millrace.cli.Terminal;
+import dev.millrace.cli.command.Terminal;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.remote.RemoteMillrace;

@@ -7,7 +7,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
-import dev.millrace.cli.NodeAccess.Waiting;
+import dev.millrace.cli.command.NodeAccess.Waiting;
 import dev.millrace.cli.local.Stop;
 import dev.millrace.node.HomeEntry.Found;
 import dev.millrace.node.home.Home;

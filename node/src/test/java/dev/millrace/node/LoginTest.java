@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.cli.CommandLine;
-import dev.millrace.cli.Terminal;
+import dev.millrace.cli.command.Terminal;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.login.Login;

@@ -4,8 +4,8 @@ import static dev.millrace.node.Content.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.ErrorCode;
-import dev.millrace.cli.NodeAccess.CatalogReport;
-import dev.millrace.cli.NodeAccess.Waiting;
+import dev.millrace.cli.command.NodeAccess.CatalogReport;
+import dev.millrace.cli.command.NodeAccess.Waiting;
 import dev.millrace.client.Millrace;
 import java.io.IOException;
 import java.nio.file.Files;

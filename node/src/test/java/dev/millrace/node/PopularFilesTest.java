@@ -8,7 +8,7 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.cli.CommandLine;
-import dev.millrace.cli.Terminal;
+import dev.millrace.cli.command.Terminal;
 import dev.millrace.cli.local.ResumableFile;
 import dev.millrace.client.Admin;
 import dev.millrace.client.Files.PutRequest;

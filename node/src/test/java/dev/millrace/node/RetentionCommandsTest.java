@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Clock;
 import dev.millrace.cli.CommandLine;
-import dev.millrace.cli.Terminal;
+import dev.millrace.cli.command.Terminal;
 import dev.millrace.client.ObjectStore;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.cli.CommandLine;
-import dev.millrace.cli.Terminal;
+import dev.millrace.cli.command.Terminal;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Text;
-import dev.millrace.cli.NodeAccess.Waiting;
+import dev.millrace.cli.command.NodeAccess.Waiting;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.operation.AuditOperations;
 import dev.millrace.gateway.ApiConfig;

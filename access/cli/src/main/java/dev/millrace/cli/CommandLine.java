@@ -3,6 +3,15 @@ package dev.millrace.cli;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ExitStatus;
+import dev.millrace.cli.command.NodeAccess;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.Terminal;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.jobs.ExecutableOptions;
 import dev.millrace.cli.local.ReaderGone;
 import dev.millrace.cli.show.StandardOutput;
 import java.io.IOException;
@@ -14,19 +23,6 @@ import org.jspecify.annotations.Nullable;
 /// The command line. It finds the command, runs it, and reports the result as an exit status. A
 /// failure is one line on standard error.
 public final class CommandLine {
-  /// Exit status: everything was done.
-  public static final int DONE = 0;
-
-  /// Exit status: something failed, and standard error says what.
-  public static final int FAILED = 1;
-
-  /// Exit status: the reader of the output closed it. Other tools end with the same status after
-  /// SIGPIPE.
-  public static final int READER_GONE = 141;
-
-  /// Exit status: the command line itself was wrong.
-  public static final int WRONG_USAGE = 2;
-
   /// When this variable is set to anything, failures are printed with their stack traces.
   private static final String DEBUG = "MILLRACE_DEBUG";
 
@@ -51,7 +47,7 @@ public final class CommandLine {
     } catch (UsageException e) {
       String why = String.valueOf(e.getMessage());
       Session.complain(terminal, e.whole() ? why : prefix(name) + why + seeAlso(why, name));
-      return WRONG_USAGE;
+      return ExitStatus.WRONG_USAGE;
     } catch (MillraceException e) {
       return failed(e, terminal, out);
     } catch (IOException e) {
@@ -67,13 +63,13 @@ public final class CommandLine {
               + ": raise the limits of this user (ulimit -u, ulimit -v), or -Xmx in"
               + " MILLRACE_JAVA_OPTS");
       trace(e, terminal);
-      return FAILED;
+      return ExitStatus.FAILED;
     } catch (RuntimeException | Error e) {
       Session.complain(
           terminal,
           "internal error: " + e + ": please report it with the output of " + DEBUG + "=1");
       trace(e, terminal);
-      return FAILED;
+      return ExitStatus.FAILED;
     }
   }
 
@@ -91,7 +87,7 @@ public final class CommandLine {
     if (asksForHelp(name, words)) {
       boolean exec = name.equals("run") && words.stream().anyMatch(CommandLine::isExec);
       out.line((exec ? ExecutableOptions.page() : HelpCommand.page(name)).stripTrailing());
-      return DONE;
+      return ExitStatus.DONE;
     }
     Arguments arguments = syntax.parse(words);
     try (Session session = new Session(terminal, access, out, arguments)) {
@@ -157,11 +153,11 @@ public final class CommandLine {
     flush(out);
     MillraceException named = out.failure().orElse(failure);
     if (ReaderGone.is(named)) {
-      return READER_GONE;
+      return ExitStatus.READER_GONE;
     }
     Session.complain(terminal, String.valueOf(named.getMessage()));
     trace(named, terminal);
-    return FAILED;
+    return ExitStatus.FAILED;
   }
 
   // Writes the output so far before the message about the failure.

@@ -1,5 +1,12 @@
 package dev.millrace.cli;
 
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.StoredListing;
+import dev.millrace.cli.command.SubWords;
+import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.help.BashCompletion;
 import dev.millrace.cli.help.ZshCompletion;
 import dev.millrace.client.Files;
@@ -50,8 +57,8 @@ final class CompletionCommand implements Command {
             .out()
             .line(
                 (shell.equals("zsh")
-                        ? ZshCompletion.of(ProgramPages.manual(session))
-                        : BashCompletion.of(ProgramPages.manual(session)))
+                        ? ZshCompletion.of(CommandPages.manual(session))
+                        : BashCompletion.of(CommandPages.manual(session)))
                     .stripTrailing());
       }
     }

@@ -1,6 +1,7 @@
 package dev.millrace.cli;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.cli.command.Terminal;
 import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 

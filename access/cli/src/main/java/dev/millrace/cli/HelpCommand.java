@@ -2,9 +2,16 @@ package dev.millrace.cli;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.Text;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.help.ManPage;
 import dev.millrace.cli.help.PageText;
 import dev.millrace.cli.help.ProgramPage;
+import dev.millrace.cli.jobs.ProgramPages;
+import dev.millrace.cli.process.VersionCommand;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -35,7 +42,7 @@ final class HelpCommand implements Command {
       String today =
           LocalDate.ofInstant(Instant.ofEpochMilli(Clock.system().currentMillis()), ZoneOffset.UTC)
               .toString();
-      show(session, ManPage.of(ProgramPages.manual(session), VersionCommand.version(), today));
+      show(session, ManPage.of(CommandPages.manual(session), VersionCommand.version(), today));
     } else if (words.isEmpty()) {
       show(session, overview());
     } else if (words.size() == 2 && words.getFirst().equals(RUN)) {
@@ -62,7 +69,7 @@ final class HelpCommand implements Command {
 
   /// The help page of a command.
   static String page(String name) {
-    return PageText.of(ProgramPages.syntax(name).page(), Syntax.common());
+    return PageText.of(CommandPages.syntax(name).page(), Syntax.common());
   }
 
   private static String overview() {

@@ -1,6 +1,7 @@
 package dev.millrace.cli;
 
 import dev.millrace.base.Nearest;
+import dev.millrace.cli.command.NodeAccess;
 import dev.millrace.model.InstructionInfo;
 import java.util.List;
 import java.util.Locale;

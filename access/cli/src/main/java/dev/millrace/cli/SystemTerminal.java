@@ -1,5 +1,8 @@
 package dev.millrace.cli;
 
+import dev.millrace.cli.command.ExitStatus;
+import dev.millrace.cli.command.NodeAccess;
+import dev.millrace.cli.command.Terminal;
 import dev.millrace.cli.local.RawWords;
 import java.io.Console;
 import java.io.FileDescriptor;
@@ -29,7 +32,7 @@ final class SystemTerminal implements Terminal.Interrupts {
 
   private final List<Runnable> actions = new CopyOnWriteArrayList<>();
   private final CountDownLatch ended = new CountDownLatch(1);
-  private volatile int status = CommandLine.FAILED;
+  private volatile int status = ExitStatus.FAILED;
   private volatile boolean stopping;
 
   /// Runs a command line and returns its exit status. It handles interrupts while the command runs.
@@ -85,7 +88,7 @@ final class SystemTerminal implements Terminal.Interrupts {
     }
     try {
       boolean cleaned = ended.await(GRACE_MILLIS, TimeUnit.MILLISECONDS);
-      if (!cleaned || status == CommandLine.DONE) {
+      if (!cleaned || status == ExitStatus.DONE) {
         Runtime.getRuntime().halt(status);
       }
     } catch (InterruptedException e) {

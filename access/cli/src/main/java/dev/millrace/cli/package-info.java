@@ -1,5 +1,6 @@
-/// The command line, with one class for each command. It uses [dev.millrace.client.Millrace]. Only
-/// [NodeAccess] knows where the node runs and how to reach it.
+/// The command line. It finds the class of a command in the package of its subject, and runs it.
+/// Commands use [dev.millrace.client.Millrace]. Only `NodeAccess` knows where the node runs and how
+/// to reach it.
 @NullMarked
 package dev.millrace.cli;
 

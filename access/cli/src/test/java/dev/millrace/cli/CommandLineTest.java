@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.millrace.cli.Shell.Outcome;
+import dev.millrace.cli.command.NodeAccess;
 import dev.millrace.client.Admin.Finding;
 import java.nio.file.Path;
 import java.time.Duration;

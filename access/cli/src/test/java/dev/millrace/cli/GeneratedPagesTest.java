@@ -3,6 +3,7 @@ package dev.millrace.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.help.OptionLine;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ final class GeneratedPagesTest {
     String page = output("mandoc", "-T", "ascii", "millrace.1").replaceAll(".\b", "");
     for (String name : Commands.names()) {
       assertThat(page).contains("   " + name + " [OPTION]");
-      for (OptionLine option : ProgramPages.syntax(name).page().options()) {
+      for (OptionLine option : CommandPages.syntax(name).page().options()) {
         assertThat(page).contains(option.label());
       }
     }
@@ -74,7 +75,7 @@ final class GeneratedPagesTest {
     assertThat(completed("millrace --json ver")).containsExactly("verify", "version", "versions");
     for (String name : Commands.names()) {
       Set<String> expected = new HashSet<>();
-      ProgramPages.syntax(name).page().options().forEach(one -> expected.add(one.longName()));
+      CommandPages.syntax(name).page().options().forEach(one -> expected.add(one.longName()));
       Syntax.common().forEach(one -> expected.add(one.longName()));
       assertThat(new HashSet<>(completed("millrace " + name + " --"))).isEqualTo(expected);
     }
@@ -141,7 +142,7 @@ final class GeneratedPagesTest {
         """;
     for (String name : Commands.names()) {
       String specifications = output("zsh", "-f", "-c", script, "test", name);
-      for (OptionLine option : ProgramPages.syntax(name).page().options()) {
+      for (OptionLine option : CommandPages.syntax(name).page().options()) {
         for (String typed : option.names()) {
           assertThat(specifications.lines())
               .anyMatch(line -> line.matches("(?:\\*|\\(.*?\\))" + typed + "=?\\[.*\\](?::.*)?"));

@@ -3,6 +3,7 @@ package dev.millrace.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.cli.Shell.Outcome;
+import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.help.OptionLine;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,7 +32,7 @@ final class HelpTest {
       String page = shell.run("help", name).out();
       assertThat(page).isEqualTo(shell.run(name, "--help").out()).contains("millrace " + name);
       assertThat(page.lines()).allMatch(line -> line.length() <= 100);
-      for (OptionLine option : ProgramPages.syntax(name).page().options()) {
+      for (OptionLine option : CommandPages.syntax(name).page().options()) {
         assertThat(page).contains(option.label());
       }
       for (OptionLine common : Syntax.common()) {

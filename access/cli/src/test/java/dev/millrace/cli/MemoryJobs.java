@@ -7,6 +7,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.cli.jobs.JobText;
 import dev.millrace.cli.local.FileDigest;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
@@ -47,7 +48,7 @@ import java.util.Optional;
 
 /// Runs a few small programs at once, when they are submitted. `wait` runs until it is cancelled;
 /// `split`, and commands whose answer is files, make a file of each input.
-final class MemoryJobs implements Jobs {
+public final class MemoryJobs implements Jobs {
   private final MemoryMillrace millrace;
   private final List<JobProgress> jobs = new ArrayList<>();
   private final Map<JobId, JobSpec> specs = new HashMap<>();
@@ -56,36 +57,36 @@ final class MemoryJobs implements Jobs {
   private final List<JobRequest> requests = new ArrayList<>();
 
   /// What was asked for last.
-  synchronized JobRequest requested() {
+  public synchronized JobRequest requested() {
     return requests.getLast();
   }
 
   /// Of programs from now on.
-  List<String> notLimited = List.of();
+  public List<String> notLimited = List.of();
 
-  String programDigest = "ab".repeat(32);
+  public String programDigest = "ab".repeat(32);
 
   /// Put in front of answers from now on.
-  String changed = "";
+  public String changed = "";
 
   /// What the names of files begin with from now on.
-  String fileNames = "";
+  public String fileNames = "";
 
   /// Whether what failed was kept and succeeds when it is tried again.
-  boolean mended;
+  public boolean mended;
 
   /// Of jobs from now on.
-  Optional<JobSpread> spread = Optional.empty();
+  public Optional<JobSpread> spread = Optional.empty();
 
-  Optional<Remaining> remaining = Optional.empty();
+  public Optional<Remaining> remaining = Optional.empty();
 
   /// Of every job.
-  JobHistory history = JobHistory.NONE;
+  public JobHistory history = JobHistory.NONE;
 
   /// Called when someone waits for a running job.
-  volatile Runnable whileWaiting = () -> {};
+  public volatile Runnable whileWaiting = () -> {};
 
-  volatile boolean losesAnswerToCancel;
+  public volatile boolean losesAnswerToCancel;
 
   MemoryJobs(MemoryMillrace millrace) {
     this.millrace = millrace;
@@ -350,7 +351,7 @@ final class MemoryJobs implements Jobs {
   }
 
   /// A job that is there no longer.
-  synchronized void forget(JobId id) {
+  public synchronized void forget(JobId id) {
     jobs.removeIf(job -> job.job().id().equals(id));
   }
 

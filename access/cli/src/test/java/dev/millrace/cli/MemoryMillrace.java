@@ -44,27 +44,27 @@ import java.util.Map;
 import java.util.Optional;
 
 /// A whole Millrace: its own object service, over a catalog and a node in memory.
-final class MemoryMillrace implements Millrace {
-  static final long CREATED_MILLIS = 1_795_250_000_000L;
+public final class MemoryMillrace implements Millrace {
+  public static final long CREATED_MILLIS = 1_795_250_000_000L;
   private static final long BUFFER_BYTES = 32 << 20;
 
-  final SettableClock clock = new SettableClock(CREATED_MILLIS);
+  public final SettableClock clock = new SettableClock(CREATED_MILLIS);
   private final IdSource ids = new IdSource(clock, new SecureRandom());
   private final MemoryNodes nodes = new MemoryNodes(1);
-  final MemoryCatalog catalog = new MemoryCatalog(clock);
-  final WatchedLeases leases =
+  public final MemoryCatalog catalog = new MemoryCatalog(clock);
+  public final WatchedLeases leases =
       new WatchedLeases(new OpenVolumes(catalog, nodes.volumes(), new SecureRandom()));
   private final SealedContentStore content =
       new SealedContentStore(
           catalog, nodes, leases, TestKeys.ring(), ids, Clock.system(), BUFFER_BYTES);
   private final Files files = new LocalFiles(catalog, content, leases, ids);
-  final MemoryJobs jobs = new MemoryJobs(this);
+  public final MemoryJobs jobs = new MemoryJobs(this);
   final List<String> damaged = new ArrayList<>();
   final List<Admin.Finding> findings =
       new ArrayList<>(List.of(new Admin.Finding("network", true, true, "connect out", "")));
   private final List<DiskInfo> disks = new ArrayList<>();
 
-  boolean remote;
+  public boolean remote;
 
   MemoryMillrace() {
     disks.add(disk("/disks/one"));
@@ -78,7 +78,8 @@ final class MemoryMillrace implements Millrace {
   }
 
   /// Puts a version there that no command stored.
-  StoredVersion commit(BucketName bucket, ObjectKey key, byte[] bytes, Optional<JobId> producer) {
+  public StoredVersion commit(
+      BucketName bucket, ObjectKey key, byte[] bytes, Optional<JobId> producer) {
     VersionId id = new VersionId(ids.timeOrdered());
     WrappedKey dataKey = content.newDataKey();
     ContentWriter writer = content.write(new WriteOrder(bucket, key, id, dataKey, 0, true, true));
@@ -103,13 +104,13 @@ final class MemoryMillrace implements Millrace {
   }
 
   /// How many versions commands have stored.
-  int puts() {
+  public int puts() {
     return (int)
         catalog.executed().stream().filter(CatalogCommand.CommitVersion.class::isInstance).count();
   }
 
   /// How many pages of listings were asked for.
-  int pages() {
+  public int pages() {
     return (int)
         catalog.asked().stream().filter(CatalogQuery.ListObjects.class::isInstance).count();
   }

@@ -5,6 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.base.Limits;
+import dev.millrace.cli.command.NodeAccess;
+import dev.millrace.cli.command.StoredListing;
+import dev.millrace.cli.command.Supervision;
+import dev.millrace.cli.command.Terminal;
 import dev.millrace.client.Millrace;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.InstructionInfo;
@@ -29,10 +33,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 
 /// Types commands at a Millrace in memory.
-final class Shell implements NodeAccess, Terminal.Interrupts {
+public final class Shell implements NodeAccess, Terminal.Interrupts {
   /// What a command left.
-  record Outcome(int status, String out, String err) {
-    JsonNode json() {
+  public record Outcome(int status, String out, String err) {
+    public JsonNode json() {
       try {
         return new ObjectMapper().readTree(out);
       } catch (IOException e) {
@@ -42,14 +46,14 @@ final class Shell implements NodeAccess, Terminal.Interrupts {
   }
 
   /// More than a chunk and what is read at once.
-  static final String LONG = "x".repeat(Limits.CHUNK_BYTES + 2 * Limits.FRAME_BYTES);
+  public static final String LONG = "x".repeat(Limits.CHUNK_BYTES + 2 * Limits.FRAME_BYTES);
 
   final Path folder;
-  final MemoryMillrace millrace = new MemoryMillrace();
+  public final MemoryMillrace millrace = new MemoryMillrace();
   final Map<String, String> environment = new HashMap<>();
-  byte[] input = new byte[0];
-  boolean errIsTerminal;
-  boolean outIsTerminal;
+  public byte[] input = new byte[0];
+  public boolean errIsTerminal;
+  public boolean outIsTerminal;
   Path openedHome = Path.of("");
   int opened;
   Duration waited = Duration.ZERO;
@@ -63,17 +67,17 @@ final class Shell implements NodeAccess, Terminal.Interrupts {
   private final AtomicReference<Optional<Runnable>> diverted =
       new AtomicReference<>(Optional.empty());
 
-  Shell(Path folder) {
+  public Shell(Path folder) {
     this.folder = folder;
     environment.put("MILLRACE_HOME", folder.resolve("home").toString());
   }
 
-  Outcome run(String... args) {
+  public Outcome run(String... args) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     return run(out, args);
   }
 
-  Outcome run(OutputStream out, String... args) {
+  public Outcome run(OutputStream out, String... args) {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     Terminal terminal =
         new Terminal(
@@ -89,7 +93,7 @@ final class Shell implements NodeAccess, Terminal.Interrupts {
   }
 
   /// What Ctrl-C does.
-  void interrupt() {
+  public void interrupt() {
     diverted.getAndSet(Optional.empty()).map(List::of).orElse(interrupts).forEach(Runnable::run);
   }
 
@@ -105,24 +109,24 @@ final class Shell implements NodeAccess, Terminal.Interrupts {
     return () -> diverted.set(Optional.empty());
   }
 
-  boolean watchesInterrupts() {
+  public boolean watchesInterrupts() {
     return !interrupts.isEmpty();
   }
 
-  String stored(String bucket, String key) {
+  public String stored(String bucket, String key) {
     return new String(
         millrace.content(ObjectRef.current(new BucketName(bucket), new ObjectKey(key))), UTF_8);
   }
 
   /// What is there now.
-  List<String> keys(String bucket) {
+  public List<String> keys(String bucket) {
     List<String> keys = new ArrayList<>();
     StoredListing.all(millrace.files(), new BucketName(bucket), "")
         .forEachRemaining(item -> keys.add(item.name()));
     return keys;
   }
 
-  void store(String bucket, String key, String content) {
+  public void store(String bucket, String key, String content) {
     BucketName name = new BucketName(bucket);
     if (millrace.files().buckets().stream().noneMatch(made -> made.name().equals(name))) {
       millrace.files().createBucket(name, Optional.empty());
@@ -132,7 +136,7 @@ final class Shell implements NodeAccess, Terminal.Interrupts {
 
   /// Runs while the body of a file that is longer than a chunk is read: its first chunk needs to
   /// know the bucket's policy.
-  void whileStoring(Runnable action) {
+  public void whileStoring(Runnable action) {
     millrace.catalog.beforeQuery(query -> {
       if (query instanceof CatalogQuery.GetBucket) {
         action.run();
@@ -140,7 +144,7 @@ final class Shell implements NodeAccess, Terminal.Interrupts {
     });
   }
 
-  Path write(String name, String content) throws IOException {
+  public Path write(String name, String content) throws IOException {
     Path path = folder.resolve(name);
     java.nio.file.Files.createDirectories(Optional.ofNullable(path.getParent()).orElse(folder));
     return java.nio.file.Files.writeString(path, content);

@@ -28,7 +28,7 @@ final class SystemdUnitsTest {
     assertThat(CHECKOUT.resolve(Path.of("/opt/millrace").relativize(Path.of(words.getFirst()))))
         .isExecutable();
     assertThat(words.get(1)).isEqualTo(command).isIn(Commands.names());
-    assertThatCode(() -> ProgramPages.syntax(command).parse(words.subList(2, words.size())))
+    assertThatCode(() -> CommandPages.syntax(command).parse(words.subList(2, words.size())))
         .doesNotThrowAnyException();
     assertThat(unit)
         .containsEntry("Restart", "always")

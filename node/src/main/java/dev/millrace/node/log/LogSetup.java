@@ -16,7 +16,7 @@ import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.util.FileSize;
 import dev.millrace.base.ByteUnits;
-import dev.millrace.cli.Terminal;
+import dev.millrace.cli.command.Terminal;
 import java.nio.file.Path;
 import java.util.logging.LogManager;
 import org.slf4j.LoggerFactory;

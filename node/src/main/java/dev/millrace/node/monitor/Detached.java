@@ -3,7 +3,7 @@ package dev.millrace.node.monitor;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.MillraceException;
-import dev.millrace.cli.Terminal;
+import dev.millrace.cli.command.Terminal;
 import dev.millrace.cli.local.Stop;
 import dev.millrace.node.home.HomeFiles;
 import dev.millrace.node.log.LogSetup;

@@ -1,7 +1,7 @@
 package dev.millrace.node.monitor;
 
 import dev.millrace.base.Waits;
-import dev.millrace.cli.Terminal;
+import dev.millrace.cli.command.Terminal;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -2,7 +2,7 @@ package dev.millrace.node.monitor;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.cli.Terminal;
+import dev.millrace.cli.command.Terminal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

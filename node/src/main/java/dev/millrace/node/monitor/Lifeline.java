@@ -1,7 +1,7 @@
 package dev.millrace.node.monitor;
 
 import dev.millrace.base.Waits;
-import dev.millrace.cli.CommandLine;
+import dev.millrace.cli.command.ExitStatus;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -25,7 +25,7 @@ public final class Lifeline {
           while (owner.filter(Processes::runs).isPresent()) {
             Waits.uninterrupted(() -> Thread.sleep(POLL));
           }
-          System.exit(CommandLine.FAILED);
+          System.exit(ExitStatus.FAILED);
         });
   }
 }

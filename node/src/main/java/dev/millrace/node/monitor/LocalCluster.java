@@ -2,8 +2,8 @@ package dev.millrace.node.monitor;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.cli.Supervision.LocalNode;
-import dev.millrace.cli.Supervision.LocalRequest;
+import dev.millrace.cli.command.Supervision.LocalNode;
+import dev.millrace.cli.command.Supervision.LocalRequest;
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.model.cluster.ClusterStatus;

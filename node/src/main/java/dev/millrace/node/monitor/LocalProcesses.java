@@ -1,7 +1,7 @@
 package dev.millrace.node.monitor;
 
-import dev.millrace.cli.Supervision.LocalRequest;
-import dev.millrace.cli.Terminal;
+import dev.millrace.cli.command.Supervision.LocalRequest;
+import dev.millrace.cli.command.Terminal;
 import dev.millrace.node.home.HomeFiles;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,0 +1,87 @@
+package dev.millrace.cli.accounts;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.RecordList;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.SubWords;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.Table;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.AccountOperations.Group;
+import dev.millrace.client.operation.AccountOperations.Membership;
+import dev.millrace.client.operation.AccountOperations.Named;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.RecordJson;
+import java.util.List;
+import java.util.Map;
+
+/// Lists and changes groups, their members and their rights.
+public final class GroupsCommand implements Command {
+  private static final List<String> USAGES =
+      List.of(
+          "ls",
+          "add GROUP",
+          "rm GROUP",
+          "join GROUP USER",
+          "leave GROUP USER",
+          "grant GROUP BUCKET[/PREFIX] RIGHTS",
+          "revoke GROUP BUCKET[/PREFIX] [RIGHTS]");
+
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .words(
+            "[ACTION …]",
+            0,
+            4,
+            SubWords.describe(USAGES) + ". RIGHTS are some of read,write,delete,share")
+        .example("millrace groups add nurses")
+        .example("millrace groups join nurses anna")
+        .example("millrace groups grant nurses ward-3 read,write");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    String action = SubWords.action("groups", USAGES, arguments);
+    if (action.equals("ls")) {
+      RecordList.print(
+          session,
+          session.millrace().call(AccountOperations.LIST_GROUPS, Operation.NONE).groups(),
+          new Table("NAME", "MEMBERS", "RIGHTS"),
+          group -> List.of(group.name(), members(group), GrantWords.show(group.grants())));
+    } else if (action.equals("rm")) {
+      String name = arguments.word(1);
+      var _ = session.millrace().call(AccountOperations.REMOVE_GROUP, new Named(name));
+      session.answer(Map.of("removed", name), "removed group " + name);
+    } else {
+      Group group = change(action, arguments.words(), session.millrace());
+      session.answer(
+          RecordJson.fields(group),
+          "group "
+              + group.name()
+              + ": members: "
+              + members(group)
+              + "; rights: "
+              + GrantWords.show(group.grants()));
+    }
+  }
+
+  private static Group change(String action, List<String> words, Millrace millrace) {
+    String name = words.get(1);
+    return switch (action) {
+      case "add" -> millrace.call(AccountOperations.ADD_GROUP, new Named(name));
+      case "join" ->
+          millrace.call(AccountOperations.ADD_MEMBER, new Membership(name, words.get(2)));
+      case "leave" ->
+          millrace.call(AccountOperations.REMOVE_MEMBER, new Membership(name, words.get(2)));
+      case "grant" -> millrace.call(AccountOperations.GRANT_GROUP, GrantWords.parse(words));
+      default -> millrace.call(AccountOperations.REVOKE_GROUP, GrantWords.parse(words));
+    };
+  }
+
+  private static String members(Group group) {
+    return group.members().isEmpty() ? "none" : String.join(",", group.members());
+  }
+}

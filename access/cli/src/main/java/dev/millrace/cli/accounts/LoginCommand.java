@@ -1,0 +1,121 @@
+package dev.millrace.cli.accounts;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Passwords;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.api.BearerToken;
+import dev.millrace.client.login.KnownServers;
+import dev.millrace.client.login.Login;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.remote.CertificateTrust;
+import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.http.tls.Fingerprint;
+import java.io.Console;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// Signs in at a server, to which all later commands of the home go.
+public final class LoginCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .words("URL", 1, 1, "Address of the server, such as https://files.example.org")
+        .value("NAME", "Name of your account", "--user")
+        .flag("Read the password from standard input", "--password-stdin")
+        .value("SHA256", "Accept the certificate with this fingerprint", "--fingerprint")
+        .example("millrace login https://10.0.0.1:9001 --user ada");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    String user =
+        arguments
+            .value("--user")
+            .orElseThrow(() -> new UsageException("no account is named: add --user NAME"));
+    URI server;
+    Optional<Fingerprint> expected;
+    try {
+      server = Login.server(arguments.word(0));
+      expected = arguments.value("--fingerprint").map(Fingerprint::parse);
+    } catch (MillraceException e) {
+      throw UsageException.ofProgram(String.valueOf(e.getMessage()));
+    }
+    boolean secure = server.getScheme().equals("https");
+    if (!secure && expected.isPresent()) {
+      throw new UsageException("--fingerprint needs HTTPS: begin the address with https://");
+    }
+    Path home = session.home();
+    session.access().prepareLogin(home, session.waiting());
+    Optional<Login> previous = Login.find(home);
+    KnownServers known = new KnownServers(home);
+    if (secure) {
+      known.put(server, accept(server, expected, known.find(server), session));
+    }
+    var request =
+        new AccountOperations.SignIn(
+            user, Passwords.read(arguments, session), Optional.of("millrace login"));
+    AccountOperations.Issued issued;
+    try (Millrace remote = RemoteMillrace.anonymous(server, known.tls(server))) {
+      issued = remote.call(AccountOperations.SIGN_IN, request);
+    }
+    new Login(server, user, BearerToken.parse(issued.token())).save(home);
+    previous
+        .flatMap(login -> LogoutCommand.endSession(login, home))
+        .ifPresent(failure -> session.remark(String.valueOf(failure.getMessage())));
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("server", server.toString());
+    fields.put("user", user);
+    session.answer(
+        fields,
+        "logged in at " + server + " as " + user + "; commands go there until 'millrace logout'");
+  }
+
+  /// The fingerprint to remember. None for a certificate from a trusted authority, which may be
+  /// renewed.
+  private static Optional<Fingerprint> accept(
+      URI server, Optional<Fingerprint> expected, Optional<Fingerprint> known, Session session) {
+    CertificateTrust.Seen seen = CertificateTrust.inspect(server);
+    Fingerprint shown = seen.fingerprint();
+    if (expected.isPresent() && !expected.get().equals(shown)) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "server "
+              + server
+              + ": its certificate has the fingerprint "
+              + shown
+              + ", not the given one: check the address, and ask the server's administrator");
+    }
+    if (expected.isEmpty() && known.isPresent() && !known.get().equals(shown)) {
+      throw CertificateTrust.refusal(server, shown, true);
+    }
+    if (seen.trusted()) {
+      return Optional.empty();
+    }
+    if (expected.isEmpty() && known.isEmpty() && !confirms(server, shown, session)) {
+      throw CertificateTrust.refusal(server, shown, false);
+    }
+    return Optional.of(shown);
+  }
+
+  private static boolean confirms(URI server, Fingerprint shown, Session session) {
+    Console console = session.terminal().surroundings().errIsTerminal() ? System.console() : null;
+    if (console == null) {
+      return false;
+    }
+    String answer =
+        console.readLine(
+            "The certificate of %s can't be verified. Its SHA-256 fingerprint is%n  %s%n"
+                + "Is this the one that 'millrace up' prints on the server? (yes/no) ",
+            server, shown);
+    return answer != null && answer.strip().matches("(?i)y|yes");
+  }
+}

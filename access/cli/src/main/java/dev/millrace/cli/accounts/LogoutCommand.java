@@ -1,0 +1,61 @@
+package dev.millrace.cli.accounts;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.login.Login;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.Operation;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/// Ends the home's login, here and at the server.
+public final class LogoutCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    syntax.example("millrace logout");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    Path home = session.home();
+    Optional<Login> login = Login.find(home);
+    if (login.isEmpty()) {
+      session.answer(Map.of("loggedOut", false), "not logged in");
+      return;
+    }
+    Login.remove(home);
+    endSession(login.get(), home).ifPresent(session::report);
+    session.answer(
+        Map.of("loggedOut", true),
+        "logged out of " + login.get().server() + "; commands use the home " + home + " again");
+  }
+
+  /// The failure, if the session may still be valid.
+  static Optional<MillraceException> endSession(Login login, Path home) {
+    try (Millrace server = login.connect(home)) {
+      var _ = server.call(AccountOperations.SIGN_OUT, Operation.NONE);
+      return Optional.empty();
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.UNAUTHENTICATED) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          new MillraceException(
+              e.code(),
+              "session of "
+                  + login.user()
+                  + " at "
+                  + login.server()
+                  + ": this PC has forgotten it, but could not end it ("
+                  + e.getMessage()
+                  + "): end it on your account's page in the console",
+              e));
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package dev.millrace.cli.accounts;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.SubWords;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.client.operation.AuditOperations;
+import dev.millrace.client.operation.AuditOperations.Export;
+import dev.millrace.client.operation.AuditOperations.Rows;
+import dev.millrace.client.operation.RecordJson;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Exports the records of a kind for SQL tools and spreadsheets.
+public final class RecordsCommand implements Command {
+  private static final List<String> USAGES = List.of("export KIND --csv");
+
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .flag("Write CSV (RFC 4180) instead of a JSON array", "--csv")
+        .words("export KIND", 2, 2, "KIND is users, groups, credentials, links or audit")
+        .example("millrace records export audit --csv > audit.csv");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    var _ = SubWords.action("records", USAGES, arguments);
+    boolean csv = arguments.flag("--csv");
+    if (csv && session.json()) {
+      throw new UsageException("--csv and --json exclude each other: leave one out");
+    }
+    String kind = arguments.word(1);
+    Rows first = page(kind, Optional.empty(), session);
+    if (csv) {
+      session.out().line(String.join(",", first.columns()));
+      each(
+          kind,
+          first,
+          session,
+          row ->
+              session
+                  .out()
+                  .line(
+                      first.columns().stream()
+                          .map(column -> cell(row.get(column)))
+                          .collect(Collectors.joining(","))));
+    } else {
+      try (JsonOut out = JsonOut.array(session.out())) {
+        each(kind, first, session, out::element);
+      }
+    }
+  }
+
+  private static void each(
+      String kind, Rows first, Session session, Consumer<Map<String, Object>> action) {
+    Rows rows = first;
+    rows.rows().forEach(action);
+    while (rows.next().isPresent()) {
+      rows = page(kind, rows.next(), session);
+      rows.rows().forEach(action);
+    }
+  }
+
+  private static Rows page(String kind, Optional<String> after, Session session) {
+    session.stop().check();
+    return session.millrace().call(AuditOperations.EXPORT_RECORDS, new Export(kind, after));
+  }
+
+  /// A list becomes JSON. A text that a spreadsheet would take for a formula gets a `'` before it.
+  static String cell(@Nullable Object value) {
+    return switch (value) {
+      case null -> "";
+      case Number _, Boolean _ -> value.toString();
+      case String text -> quoted(text.matches("(?s)\\s*[-=+@].*|[\t\r].*") ? "'" + text : text);
+      default -> quoted(new String(RecordJson.bytes(value), UTF_8));
+    };
+  }
+
+  private static String quoted(String text) {
+    return '"' + text.replace("\"", "\"\"") + '"';
+  }
+}

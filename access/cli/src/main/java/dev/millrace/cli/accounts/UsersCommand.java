@@ -1,0 +1,259 @@
+package dev.millrace.cli.accounts;
+
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Durations;
+import dev.millrace.cli.command.Passwords;
+import dev.millrace.cli.command.RecordList;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.SubWords;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Table;
+import dev.millrace.client.access.Role;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.AccountOperations.AddUser;
+import dev.millrace.client.operation.AccountOperations.ChangeUser;
+import dev.millrace.client.operation.AccountOperations.CreateToken;
+import dev.millrace.client.operation.AccountOperations.Credential;
+import dev.millrace.client.operation.AccountOperations.Issued;
+import dev.millrace.client.operation.AccountOperations.Named;
+import dev.millrace.client.operation.AccountOperations.OfUser;
+import dev.millrace.client.operation.AccountOperations.RevokeCredential;
+import dev.millrace.client.operation.AccountOperations.SetPassword;
+import dev.millrace.client.operation.AccountOperations.User;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.RecordJson;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Lists and changes accounts, their rights, tokens and access keys.
+public final class UsersCommand implements Command {
+  /// The usage of each action, which names its arguments and options.
+  private static final List<String> USAGES =
+      List.of(
+          "ls",
+          "add NAME --role --commands --password-stdin",
+          "set NAME --role --commands",
+          "disable NAME",
+          "enable NAME",
+          "password NAME --password-stdin",
+          "rm NAME",
+          "grant NAME BUCKET[/PREFIX] RIGHTS",
+          "revoke NAME BUCKET[/PREFIX] [RIGHTS]",
+          "token NAME --label --expires",
+          "tokens NAME",
+          "revoke-token NAME ID",
+          "key NAME --label",
+          "keys NAME",
+          "revoke-key NAME ID");
+
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .value("ROLE", "add, set: administrator or user (default: user)", "--role")
+        .value(
+            "yes|no",
+            "add, set: whether its jobs may run shell commands (default: no)",
+            "--commands")
+        .flag("add, password: read the password from standard input", "--password-stdin")
+        .value("TEXT", "token, key: what it is for", "--label")
+        .value(
+            "TIME",
+            "token: how long it works, such as 90d (default: until it is revoked)",
+            "--expires")
+        .words(
+            "[ACTION …]",
+            0,
+            4,
+            SubWords.describe(USAGES) + ". RIGHTS are some of read,write,delete,share")
+        .example("millrace users add anna --password-stdin < password.txt")
+        .example("millrace users grant anna lab/scans read,write")
+        .example("millrace users token anna --label backup")
+        .example("millrace users key anna --json");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    String action = SubWords.action("users", USAGES, arguments);
+    if (action.equals("ls")) {
+      list(session);
+      return;
+    }
+    String name = arguments.word(1);
+    switch (action) {
+      case "add" -> add(name, arguments, session);
+      case "set" ->
+          change(
+              new ChangeUser(name, role(arguments), Optional.empty(), commands(arguments)),
+              session);
+      case "disable", "enable" ->
+          change(
+              new ChangeUser(
+                  name, Optional.empty(), Optional.of(action.equals("enable")), Optional.empty()),
+              session);
+      case "password" -> {
+        var request = new SetPassword(name, Passwords.read(arguments, session));
+        User user = session.millrace().call(AccountOperations.SET_PASSWORD, request);
+        session.answer(
+            RecordJson.fields(user), "set the password of " + name + ", and ended its sessions");
+      }
+      case "rm" -> {
+        var _ = session.millrace().call(AccountOperations.REMOVE_USER, new Named(name));
+        session.answer(Map.of("removed", name), "removed account " + name + "; its files stay");
+      }
+      case "grant", "revoke" -> {
+        var rights = GrantWords.parse(arguments.words());
+        User user =
+            session
+                .millrace()
+                .call(
+                    action.equals("grant") ? AccountOperations.GRANT : AccountOperations.REVOKE,
+                    rights);
+        String groups =
+            user.groups().isEmpty()
+                ? ""
+                : "; and those of its groups: " + String.join(", ", user.groups());
+        session.answer(RecordJson.fields(user), "rights of " + name + ": " + rights(user) + groups);
+      }
+      case "token" -> token(name, arguments, session);
+      case "tokens" -> tokens(name, session);
+      case "key" -> AccessKeyActions.create(name, arguments.value("--label").orElse(""), session);
+      case "keys" -> AccessKeyActions.list(name, session);
+      case "revoke-key" -> AccessKeyActions.revoke(name, arguments.word(2), session);
+      default -> {
+        String id = arguments.word(2);
+        var _ =
+            session
+                .millrace()
+                .call(
+                    AccountOperations.REVOKE_CREDENTIAL,
+                    new RevokeCredential(Optional.of(name), id));
+        session.answer(Map.of("revoked", id), "revoked " + id);
+      }
+    }
+  }
+
+  private static void add(String name, Arguments arguments, Session session) {
+    var request =
+        new AddUser(
+            name,
+            role(arguments).orElse(Role.USER),
+            arguments.flag("--password-stdin")
+                ? Optional.of(Passwords.read(arguments, session))
+                : Optional.empty(),
+            commands(arguments).orElse(false));
+    User user = session.millrace().call(AccountOperations.ADD_USER, request);
+    session.answer(
+        RecordJson.fields(user),
+        "made " + user.role().word() + " " + name + "; its rights: " + rights(user));
+    if (user.grants().isEmpty() && user.role() == Role.USER) {
+      session.remark(
+          "bucket '"
+              + name
+              + "' exists already, so the account has no right on it: see 'millrace users grant'");
+    }
+    if (!user.hasPassword()) {
+      session.remark("it can sign in after 'millrace users password " + name + "'");
+    }
+  }
+
+  private static void change(ChangeUser request, Session session) {
+    User user = session.millrace().call(AccountOperations.CHANGE_USER, request);
+    session.answer(
+        RecordJson.fields(user),
+        user.name()
+            + ": "
+            + user.role().word()
+            + ", "
+            + state(user)
+            + ", "
+            + (user.mayRunCommands() ? "may" : "may not")
+            + " run shell commands");
+  }
+
+  private static void list(Session session) {
+    List<User> users =
+        session.millrace().call(AccountOperations.LIST_USERS, Operation.NONE).users();
+    RecordList.print(
+        session,
+        users,
+        new Table("NAME", "ROLE", "STATE", "COMMANDS", "GROUPS", "RIGHTS"),
+        user ->
+            List.of(
+                user.name(),
+                user.role().word(),
+                state(user),
+                user.mayRunCommands() ? "yes" : "no",
+                String.join(",", user.groups()),
+                rights(user)));
+  }
+
+  private static void token(String name, Arguments arguments, Session session) {
+    Optional<Long> lifeMillis =
+        arguments
+            .value("--expires")
+            .map(text ->
+                Durations.parse(text)
+                    .orElseThrow(() ->
+                        new UsageException(
+                            "--expires '"
+                                + Text.printable(text)
+                                + "': write a time such as 12h or 90d"))
+                    .toMillis());
+    var request =
+        new CreateToken(Optional.of(name), arguments.value("--label").orElse(""), lifeMillis);
+    Issued issued = session.millrace().call(AccountOperations.CREATE_TOKEN, request);
+    session.answer(RecordJson.fields(issued), issued.token());
+    if (session.terminal().surroundings().errIsTerminal()) {
+      session.remark("the token is shown only once: send it as 'Authorization: Bearer TOKEN'");
+    }
+  }
+
+  private static void tokens(String name, Session session) {
+    List<Credential> all =
+        session
+            .millrace()
+            .call(AccountOperations.LIST_CREDENTIALS, new OfUser(Optional.of(name)))
+            .credentials();
+    var zone = session.terminal().surroundings().zone();
+    RecordList.print(
+        session,
+        all,
+        new Table("ID", "KIND", "CREATED", "EXPIRES", "FROM", "LABEL"),
+        it ->
+            List.of(
+                it.id(),
+                it.session() ? "session" : "token",
+                Printable.time(it.createdMillis(), zone),
+                it.expiresMillis().map(millis -> Printable.time(millis, zone)).orElse("never"),
+                it.address(),
+                it.label()));
+  }
+
+  private static String state(User user) {
+    return user.enabled() ? "enabled" : "disabled";
+  }
+
+  private static String rights(User user) {
+    return user.role() == Role.ADMINISTRATOR ? "all" : GrantWords.show(user.grants());
+  }
+
+  private static Optional<Role> role(Arguments arguments) {
+    return arguments
+        .value("--role")
+        .map(word ->
+            SubWords.oneOf(word, "administrator", "user").equals("user")
+                ? Role.USER
+                : Role.ADMINISTRATOR);
+  }
+
+  private static Optional<Boolean> commands(Arguments arguments) {
+    return arguments
+        .value("--commands")
+        .map(word -> SubWords.oneOf(word, "yes", "no").equals("yes"));
+  }
+}

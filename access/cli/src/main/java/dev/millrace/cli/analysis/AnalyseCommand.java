@@ -1,0 +1,208 @@
+package dev.millrace.cli.analysis;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.analysis.io.Json;
+import dev.millrace.analysis.io.Source;
+import dev.millrace.analysis.job.Redaction;
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.report.Totals;
+import dev.millrace.analysis.run.Recordings;
+import dev.millrace.analysis.run.StoredSource;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.jobs.JobText;
+import dev.millrace.cli.jobs.RunInputs;
+import dev.millrace.cli.jobs.VolunteerOptions;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Table;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.operation.AnalysisOperations.Input;
+import dev.millrace.client.operation.RecordJson;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobState;
+import dev.millrace.model.KeyFilter;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VolunteerUse;
+import dev.millrace.model.VolunteerWork;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Analyses recordings of patient monitors, each as a job of its own.
+public final class AnalyseCommand implements Command {
+  /// Jobs that are under way at once. A node refuses more than 4 MiB of templates.
+  private static final int MOST_JOBS = 48;
+
+  private static final Duration POLL = Duration.ofMillis(500);
+
+  private final Deque<Started> running = new ArrayDeque<>();
+  private final Totals.Sum sum = new Totals.Sum();
+  private int reused;
+  private Optional<VolunteerWork> volunteered = Optional.empty();
+
+  private record Started(String name, JobId job) {}
+
+  @Override
+  public void define(Syntax syntax) {
+    VolunteerOptions.define(AnalysisWords.defineTemplate(syntax))
+        .value("DIR", "The folder for the results: local, or mr://BUCKET/PREFIX/", "-o", "--output")
+        .words(
+            "INPUT…",
+            1,
+            Syntax.ANY,
+            "Files, folders or mr:// names: CSV, TSV, xlsx, WFDB headers, EDF")
+        .example("millrace analyse exports/ -o results")
+        .example(
+            "millrace analyse mr://ward/beds/ --answer clock.format=day-first -o mr://ward/analyses/");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    String output =
+        arguments
+            .value("--output")
+            .filter(typed -> !typed.isEmpty())
+            .orElseThrow(() -> new UsageException("no folder for the results: add -o DIR"));
+    VolunteerUse volunteers = VolunteerOptions.of(arguments);
+    Template template = AnalysisWords.template(arguments, session);
+    List<Recordings.Found> recordings = AnalysisWords.recordings(arguments.words(), session);
+    if (volunteers.wanted()
+        && !arguments.words().stream().allMatch(word -> word.startsWith(ObjectName.SCHEME))) {
+      throw new UsageException(
+          "--volunteers: local files never go to volunteers: store them in a bucket that allows them");
+    }
+    AnalysisFolder folder = AnalysisFolder.of(output, session);
+    for (Recordings.Found recording : recordings) {
+      session.stop().check();
+      AnalysisWords.report(recording, recording.doubts(template), session);
+    }
+    if (session.status() != 0) {
+      session.remark("nothing was analysed");
+      return;
+    }
+    if (volunteers.wanted()) {
+      recordings.stream()
+          .filter(one -> Redaction.staysInCluster(one.files(), template))
+          .forEach(one ->
+              session.remark(
+                  one.name()
+                      + ": it may identify a person, so no volunteer gets it: the cluster's own workers analyse it"));
+    }
+    try {
+      for (Recordings.Found recording : recordings) {
+        if (running.size() == MOST_JOBS) {
+          finishOldest(folder, session);
+        }
+        session.each(
+            List.of(recording),
+            one ->
+                running.add(
+                    new Started(
+                        one.name(),
+                        folder.start(one.name(), inputs(one, session), template, volunteers))),
+            e -> fail(recording.name(), e, session));
+      }
+      while (!running.isEmpty()) {
+        finishOldest(folder, session);
+      }
+    } finally {
+      if (session.stop().requested()) {
+        running.forEach(started -> session.millrace().jobs().cancel(started.job()));
+      }
+    }
+    Totals totals = sum.totals();
+    folder.writeTotals(Json.indented(totals).getBytes(UTF_8));
+    print(totals, session);
+    volunteered.ifPresent(work -> session.remark(work.describe()));
+  }
+
+  /// Stores the local files of a recording, unless they are stored already.
+  private static List<Input> inputs(Recordings.Found recording, Session session) {
+    List<Input> inputs = new ArrayList<>();
+    for (Source file : recording.files()) {
+      ObjectRef ref =
+          file instanceof LocalSource local
+              ? new RunInputs(session, Clock.system(), KeyFilter.ALL).store(local.path().toString())
+              : ((StoredSource) file).ref();
+      inputs.add(new Input(ref.bucket(), ref.key(), ref.version(), Optional.of(file.name())));
+    }
+    return inputs;
+  }
+
+  private void finishOldest(AnalysisFolder folder, Session session) {
+    Started oldest = running.getFirst();
+    Jobs jobs = session.millrace().jobs();
+    // A caller who waits is carried through an election, and one who asks for the progress is not.
+    JobProgress progress = jobs.await(oldest.job(), 0, Duration.ZERO);
+    while (!progress.job().state().ended()) {
+      session.stop().check();
+      progress = jobs.await(oldest.job(), progress.revision(), POLL);
+    }
+    running.removeFirst();
+    if (progress.job().state() != JobState.SUCCEEDED) {
+      fail(oldest.name(), JobText.failure(progress.job()), session);
+      return;
+    }
+    reused += progress.job().reusedFrom().isPresent() ? 1 : 0;
+    progress
+        .volunteers()
+        .ifPresent(work -> volunteered = Optional.of(volunteered.map(work::plus).orElse(work)));
+    Report report = folder.receive(oldest.name(), oldest.job());
+    sum.add(oldest.name(), report);
+    report
+        .failure()
+        .ifPresent(why -> session.report(new MillraceException(ErrorCode.BAD_INPUT, why)));
+  }
+
+  private void fail(String name, MillraceException why, Session session) {
+    sum.addFailure(name, String.valueOf(why.getMessage()));
+    session.report(new MillraceException(why.code(), name + ": " + why.getMessage(), why));
+  }
+
+  private void print(Totals totals, Session session) {
+    if (session.json()) {
+      Map<String, Object> fields = RecordJson.fields(totals);
+      fields.put("reused", reused);
+      JsonOut.object(session.out(), fields);
+      return;
+    }
+    Table table = new Table("RECORDING", "STATE", ">ROWS", ">KEPT", ">DUPLICATES", ">REJECTED");
+    for (Totals.Entry one : totals.recordings()) {
+      table.row(
+          one.name(),
+          one.failure().isPresent() ? "failed" : "done",
+          one.rowsIn(),
+          one.kept(),
+          one.duplicates(),
+          one.rejected());
+    }
+    table.print(session.out());
+    session
+        .out()
+        .line(
+            totals.done()
+                + " done, "
+                + totals.failed()
+                + " failed, "
+                + reused
+                + " reused; "
+                + Printable.count(totals.warnings().size(), "warning")
+                + " in report.json");
+    session.out().line(Report.NOTICE);
+  }
+}

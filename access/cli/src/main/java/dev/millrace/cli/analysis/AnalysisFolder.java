@@ -1,0 +1,179 @@
+package dev.millrace.cli.analysis;
+
+import dev.millrace.analysis.report.Findings;
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.run.Analyses;
+import dev.millrace.analysis.run.StoredSource;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.local.AtomicFile;
+import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.cli.local.OutsideData;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.operation.AnalysisOperations.Input;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.JobId;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VolunteerUse;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// The folder to which `analyse` writes.
+sealed interface AnalysisFolder {
+  /// Starts the job of a recording.
+  JobId start(String name, List<Input> inputs, Template template, VolunteerUse volunteers);
+
+  /// Completes the folder of a recording whose job has succeeded.
+  Report receive(String name, JobId job);
+
+  void writeTotals(byte[] json);
+
+  static AnalysisFolder of(String typed, Session session) {
+    if (!typed.startsWith(ObjectName.SCHEME)) {
+      Path folder = session.path(typed).toAbsolutePath().normalize();
+      OutsideData.require(folder);
+      if (Files.exists(folder) && !Files.isDirectory(folder)) {
+        throw new UsageException(
+            "-o '" + Text.printable(typed) + "': a file has this name: name a folder");
+      }
+      return new Local(session, folder);
+    }
+    ObjectName name = ObjectName.parse(typed);
+    return new Stored(
+        session.millrace(), name.bucket(), name.folder() ? name.path() : name.path() + "/");
+  }
+
+  /// The jobs publish to it themselves.
+  record Stored(Millrace millrace, BucketName bucket, String prefix) implements AnalysisFolder {
+    @Override
+    public JobId start(
+        String name, List<Input> inputs, Template template, VolunteerUse volunteers) {
+      return new Analyses(millrace, volunteers)
+          .start(bucket, prefix + name, inputs, template)
+          .job();
+    }
+
+    @Override
+    public Report receive(String name, JobId job) {
+      return Analyses.report(millrace.files(), bucket, prefix + name);
+    }
+
+    @Override
+    public void writeTotals(byte[] json) {
+      var request =
+          dev.millrace.client.Files.PutRequest.of(bucket, new ObjectKey(prefix + Report.FILE));
+      millrace.files().put(request, new ByteArrayInputStream(json));
+    }
+  }
+
+  /// The jobs' answers are downloaded to it.
+  record Local(Session session, Path folder) implements AnalysisFolder {
+    /// The files of an earlier result that a later one may lack.
+    private static final List<String> OPTIONAL =
+        List.of(
+            "cleaned.csv",
+            "changes.csv",
+            "windows.csv",
+            "gaps.csv",
+            "episodes.csv",
+            "news2.csv",
+            "beats.csv");
+
+    @Override
+    public JobId start(
+        String name, List<Input> inputs, Template template, VolunteerUse volunteers) {
+      if (!folder.resolve(name).normalize().startsWith(folder)
+          || folder.resolve(name).normalize().equals(folder)) {
+        throw new MillraceException(
+            ErrorCode.INVALID_KEY,
+            Text.printable(name) + ": its result would lie outside the folder: rename it");
+      }
+      return session
+          .millrace()
+          .jobs()
+          .submit(Analyses.job(inputs, template, Optional.empty(), Optional.empty(), volunteers))
+          .job()
+          .id();
+    }
+
+    @Override
+    public Report receive(String name, JobId job) {
+      var files = session.millrace().files();
+      Path target = folder.resolve(name);
+      Set<String> received = new HashSet<>();
+      boolean replaces = Files.exists(target.resolve(Report.FILE));
+      Optional<Bytes> before = read(target.resolve(Report.FILE));
+      for (StoredSource file : StoredSource.under(files, BucketName.RESULTS, job + "/")) {
+        String path = file.ref().key().value().substring((job + "/").length());
+        received.add(path);
+        write(target.resolve(path), out -> files.get(file.ref(), ByteRange.whole(), out));
+      }
+      if (replaces) {
+        if (!before.equals(read(target.resolve(Report.FILE)))) {
+          session.remark(
+              Text.printable(target.toString()) + ": it had another result, which was replaced");
+        }
+        OPTIONAL.stream()
+            .filter(path -> !received.contains(path))
+            .forEach(path -> remove(target.resolve(path)));
+        for (int i = 0; Files.exists(target.resolve(Findings.chartFile(i))); i++) {
+          if (!received.contains(Findings.chartFile(i))) {
+            remove(target.resolve(Findings.chartFile(i)));
+          }
+        }
+      }
+      return Analyses.report(files, BucketName.RESULTS, job.toString());
+    }
+
+    @Override
+    public void writeTotals(byte[] json) {
+      write(folder.resolve(Report.FILE), out -> out.write(json));
+    }
+
+    private interface Content {
+      void writeTo(OutputStream out) throws IOException;
+    }
+
+    private static void write(Path path, Content content) {
+      try {
+        Files.createDirectories(path.resolveSibling(""));
+        try (AtomicFile file = AtomicFile.create(path)) {
+          content.writeTo(file.stream());
+          file.commit(false);
+        }
+      } catch (IOException e) {
+        throw LocalErrors.writing(path, e);
+      }
+    }
+
+    private static Optional<Bytes> read(Path path) {
+      try {
+        return Optional.of(Bytes.copyOf(Files.readAllBytes(path)));
+      } catch (IOException _) {
+        return Optional.empty();
+      }
+    }
+
+    private static void remove(Path path) {
+      try {
+        Files.deleteIfExists(path);
+      } catch (IOException e) {
+        throw LocalErrors.writing(path, e);
+      }
+    }
+  }
+}

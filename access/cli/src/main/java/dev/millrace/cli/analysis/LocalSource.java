@@ -1,0 +1,51 @@
+package dev.millrace.cli.analysis;
+
+import dev.millrace.analysis.io.Source;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.cli.local.OutsideData;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// A local file of a recording. It is open only during a read.
+record LocalSource(Path path, long sizeBytes) implements Source {
+  static LocalSource of(Path path) {
+    OutsideData.require(path);
+    try {
+      long size = Files.size(path);
+      if (!Files.isRegularFile(path)) {
+        throw new UsageException(
+            Text.printable(path.toString()) + ": not an ordinary file: save it as one");
+      }
+      return new LocalSource(path, size);
+    } catch (IOException e) {
+      throw LocalErrors.reading(path, e);
+    }
+  }
+
+  @Override
+  public String name() {
+    return String.valueOf(path.getFileName());
+  }
+
+  /// Another file of the same folder. A header can't name a file elsewhere.
+  Optional<Source> sibling(String name) {
+    return name.matches("[^/\\x00]+") && Files.isRegularFile(path.resolveSibling(name))
+        ? Optional.of(of(path.resolveSibling(name)))
+        : Optional.empty();
+  }
+
+  @Override
+  public int read(long position, byte[] target, int offset, int length) {
+    try (FileChannel file = FileChannel.open(path)) {
+      return Math.max(0, file.read(ByteBuffer.wrap(target, offset, length), position));
+    } catch (IOException e) {
+      throw LocalErrors.reading(path, e);
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package dev.millrace.cli.analysis;
+
+import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.io.Json;
+import dev.millrace.analysis.run.Recordings;
+import dev.millrace.analysis.run.Templates;
+import dev.millrace.analysis.table.Proposal;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.RecordList;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.SubWords;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.Table;
+import dev.millrace.client.operation.RecordJson;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/// Proposes, adds, lists, shows and removes templates.
+public final class TemplatesCommand implements Command {
+  private static final List<String> USAGES =
+      List.of(
+          "ls",
+          "propose FILE --template --answer --name",
+          "add FILE --name",
+          "show NAME",
+          "rm NAME");
+
+  @Override
+  public void define(Syntax syntax) {
+    AnalysisWords.defineTemplate(syntax)
+        .value("NAME", "The name of the proposed or added template", "--name")
+        .words("[ACTION …]", 0, 2, SubWords.describe(USAGES))
+        .example("millrace templates propose bed-1.csv --name ward")
+        .example("millrace templates add ward.json");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    switch (SubWords.action("templates", USAGES, arguments)) {
+      case "propose" -> propose(arguments, session);
+      case "add" -> {
+        Template read = AnalysisWords.read(arguments.word(1), session);
+        var added =
+            new Templates(session.millrace())
+                .add(read.answer("name", arguments.value("--name").orElse(read.name())));
+        session.answer(
+            RecordJson.fields(added),
+            "added template " + added.name() + ", revision " + added.revision());
+      }
+      case "show" -> print(new Templates(session.millrace()).get(arguments.word(1)), session);
+      case "rm" -> {
+        new Templates(session.millrace()).remove(arguments.word(1));
+        session.answer(
+            Map.of("removed", arguments.word(1)), "removed template " + arguments.word(1));
+      }
+      default ->
+          RecordList.print(
+              session,
+              new Templates(session.millrace()).list(),
+              new Table("NAME", "SCOPE", ">REVISION"),
+              one ->
+                  List.of(
+                      one.name(),
+                      one.scope().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                      one.revision()));
+    }
+  }
+
+  /// With doubts, the template is printed without their settings, and the status is 1.
+  private static void propose(Arguments arguments, Session session) {
+    Template given = AnalysisWords.template(arguments, session);
+    Recordings.Found recording =
+        AnalysisWords.recordings(List.of(arguments.word(1)), session).getFirst();
+    try {
+      Proposal proposal = recording.propose(given);
+      print(
+          proposal.template().answer("name", arguments.value("--name").orElse("proposed")),
+          session);
+      AnalysisWords.report(recording, proposal.doubts(), session);
+    } catch (BadRecording e) {
+      throw new MillraceException(ErrorCode.BAD_INPUT, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static void print(Template template, Session session) {
+    Json.indented(template).lines().forEach(session.out()::line);
+  }
+}

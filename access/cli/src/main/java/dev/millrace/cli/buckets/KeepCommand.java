@@ -1,0 +1,177 @@
+package dev.millrace.cli.buckets;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Durations;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.SubWords;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.client.operation.RetentionOperations;
+import dev.millrace.client.operation.RetentionOperations.KeepRule;
+import dev.millrace.client.operation.RetentionOperations.OfBucket;
+import dev.millrace.client.operation.RetentionOperations.RuleEffect;
+import dev.millrace.client.operation.RetentionOperations.SetRule;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.BucketSettings.Versioning;
+import dev.millrace.model.Missing;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Shows or changes how long a bucket keeps files and old versions.
+public final class KeepCommand implements Command {
+  private static final String ALWAYS = "always";
+  private static final String BY_REQUESTS = "by-requests";
+
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .value(
+            "TIME",
+            "Destroy a version so long after it was replaced or deleted: 30d, or 'always' to keep it",
+            "--old-versions")
+        .value(
+            "RULE",
+            "'by-requests': destroy each version unless downloads prolong its life, as with results; or 'always'",
+            "--files")
+        .flag("Show what the rule would destroy, and change nothing", "-n", "--dry-run")
+        .words("BUCKET", 1, 1, "The bucket")
+        .example("millrace keep backup --old-versions 30d")
+        .example("millrace keep outbox --files by-requests --dry-run");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    BucketName bucket = BucketWords.buckets(arguments.words()).getFirst();
+    Optional<Long> oldVersions =
+        arguments
+            .value("--old-versions")
+            .map(text -> Durations.millisOr(ALWAYS, "--old-versions", text));
+    Optional<Boolean> byRequests =
+        arguments
+            .value("--files")
+            .map(text -> SubWords.oneOf(text, BY_REQUESTS, ALWAYS).equals(BY_REQUESTS));
+    if (oldVersions.isEmpty() && byRequests.isEmpty()) {
+      KeepRule rule =
+          session.millrace().call(RetentionOperations.GET_KEEP_RULE, new OfBucket(bucket));
+      Versioning versioning = versioning(bucket, session);
+      session.answer(fields(rule, versioning), text(rule, versioning));
+      return;
+    }
+    boolean dryRun = arguments.flag("--dry-run");
+    RuleEffect effect =
+        session
+            .millrace()
+            .call(
+                RetentionOperations.SET_KEEP_RULE,
+                new SetRule(bucket, oldVersions, byRequests, dryRun));
+    Versioning versioning = versioning(bucket, session);
+    if (session.json()) {
+      Map<String, @Nullable Object> fields = fields(effect.rule(), versioning);
+      fields.put("notBeforeMillis", effect.notBeforeMillis());
+      fields.put("dueVersions", effect.dueVersions());
+      fields.put("dueBytes", effect.dueBytes());
+      fields.put("laterVersions", effect.laterVersions());
+      fields.put("complete", effect.complete());
+      fields.put("dryRun", dryRun);
+      JsonOut.object(session.out(), fields);
+    } else {
+      session.out().line(text(effect.rule(), versioning));
+      state(effect, dryRun, session);
+    }
+  }
+
+  private static void state(RuleEffect effect, boolean dryRun, Session session) {
+    String will = dryRun ? " would" : " will";
+    String least = effect.complete() ? "" : "at least ";
+    if (effect.dueVersions() > 0) {
+      String time =
+          Printable.time(effect.notBeforeMillis(), session.terminal().surroundings().zone());
+      session
+          .out()
+          .line(
+              least
+                  + Printable.count(effect.dueVersions(), "stored version")
+                  + " ("
+                  + ByteUnits.format(effect.dueBytes())
+                  + ")"
+                  + will
+                  + " be destroyed for good from "
+                  + time
+                  + " on");
+    }
+    if (effect.laterVersions() > 0 || !effect.complete()) {
+      session
+          .out()
+          .line(
+              least
+                  + Printable.count(effect.laterVersions(), "stored version")
+                  + will
+                  + " be destroyed later");
+    }
+    if (dryRun) {
+      session.out().line("nothing was changed");
+    } else if (effect.dueVersions() + effect.laterVersions() > 0) {
+      session
+          .out()
+          .line(
+              "to keep them: millrace keep "
+                  + effect.rule().bucket()
+                  + " --files always --old-versions always");
+    }
+  }
+
+  private static Versioning versioning(BucketName name, Session session) {
+    return session.millrace().files().buckets().stream()
+        .filter(bucket -> bucket.name().equals(name))
+        .findFirst()
+        .orElseThrow(() -> Missing.bucket(name, List.of()))
+        .settings()
+        .versioning();
+  }
+
+  private static Map<String, @Nullable Object> fields(KeepRule rule, Versioning versioning) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("bucket", rule.bucket().value());
+    fields.put("files", rule.byRequests() ? BY_REQUESTS : ALWAYS);
+    fields.put("oldVersionsMillis", rule.oldVersionsMillis().orElse(null));
+    fields.put("versioning", versioning.name().toLowerCase(Locale.ROOT));
+    return fields;
+  }
+
+  private static String text(KeepRule rule, Versioning versioning) {
+    String period = Durations.text(rule.periodMillis());
+    String files =
+        rule.byRequests()
+            ? "by requests ("
+                + period
+                + " from creation for each download, at least "
+                + period
+                + ")"
+            : ALWAYS;
+    String oldVersions =
+        switch (versioning) {
+          case ENABLED -> oldVersions(rule);
+          case SUSPENDED ->
+              "not kept (versioning is suspended); those stored while it was enabled: "
+                  + oldVersions(rule);
+          case OFF -> "not kept (versioning is off)";
+        };
+    return "files:        " + files + "\nold versions: " + oldVersions;
+  }
+
+  private static String oldVersions(KeepRule rule) {
+    Optional<String> age =
+        rule.oldVersionsMillis()
+            .map(millis -> Durations.text(millis) + " after they were replaced or deleted");
+    return rule.byRequests()
+        ? "by requests" + age.map(text -> ", and at least " + text).orElse("")
+        : age.orElse(ALWAYS);
+  }
+}

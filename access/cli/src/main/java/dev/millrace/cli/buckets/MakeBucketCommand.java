@@ -1,0 +1,59 @@
+package dev.millrace.cli.buckets;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Shapes;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.PolicyAdvice;
+import dev.millrace.model.StoragePolicy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Creates buckets.
+public final class MakeBucketCommand implements Command {
+
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .value("POLICY", PolicyWords.FORMS, "--policy")
+        .flag(PolicyWords.FORCE, "--force")
+        .words("BUCKET…", 1, Syntax.ANY, "Names")
+        .example("millrace mb lab --policy \"replicated(1)\"")
+        .example("millrace mb cold --policy \"erasure(4,2)\"");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    Optional<StoragePolicy> policy =
+        arguments.value("--policy").map(text -> PolicyWords.read(text, arguments, session));
+    List<Bucket> made = new ArrayList<>();
+    session.each(
+        BucketWords.buckets(arguments.words()),
+        name -> {
+          Bucket bucket = session.millrace().files().createBucket(name, policy);
+          made.add(bucket);
+          if (policy.isEmpty() && bucket.policy().equals(new StoragePolicy.Replicated(1))) {
+            session.remark(
+                "bucket '"
+                    + bucket.name()
+                    + "': it keeps one copy of each file, because there is one node: keep"
+                    + " another copy of files that you can't lose");
+          } else if (!session.json()) {
+            int machines = PolicyWords.machines(session);
+            if (bucket.policy() instanceof StoragePolicy.Erasure
+                || PolicyAdvice.suggestion(machines).isPresent()) {
+              PolicyWords.explain(bucket, session, machines);
+            }
+          }
+        });
+    if (session.json()) {
+      try (JsonOut out = JsonOut.array(session.out())) {
+        made.forEach(bucket -> out.element(Shapes.bucket(bucket)));
+      }
+    }
+  }
+}

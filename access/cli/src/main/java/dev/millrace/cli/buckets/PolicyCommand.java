@@ -1,0 +1,77 @@
+package dev.millrace.cli.buckets;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.SubWords;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.Shapes;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Missing;
+import dev.millrace.model.StoragePolicy;
+import java.util.List;
+import java.util.Optional;
+
+/// Shows and changes how many copies a bucket keeps.
+public final class PolicyCommand implements Command {
+  private static final String ALWAYS = "always";
+  private static final String IF_POSSIBLE = "if-possible";
+
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .value(
+            "WHEN",
+            "always: refuse a put that can't have all copies; or if-possible",
+            "--full-writes")
+        .flag(PolicyWords.FORCE, "--force")
+        .words("BUCKET [POLICY]", 1, 2, PolicyWords.FORMS)
+        .example("millrace policy photos \"replicated(3)\"");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    BucketName name = BucketWords.buckets(List.of(arguments.word(0))).getFirst();
+    Optional<Boolean> fullWrites =
+        arguments
+            .value("--full-writes")
+            .map(when -> SubWords.oneOf(when, ALWAYS, IF_POSSIBLE).equals(ALWAYS));
+    Optional<StoragePolicy> policy =
+        arguments.words().stream()
+            .skip(1)
+            .findFirst()
+            .map(text -> PolicyWords.read(text, arguments, session));
+    List<Bucket> all = session.millrace().files().buckets();
+    Bucket before =
+        all.stream()
+            .filter(bucket -> bucket.name().equals(name))
+            .findFirst()
+            .orElseThrow(() ->
+                Missing.bucket(name, all.stream().map(other -> other.name().value()).toList()));
+    Bucket bucket =
+        policy.isEmpty() && fullWrites.isEmpty()
+            ? before
+            : session
+                .cluster()
+                .setPolicy(
+                    name, policy.orElse(before.policy()), fullWrites.orElse(before.fullWrites()));
+    session.answer(
+        Shapes.bucket(bucket),
+        name
+            + ": "
+            + bucket.policy()
+            + ", full writes "
+            + (bucket.fullWrites() ? ALWAYS : IF_POSSIBLE));
+    int machines = session.json() ? 0 : PolicyWords.machines(session);
+    if (machines > 0) {
+      PolicyWords.explain(bucket, session, machines);
+    }
+    if (!bucket.policy().equals(before.policy())) {
+      session.remark(
+          "bucket '"
+              + name
+              + "': its stored files follow in the background: see 'millrace health'");
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package dev.millrace.cli.buckets;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.model.BucketName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Removes empty buckets.
+public final class RemoveBucketCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    syntax.words(
+        "BUCKET…",
+        1,
+        Syntax.ANY,
+        "The buckets to remove; 'millrace rm --recursive --versions BUCKET' empties a bucket");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    List<BucketName> removed = new ArrayList<>();
+    session.each(
+        BucketWords.buckets(arguments.words()),
+        bucket -> {
+          session.millrace().files().deleteBucket(bucket);
+          removed.add(bucket);
+        });
+    if (session.json()) {
+      try (JsonOut out = JsonOut.array(session.out())) {
+        removed.forEach(bucket -> out.element(Map.of("bucket", bucket.value(), "removed", true)));
+      }
+    }
+  }
+}

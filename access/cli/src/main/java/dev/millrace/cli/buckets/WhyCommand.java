@@ -1,0 +1,44 @@
+package dev.millrace.cli.buckets;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.client.operation.RetentionOperations;
+import dev.millrace.client.operation.RetentionOperations.OfVersion;
+import dev.millrace.client.operation.RetentionOperations.Why;
+import java.time.ZoneId;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Says how long a version stays, and why.
+public final class WhyCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .value("VERSION", "This version, and not the current one", "--version")
+        .words("BUCKET/KEY", 1, 1, "The object")
+        .example("millrace why lab/report.pdf");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    ObjectName name = ObjectName.parse(arguments.word(0));
+    var request = new OfVersion(name.bucket(), name.key(), arguments.version());
+    Why why = session.millrace().call(RetentionOperations.WHY, request);
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("keptUntilMillis", why.keptUntilMillis().orElse(null));
+    fields.put("requests", why.requests());
+    fields.put("reason", why.reason());
+    ZoneId zone = session.terminal().surroundings().zone();
+    session.answer(
+        fields,
+        why.keptUntilMillis().map(end -> "until " + Printable.time(end, zone)).orElse("no end")
+            + (why.requests() > 0 ? " (" + Printable.count(why.requests(), "request") + ")" : "")
+            + ": "
+            + why.reason());
+  }
+}

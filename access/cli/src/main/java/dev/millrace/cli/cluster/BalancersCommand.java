@@ -1,0 +1,57 @@
+package dev.millrace.cli.cluster;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Table;
+import dev.millrace.cli.show.WorkShapes;
+import dev.millrace.model.cluster.BalancerStatus;
+import dev.millrace.model.cluster.BalancerStatus.Post;
+import java.time.ZoneId;
+import java.util.Optional;
+
+/// Shows the primary and the auxiliary balancer.
+public final class BalancersCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {}
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    BalancerStatus status = session.cluster().balancers();
+    if (session.json()) {
+      JsonOut.object(session.out(), WorkShapes.balancers(status));
+      return;
+    }
+    ZoneId zone = session.terminal().surroundings().zone();
+    Table table = new Table("BALANCER", "NODE", ">PID", ">EPOCH", "SINCE");
+    row(table, "primary", status.primary(), zone);
+    row(table, "auxiliary", status.auxiliary(), zone);
+    table.print(session.out());
+    session
+        .out()
+        .line(
+            "refused: "
+                + Printable.count(status.refusedCommands(), "command")
+                + " of former primaries, "
+                + Printable.count(status.refusedReports(), "report")
+                + " of workers");
+    if (status.primary().isEmpty()) {
+      session.remark("jobs wait: there is no primary balancer: see 'millrace health'");
+    }
+  }
+
+  private static void row(Table table, String name, Optional<Post> held, ZoneId zone) {
+    held.ifPresentOrElse(
+        post ->
+            table.row(
+                name,
+                post.node().brief(),
+                post.pid(),
+                post.epoch(),
+                Printable.time(post.sinceMillis(), zone)),
+        () -> table.row(name, "-", "-", "-", "-"));
+  }
+}

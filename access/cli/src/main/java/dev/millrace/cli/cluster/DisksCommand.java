@@ -1,0 +1,99 @@
+package dev.millrace.cli.cluster;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.SubWords;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.local.PathNames;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Shapes;
+import dev.millrace.cli.show.Table;
+import dev.millrace.model.DiskInfo;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.NodeStatus;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Lists disks, and adds new ones.
+public final class DisksCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .words("[add PATH…]", 0, Syntax.ANY, "Folders to add, each on its own disk")
+        .example("millrace disks add /mnt/second");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    List<String> words = arguments.words();
+    if (words.isEmpty()) {
+      Optional<ClusterStatus> cluster = session.cluster().status();
+      if (cluster.isPresent()) {
+        showCluster(cluster.get(), session);
+        return;
+      }
+      show(
+          session.millrace().admin().nodes().stream()
+              .flatMap(node -> node.disks().stream())
+              .toList(),
+          session);
+      return;
+    }
+    SubWords.oneOf(words.getFirst(), "add");
+    if (words.size() == 1) {
+      throw new UsageException("no folder given: write 'millrace disks add PATH'");
+    }
+    List<String> paths =
+        words.stream().skip(1).map(word -> text(session.path(word).normalize())).toList();
+    List<DiskInfo> added = new ArrayList<>();
+    session.each(paths, path -> added.add(session.atOwnNode(node -> node.addDisk(path))));
+    show(added, session);
+  }
+
+  private static String text(Path path) {
+    if (!PathNames.isText(path)) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "disk " + PathNames.shown(path) + ": its name is not valid UTF-8: rename it");
+    }
+    return path.toString();
+  }
+
+  private static void showCluster(ClusterStatus status, Session session) {
+    if (session.json()) {
+      show(
+          status.nodes().stream().flatMap(node -> node.usage().disks().stream()).toList(), session);
+      return;
+    }
+    for (NodeStatus node : status.nodes()) {
+      session.out().line("node " + node.member().id().brief() + ", " + node.member().state() + ":");
+      show(node.usage().disks(), session);
+    }
+  }
+
+  private static void show(List<DiskInfo> disks, Session session) {
+    if (session.json()) {
+      try (JsonOut out = JsonOut.array(session.out())) {
+        disks.forEach(disk -> out.element(Shapes.disk(disk)));
+      }
+      return;
+    }
+    Table table = new Table("DISK", ">CAPACITY", ">FREE", "STATE", "PATH");
+    for (DiskInfo disk : disks) {
+      table.row(
+          disk.id(),
+          ByteUnits.format(disk.capacityBytes()),
+          ByteUnits.format(disk.freeBytes()),
+          disk.writable() ? "writable" : "read-only",
+          disk.path());
+    }
+    table.print(session.out());
+  }
+}

@@ -1,0 +1,56 @@
+package dev.millrace.cli.cluster;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.ClusterText;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Standing;
+import java.util.Map;
+import java.util.Optional;
+
+/// Moves all data off a node.
+public final class DrainCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .flag("Return at once; 'millrace nodes' shows when it is drained", "--detach")
+        .words(
+            "NODE",
+            1,
+            1,
+            "Its machine's name, or its id from 'millrace nodes', or the beginning of that")
+        .example("millrace drain 8c11");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    NodeId node = session.clusterStatus().named(arguments.word(0)).id();
+    session.cluster().drain(node);
+    if (arguments.flag("--detach")) {
+      session.answer(Map.of("draining", node.toString()), "node " + node.brief() + " is draining");
+      return;
+    }
+    var _ = ClusterWait.until(session, status -> left(status, node));
+    session.answer(
+        Map.of("drained", node.toString()),
+        "node "
+            + node.brief()
+            + " is drained: 'millrace remove "
+            + node.brief()
+            + "' takes it out of the cluster");
+  }
+
+  private static Optional<String> left(ClusterStatus status, NodeId node) {
+    if (status.named(node.toString()).standing() == Standing.DRAINED) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "the volumes of node "
+            + node.brief()
+            + " to move"
+            + ClusterText.repairing(status.redundancy()));
+  }
+}

@@ -1,0 +1,42 @@
+package dev.millrace.cli.cluster;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.SubWords;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.client.Admin.KeyRotation;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// Rotates the master key.
+public final class KeyCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    syntax.words("rotate", 1, 1, "What to do");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    SubWords.oneOf(arguments.word(0), "rotate");
+    boolean inCluster = session.cluster().status().isPresent();
+    if (inCluster) {
+      session.remark("waiting until each master and gateway has the new key, or counts as lost");
+    }
+    KeyRotation rotation = session.millrace().admin().rotateKey();
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("masterKeyNumber", rotation.masterKeyNumber());
+    fields.put("rewrapped", rotation.rewrapped());
+    session.answer(
+        fields,
+        "master key "
+            + rotation.masterKeyNumber()
+            + " is in use now; it wraps "
+            + Printable.count(rotation.rewrapped(), "data key"));
+    if (inCluster) {
+      session.remark(
+          "the API has a new token, and all join tokens and client keys are revoked: copy the file 'token' from a gateway's home to the machines that only run commands");
+    }
+  }
+}

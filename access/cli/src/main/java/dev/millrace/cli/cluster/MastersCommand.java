@@ -1,0 +1,113 @@
+package dev.millrace.cli.cluster;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.SubWords;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.show.ClusterShapes;
+import dev.millrace.cli.show.ClusterText;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Role;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Lists and changes the masters of a cluster.
+public final class MastersCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .flag("For recover: the other masters are gone for good", "--only-me")
+        .words("[add NODE…|remove NODE|recover]", 0, Syntax.ANY, "What to change")
+        .example("millrace masters add 8c11 f3a0");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    List<String> words = arguments.words();
+    if (words.isEmpty()) {
+      show(session.clusterStatus(), session);
+      return;
+    }
+    switch (SubWords.oneOf(words.getFirst(), "add", "remove", "recover")) {
+      case "add" -> add(words, session);
+      case "remove" -> remove(words, session);
+      default -> recover(arguments, session);
+    }
+  }
+
+  private static void add(List<String> words, Session session) {
+    SubWords.count(words, 2, Integer.MAX_VALUE, "masters add NODE…");
+    ClusterStatus before = session.clusterStatus();
+    List<NodeId> nodes = words.stream().skip(1).map(name -> before.named(name).id()).toList();
+    session.cluster().addMasters(nodes);
+    show(ClusterWait.until(session, status -> missingSeat(status, nodes)), session);
+  }
+
+  private static Optional<String> missingSeat(ClusterStatus status, List<NodeId> nodes) {
+    for (NodeId node : nodes) {
+      if (status.seat(node).isEmpty()) {
+        if (status.named(node.toString()).liveness() == Liveness.LOST) {
+          throw new MillraceException(
+              ErrorCode.UNAVAILABLE,
+              "node "
+                  + node.brief()
+                  + ": it was lost before it had a vote: start it, or run 'millrace masters remove "
+                  + node.brief()
+                  + "'");
+        }
+        return Optional.of("node " + node.brief() + " to copy the catalog and get its vote");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static void remove(List<String> words, Session session) {
+    SubWords.count(words, 2, 2, "masters remove NODE");
+    ClusterStatus before = session.clusterStatus();
+    NodeId node = before.named(words.get(1)).id();
+    if (before.leads(node) && before.masters().size() > 1) {
+      session.remark("waiting for node " + node.brief() + " to hand over to another master");
+    }
+    session.cluster().removeMaster(node);
+    show(
+        ClusterWait.until(
+            session,
+            status -> status.seat(node).map(_ -> "node " + node.brief() + " to lose its vote")),
+        session);
+  }
+
+  private static void recover(Arguments arguments, Session session) {
+    SubWords.count(arguments.words(), 1, 1, "masters recover --only-me");
+    if (!arguments.flag("--only-me")) {
+      throw new UsageException(
+          "recover makes this stopped node the only master, and changes that only the others had are lost: if they are gone for good, add --only-me");
+    }
+    long lineage = session.access().recoverMasters(session.home(), session.waiting());
+    session.answer(
+        Map.of("lineage", lineage),
+        "this node is now the only master: start it with 'millrace up', and follow 'millrace health'");
+  }
+
+  private static void show(ClusterStatus status, Session session) {
+    if (session.json()) {
+      try (JsonOut out = JsonOut.array(session.out())) {
+        status.masters().forEach(seat -> out.element(ClusterShapes.master(seat)));
+      }
+    } else {
+      ClusterText.masters(status).print(session.out());
+    }
+    long wanted = status.members().stream().filter(member -> member.has(Role.MASTER)).count();
+    if (status.masters().size() == 2 && wanted <= 2) {
+      session.remark(
+          "masters: two are worse than one, because the cluster stops when either fails: add a third with 'millrace masters add NODE'");
+    }
+  }
+}

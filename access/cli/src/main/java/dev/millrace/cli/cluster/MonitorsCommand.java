@@ -1,0 +1,78 @@
+package dev.millrace.cli.cluster;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Table;
+import dev.millrace.model.cluster.MonitorStatus;
+import dev.millrace.model.cluster.ProcessTable;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Lists monitors, each with its nodes.
+public final class MonitorsCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {}
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    List<MonitorStatus> monitors = session.millrace().admin().cluster().monitors();
+    if (session.json()) {
+      try (JsonOut out = JsonOut.array(session.out())) {
+        monitors.forEach(monitor -> out.element(shape(monitor)));
+      }
+      return;
+    }
+    if (monitors.isEmpty()) {
+      session.remark("no monitor has reported: run 'millrace monitor' on each machine");
+      return;
+    }
+    Table table = new Table("MACHINE", "PROCESS", "STATE", ">PID", ">RESTARTS", "NOTE");
+    for (MonitorStatus monitor : monitors) {
+      table.row(
+          monitor.machine(),
+          "monitor",
+          monitor.state(),
+          pid(monitor.table().pid()),
+          "-",
+          "at " + monitor.host());
+      for (ProcessTable.Entry node : monitor.table().processes()) {
+        table.row(
+            monitor.machine(),
+            node.home(),
+            node.state(),
+            pid(node.pid()),
+            node.restarts(),
+            node.note());
+      }
+    }
+    table.print(session.out());
+  }
+
+  private static String pid(long pid) {
+    return pid == 0 ? "-" : Long.toString(pid);
+  }
+
+  private static Map<String, Object> shape(MonitorStatus monitor) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("machine", monitor.machine());
+    fields.put("host", monitor.host());
+    fields.put("state", monitor.state().toString());
+    fields.put("pid", monitor.table().pid());
+    fields.put("nodes", monitor.table().processes().stream().map(MonitorsCommand::shape).toList());
+    return fields;
+  }
+
+  private static Map<String, Object> shape(ProcessTable.Entry node) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("home", node.home());
+    fields.put("state", node.state().toString());
+    fields.put("pid", node.pid());
+    fields.put("restarts", node.restarts());
+    fields.put("note", node.note());
+    return fields;
+  }
+}

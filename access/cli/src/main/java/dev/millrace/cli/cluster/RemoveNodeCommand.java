@@ -1,0 +1,64 @@
+package dev.millrace.cli.cluster;
+
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.client.ClusterAdmin.Removal;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import java.util.Map;
+import java.util.Optional;
+
+/// Takes a node out of its cluster.
+public final class RemoveNodeCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .flag("It will not come back: make its copies again from the others", "--lost")
+        .flag("Even if it runs or has the only copy of a file, as after a theft", "--force")
+        .words(
+            "NODE",
+            1,
+            1,
+            "Its machine's name, or its id from 'millrace nodes', or the beginning of that")
+        .example("millrace remove 8c11 --lost");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    String name = arguments.word(0);
+    if (name.contains("/")) {
+      throw new UsageException(
+          "'" + Text.printable(name) + "': not a node: objects are removed with 'millrace rm'");
+    }
+    Member member = session.clusterStatus().named(name);
+    Removal unforced = arguments.flag("--lost") ? Removal.LOST : Removal.DRAINED;
+    Removal removal = arguments.flag("--force") ? Removal.FORCED : unforced;
+    if (removal == Removal.LOST) {
+      awaitVerdict(member, session);
+    }
+    session.cluster().remove(member.id(), removal);
+    session.answer(
+        Map.of("removed", member.id().toString()), "removed node " + member.id().brief());
+    if (removal != Removal.DRAINED && member.has(Role.GATEWAY)) {
+      session.remark(
+          "node "
+              + member.id().brief()
+              + ": it has the master key: if it was stolen, run 'millrace key rotate'");
+    }
+  }
+
+  /// A node that has just fallen silent is lost in a few seconds, or is heard again.
+  private static void awaitVerdict(Member member, Session session) {
+    ClusterWait.until(
+        session,
+        status ->
+            status.named(member.id().toString()).liveness() == Liveness.SUSPECT
+                ? Optional.of("node " + member.id().brief() + " to count as lost")
+                : Optional.empty());
+  }
+}

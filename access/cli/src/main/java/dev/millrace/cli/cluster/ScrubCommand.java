@@ -1,0 +1,93 @@
+package dev.millrace.cli.cluster;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ExitStatus;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.client.Admin.NodeScrub;
+import dev.millrace.model.ScrubSummary;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Verifies all stored data. It fails when damage is left, or a node could not be scrubbed.
+public final class ScrubCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {}
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    if (session.terminal().surroundings().errIsTerminal()) {
+      session.remark("waiting until all stored data was read");
+    }
+    List<NodeScrub> nodes = session.millrace().admin().scrubAll();
+    ScrubSummary total = ScrubSummary.total(nodes.stream().map(NodeScrub::summary).toList());
+    boolean failed = nodes.stream().anyMatch(node -> node.failure().isPresent());
+    if (failed || total.damaged().size() > total.repaired()) {
+      session.status(ExitStatus.FAILED);
+    }
+    if (session.json()) {
+      Map<String, @Nullable Object> fields = fields(total);
+      fields.put("nodes", nodes.stream().map(ScrubCommand::fields).toList());
+      JsonOut.object(session.out(), fields);
+      return;
+    }
+    for (NodeScrub node : nodes) {
+      String name = nodes.size() > 1 ? "node " + node.node().brief() + ": " : "";
+      String result =
+          node.failure()
+              .map(why -> "not scrubbed: " + Printable.of(why))
+              .orElseGet(() -> text(node.summary()));
+      session.out().line(name + result);
+      byFile(node.summary().damaged()).forEach(line -> session.out().line(Printable.of(line)));
+    }
+  }
+
+  /// The first damage of each file, with the number of the others.
+  private static List<String> byFile(List<String> damaged) {
+    Map<String, List<String>> files = new LinkedHashMap<>();
+    for (String line : damaged) {
+      files
+          .computeIfAbsent(line.replaceFirst(" at offset \\d+: .*", ""), _ -> new ArrayList<>())
+          .add(line);
+    }
+    return files.values().stream()
+        .map(lines ->
+            lines.getFirst()
+                + (lines.size() > 1 ? " (and " + (lines.size() - 1) + " more in this file)" : ""))
+        .toList();
+  }
+
+  private static String text(ScrubSummary report) {
+    return "verified "
+        + Printable.count(report.chunks(), "chunk")
+        + ", "
+        + ByteUnits.format(report.bytes())
+        + "; "
+        + report.damaged().size()
+        + " damaged"
+        + (report.repaired() > 0 ? ", " + report.repaired() + " repaired" : "");
+  }
+
+  private static Map<String, @Nullable Object> fields(NodeScrub node) {
+    Map<String, @Nullable Object> fields = fields(node.summary());
+    fields.put("id", node.node().toString());
+    fields.put("failure", node.failure().orElse(null));
+    return fields;
+  }
+
+  private static Map<String, @Nullable Object> fields(ScrubSummary report) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("chunks", report.chunks());
+    fields.put("bytes", report.bytes());
+    fields.put("damaged", report.damaged());
+    fields.put("repaired", report.repaired());
+    return fields;
+  }
+}

@@ -1,0 +1,24 @@
+package dev.millrace.cli.cluster;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.SubWords;
+import dev.millrace.cli.command.Syntax;
+import java.util.Map;
+
+/// Ends a rolling upgrade.
+public final class UpgradeCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    syntax.words(
+        "finish", 1, 1, "Use the new formats. After this, older versions can't be started");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    SubWords.oneOf(arguments.word(0), "finish");
+    int format = session.cluster().finishUpgrade();
+    session.answer(Map.of("format", format), "the cluster writes format " + format);
+  }
+}

@@ -1,0 +1,54 @@
+package dev.millrace.cli.command;
+
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.VersionId;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The arguments after the name of a command.
+public final class Arguments {
+  private final org.apache.commons.cli.CommandLine parsed;
+
+  Arguments(org.apache.commons.cli.CommandLine parsed) {
+    this.parsed = parsed;
+  }
+
+  public boolean flag(String name) {
+    return parsed.hasOption(name);
+  }
+
+  public Optional<String> value(String name) {
+    return Optional.ofNullable(parsed.getOptionValue(name));
+  }
+
+  public List<String> values(String name) {
+    String @Nullable [] values = parsed.getOptionValues(name);
+    return values == null ? List.of() : List.of(values);
+  }
+
+  public List<String> words() {
+    return List.copyOf(parsed.getArgList());
+  }
+
+  public String word(int index) {
+    return words().get(index);
+  }
+
+  /// The value of `--version`.
+  public Optional<VersionId> version() {
+    return value("--version")
+        .map(text -> {
+          try {
+            return new VersionId(Id128.parse(text));
+          } catch (MillraceException e) {
+            throw new UsageException(
+                "version '"
+                    + Text.printable(text)
+                    + "': not a version: copy one from 'millrace versions BUCKET/KEY'");
+          }
+        });
+  }
+}

@@ -1,0 +1,65 @@
+package dev.millrace.cli.command;
+
+import dev.millrace.base.Text;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Parses durations: `90s`, `10min`, `2h`. A number without a unit means seconds.
+public final class Durations {
+  private static final Pattern TEXT = Pattern.compile("(\\d{1,9})(ms|s|m|min|h|d)?");
+
+  private Durations() {}
+
+  /// Empty when the text is not a duration.
+  public static Optional<Duration> parse(String text) {
+    Matcher matcher = TEXT.matcher(text);
+    if (!matcher.matches()) {
+      return Optional.empty();
+    }
+    long count = Long.parseLong(matcher.group(1));
+    String unit = matcher.group(2) == null ? "s" : matcher.group(2);
+    return Optional.of(
+        switch (unit) {
+          case "ms" -> Duration.ofMillis(count);
+          case "m", "min" -> Duration.ofMinutes(count);
+          case "h" -> Duration.ofHours(count);
+          case "d" -> Duration.ofDays(count);
+          default -> Duration.ofSeconds(count);
+        });
+  }
+
+  /// Reads a time after which something ends. It must have a unit, because `30` would be seconds.
+  ///
+  /// @param endless the word for no end
+  /// @return 0 for no end
+  public static long millisOr(String endless, String option, String text) {
+    if (text.equals(endless)) {
+      return 0;
+    }
+    return parse(text)
+        .filter(time -> time.isPositive() && !Character.isDigit(text.charAt(text.length() - 1)))
+        .orElseThrow(() ->
+            new UsageException(
+                option
+                    + " '"
+                    + Text.printable(text)
+                    + "': write a time such as 30d, 12h or 10min, or '"
+                    + endless
+                    + "'"))
+        .toMillis();
+  }
+
+  /// What [#parse] reads, in the largest unit that divides it.
+  public static String text(long millis) {
+    for (String unit : List.of("d", "h", "min", "s")) {
+      long unitMillis = parse("1" + unit).orElseThrow().toMillis();
+      if (millis % unitMillis == 0) {
+        return millis / unitMillis + unit;
+      }
+    }
+    return millis + "ms";
+  }
+}

@@ -1,0 +1,18 @@
+package dev.millrace.cli.command;
+
+/// The exit statuses of a command.
+public final class ExitStatus {
+  /// Everything was done.
+  public static final int DONE = 0;
+
+  /// Something failed, and standard error says what.
+  public static final int FAILED = 1;
+
+  /// The reader of the output closed it. Other tools end with the same status after SIGPIPE.
+  public static final int READER_GONE = 141;
+
+  /// The command line itself was wrong.
+  public static final int WRONG_USAGE = 2;
+
+  private ExitStatus() {}
+}

@@ -1,0 +1,62 @@
+package dev.millrace.cli.command;
+
+import dev.millrace.base.Text;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
+import java.util.List;
+import java.util.Optional;
+
+/// A name on the command line: a bucket, and the text after its first slash. It can begin with
+/// `mr://`.
+///
+/// @param path the key or prefix; empty for the bucket itself
+public record ObjectName(BucketName bucket, String path) {
+  public static final String SCHEME = "mr://";
+
+  /// Reads `BUCKET`, `BUCKET/`, `BUCKET/KEY` or the same after `mr://`. INVALID_BUCKET_NAME.
+  public static ObjectName parse(String text) {
+    String name = text.startsWith(SCHEME) ? text.substring(SCHEME.length()) : text;
+    int slash = name.indexOf('/');
+    String bucket = slash < 0 ? name : name.substring(0, slash);
+    if (bucket.isEmpty()) {
+      throw new UsageException(
+          "'" + Text.printable(text) + "' names no bucket: write BUCKET/KEY or mr://BUCKET/KEY");
+    }
+    return new ObjectName(new BucketName(bucket), slash < 0 ? "" : name.substring(slash + 1));
+  }
+
+  /// Parses all names, so that a wrong one is found before anything is done.
+  public static List<ObjectName> parseAll(List<String> words) {
+    return words.stream().map(ObjectName::parse).toList();
+  }
+
+  /// Whether the name means everything under it, because it is a bucket or ends with a slash.
+  public boolean folder() {
+    return path.isEmpty() || path.endsWith("/");
+  }
+
+  /// The key in the name. INVALID_KEY.
+  public ObjectKey key() {
+    if (path.isEmpty()) {
+      throw new UsageException(
+          "'" + bucket + "' is a bucket, and a key is needed: write " + bucket + "/KEY");
+    }
+    return new ObjectKey(path);
+  }
+
+  public ObjectRef ref(Optional<VersionId> version) {
+    return new ObjectRef(bucket, key(), version);
+  }
+
+  /// The text after the last slash.
+  public String lastName() {
+    return path.substring(path.lastIndexOf('/') + 1);
+  }
+
+  @Override
+  public String toString() {
+    return SCHEME + bucket + "/" + path;
+  }
+}

@@ -1,0 +1,53 @@
+package dev.millrace.cli.command;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import java.io.ByteArrayOutputStream;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStream;
+
+/// Reads a password without showing it.
+public final class Passwords {
+  private static final int MOST_BYTES = 4096;
+
+  private Passwords() {}
+
+  /// The first line of standard input with `--password-stdin`. Otherwise it asks the person.
+  public static String read(Arguments arguments, Session session) {
+    String password =
+        arguments.flag("--password-stdin") ? firstLine(session.terminal().in()) : ask(session);
+    if (password.isEmpty()) {
+      throw new UsageException("the password is empty: enter it");
+    }
+    return password;
+  }
+
+  private static String ask(Session session) {
+    Console console = session.terminal().surroundings().errIsTerminal() ? System.console() : null;
+    if (console == null) {
+      throw new UsageException("no terminal to ask for the password: add --password-stdin");
+    }
+    char[] typed = console.readPassword("Password: ");
+    return typed == null ? "" : new String(typed);
+  }
+
+  private static String firstLine(InputStream in) {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    try {
+      for (int b = in.read(); b >= 0 && b != '\n'; b = in.read()) {
+        if (line.size() == MOST_BYTES) {
+          throw new UsageException(
+              "the password is longer than " + MOST_BYTES + " bytes: check standard input");
+        }
+        line.write(b);
+      }
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR, "standard input: " + e.getMessage() + ": send the password again", e);
+    }
+    return line.toString(UTF_8).replaceFirst("\r$", "");
+  }
+}

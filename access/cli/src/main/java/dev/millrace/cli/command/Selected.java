@@ -1,0 +1,87 @@
+package dev.millrace.cli.command;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Files;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyFilter;
+import dev.millrace.model.KeyPattern;
+import dev.millrace.model.KeySelection;
+import dev.millrace.model.Listed;
+import dev.millrace.model.Missing;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import java.util.Iterator;
+import java.util.Optional;
+
+/// The objects that a name on the command line means.
+///
+/// @param allVersions whether it means every version, and not only the current one
+public record Selected(BucketName bucket, KeySelection selection, boolean allVersions) {
+  /// Reads a name. When it has wildcards and something with exactly this name exists, it means only
+  /// that. Otherwise it means everything that matches. So every existing object can be named.
+  public static Selected of(
+      Files files, ObjectName name, SelectionOptions options, boolean allVersions) {
+    if (KeyPattern.isIn(name.path())) {
+      KeySelection itself = KeySelection.literal(name.path(), options.reach(), KeyFilter.ALL);
+      if (!new Selected(name.bucket(), itself, allVersions).list(files).hasNext()) {
+        KeySelection matching =
+            KeySelection.matching(name.path(), options.reach(), options.filter());
+        return new Selected(name.bucket(), matching, allVersions);
+      }
+    }
+    return new Selected(name.bucket(), literal(name, options).selection(), allVersions);
+  }
+
+  /// Reads a name without wildcards.
+  public static Selected literal(ObjectName name, SelectionOptions options) {
+    return new Selected(
+        name.bucket(), KeySelection.literal(name.path(), options.reach(), options.filter()), false);
+  }
+
+  /// The objects under the folder with this name.
+  public Selected folder() {
+    return selection.wildcards() || selection.under()
+        ? this
+        : new Selected(
+            bucket,
+            KeySelection.literal(selection.name() + "/", selection.reach(), selection.filter()),
+            allVersions);
+  }
+
+  /// All selected objects, in the order of keys. NO_SUCH_BUCKET.
+  public Iterator<Listed> list(Files files) {
+    return new StoredSelection(files, bucket, selection, allVersions);
+  }
+
+  public ObjectRef ref(Listed listed) {
+    return new ObjectRef(bucket, listed.key(), Optional.of(listed.version()));
+  }
+
+  /// The failure when nothing is selected. It says what exists instead.
+  public MillraceException nothing(Files files) {
+    if (selection.wildcards() || !selection.filter().equals(KeyFilter.ALL)) {
+      return Missing.selected(toString(), bucket);
+    }
+    if (selection.under()) {
+      return Missing.prefix(toString(), bucket);
+    }
+    if (selection.single() && folder().list(files).hasNext()) {
+      return new MillraceException(
+          ErrorCode.NO_SUCH_KEY,
+          this + ": no such object: add --recursive for everything under it");
+    }
+    try {
+      var _ = files.stat(ObjectRef.current(bucket, new ObjectKey(selection.name())));
+      return Missing.object(bucket, selection.name());
+    } catch (MillraceException e) {
+      return e; // For a deleted object, the message says that it was deleted.
+    }
+  }
+
+  /// As failures of the store name it.
+  @Override
+  public String toString() {
+    return bucket + "/" + selection.name();
+  }
+}

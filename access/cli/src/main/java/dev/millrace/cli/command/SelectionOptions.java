@@ -1,0 +1,60 @@
+package dev.millrace.cli.command;
+
+import dev.millrace.model.KeyFilter;
+import dev.millrace.model.KeySelection.Reach;
+
+/// The options that select some of the objects that a name means.
+///
+/// @param reach the meaning of a name without a slash at its end
+public record SelectionOptions(Reach reach, KeyFilter filter) {
+  private static final String RECURSIVE = "--recursive";
+  public static final String INCLUDE = "--include";
+  public static final String EXCLUDE = "--exclude";
+
+  /// Adds these options to a command.
+  ///
+  /// @param recursive the explanation of `-r`
+  public static Syntax define(Syntax syntax, String recursive) {
+    return defineFilter(syntax.flag(recursive, "-r", RECURSIVE));
+  }
+
+  /// Adds only --include and --exclude.
+  public static Syntax defineFilter(Syntax syntax) {
+    return syntax
+        .values(
+            "PATTERN",
+            "Select only what matches: '*.log', or 'raw/*' for files in a folder",
+            INCLUDE)
+        .values("PATTERN", "Leave out what matches", EXCLUDE);
+  }
+
+  public static SelectionOptions of(Arguments arguments) {
+    return new SelectionOptions(
+        arguments.flag(RECURSIVE) ? Reach.TREE : Reach.OBJECT, filter(arguments));
+  }
+
+  /// The filter from `--include` and `--exclude`.
+  public static KeyFilter filter(Arguments arguments) {
+    return KeyFilter.of(arguments.values(INCLUDE), arguments.values(EXCLUDE));
+  }
+
+  public boolean recursive() {
+    return reach == Reach.TREE;
+  }
+
+  public boolean filtered() {
+    return !filter.equals(KeyFilter.ALL);
+  }
+
+  /// Refuses a filter for a single object.
+  public void refuseFilter() {
+    if (filtered()) {
+      throw new UsageException(
+          "--include and --exclude select among many objects: add --recursive or use wildcards");
+    }
+  }
+
+  public SelectionOptions with(Reach other) {
+    return new SelectionOptions(other, filter);
+  }
+}

@@ -1,0 +1,304 @@
+package dev.millrace.cli.command;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.local.PathNames;
+import dev.millrace.cli.local.Stop;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Progress;
+import dev.millrace.cli.show.StandardOutput;
+import dev.millrace.cli.show.TextOnly;
+import dev.millrace.client.Admin;
+import dev.millrace.client.ClusterAdmin;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.NoCluster;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.Shortfall;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.MachineNames;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The state of one call of a command: its output, its node (which is opened at the first use),
+/// whether something failed, and whether it must stop.
+public final class Session implements AutoCloseable {
+  private static final int DEFAULT_COLUMNS = 80;
+  private static final int FEWEST_COLUMNS = 40;
+
+  /// The default wait for a home. It is long enough for a command that stores large files, and
+  /// short enough for a script to fail.
+  private static final Duration WAIT = Duration.ofMinutes(10);
+
+  private final Terminal terminal;
+  private final Set<Shortfall> announced = ConcurrentHashMap.newKeySet();
+  private final NodeAccess access;
+  private final StandardOutput out;
+  private final Arguments arguments;
+  private final Stop stop = new Stop();
+  private final Terminal.Registration interrupts;
+  private @Nullable Millrace millrace;
+  private volatile int status = ExitStatus.DONE;
+
+  public Session(Terminal terminal, NodeAccess access, StandardOutput out, Arguments arguments) {
+    this.terminal = terminal;
+    this.access = access;
+    this.out = out;
+    this.arguments = arguments;
+    this.interrupts = terminal.interrupts().on(stop::request);
+  }
+
+  public Terminal terminal() {
+    return terminal;
+  }
+
+  public NodeAccess access() {
+    return access;
+  }
+
+  public StandardOutput out() {
+    return out;
+  }
+
+  public Stop stop() {
+    return stop;
+  }
+
+  public boolean json() {
+    return arguments.flag("--json");
+  }
+
+  /// The home of this call.
+  public Path home() {
+    Optional<String> typed = arguments.value("--home");
+    if (typed.isPresent() && typed.get().isBlank()) {
+      throw new UsageException("option '--home' needs a value: write a folder, or leave it out");
+    }
+    Path home =
+        path(typed
+                .or(() -> terminal.surroundings().variable("MILLRACE_HOME"))
+                .or(this::usualHome)
+                .orElseThrow(() ->
+                    new UsageException(
+                        "no home: neither MILLRACE_HOME nor HOME is set: add --home DIR")))
+            .normalize();
+    if (!PathNames.isText(home)) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "home "
+              + PathNames.shown(home)
+              + ": its name is not valid UTF-8: choose another with --home or MILLRACE_HOME");
+    }
+    return home;
+  }
+
+  /// Empty when this user has no home folder.
+  private Optional<String> usualHome() {
+    return terminal
+        .surroundings()
+        .variable("HOME")
+        .or(() -> Optional.ofNullable(System.getProperty("user.home")))
+        .filter(folder -> !folder.equals("?"))
+        .map(folder -> folder + "/.millrace");
+  }
+
+  /// A local path, relative to the working folder.
+  public Path path(String text) {
+    return PathNames.parse(terminal.surroundings().workingDirectory(), text);
+  }
+
+  /// The node.
+  public Millrace millrace() {
+    if (millrace == null) {
+      millrace = access.open(home(), waiting());
+    }
+    return millrace;
+  }
+
+  /// Makes a call that is about the node of this home alone.
+  public <T> T atOwnNode(Function<Admin, T> call) {
+    return access.atMember(home(), call).orElseGet(() -> call.apply(millrace().admin()));
+  }
+
+  public ClusterAdmin cluster() {
+    return millrace().admin().cluster();
+  }
+
+  /// The state of the cluster. PRECONDITION_FAILED on a home that is not a part of one.
+  public ClusterStatus clusterStatus() {
+    return cluster().status().orElseThrow(NoCluster::refusal);
+  }
+
+  /// The options for waiting when another command has the home open.
+  public NodeAccess.Waiting waiting() {
+    Duration limit = arguments.value("--wait").map(Session::limit).orElse(WAIT);
+    return new NodeAccess.Waiting(limit, this::remark, stop);
+  }
+
+  private static Duration limit(String text) {
+    return Durations.parse(text)
+        .orElseThrow(() ->
+            new UsageException(
+                "--wait '" + Text.printable(text) + "': write a time such as 30s, 5min or 0"));
+  }
+
+  /// A progress bar. It is shown on a terminal, or when --progress asks for it.
+  public Progress progress(String task, boolean asked) {
+    boolean person = terminal.surroundings().errIsTerminal();
+    boolean wanted = person || asked || arguments.flag("--progress");
+    return new Progress(
+        task,
+        terminal.err(),
+        new Progress.Style(wanted && !arguments.flag("--no-progress"), person, columns()));
+  }
+
+  private int columns() {
+    try {
+      return terminal
+          .surroundings()
+          .variable("COLUMNS")
+          .map(text -> Math.max(FEWEST_COLUMNS, Integer.parseInt(text)))
+          .orElse(DEFAULT_COLUMNS);
+    } catch (NumberFormatException e) {
+      return DEFAULT_COLUMNS;
+    }
+  }
+
+  /// Standard output for bytes that the user did not explicitly send to a terminal. On a terminal
+  /// it accepts only text.
+  ///
+  /// @param name of the bytes, for messages
+  public OutputStream outForText(String name) {
+    return terminal.surroundings().outIsTerminal().getAsBoolean() ? new TextOnly(out, name) : out;
+  }
+
+  /// Writes a JSON object or a line of text, depending on --json.
+  public void answer(Map<String, ? extends @Nullable Object> json, String text) {
+    if (json()) {
+      JsonOut.object(out, json);
+    } else {
+      out.line(named(text));
+    }
+  }
+
+  /// Reports a failure that affects only one of several things. The command continues, and its exit
+  /// status is 1.
+  public void report(MillraceException error) {
+    status = ExitStatus.FAILED;
+    complain(terminal, named(String.valueOf(error.getMessage())));
+  }
+
+  /// The text with the machine of each node that it names, as far as the home knows them.
+  public String named(String text) {
+    if (!text.contains("node ") && !text.contains("master ") && !text.contains("worker ")) {
+      return text;
+    }
+    try {
+      return MachineNames.parse(Files.readString(home().resolve(MachineNames.FILE))).addTo(text);
+    } catch (IOException | UsageException | MillraceException _) {
+      return text;
+    }
+  }
+
+  /// Lets the home learn of changes in its cluster, if this command has used it.
+  public void refreshHome() {
+    if (millrace != null) {
+      access.refresh(home(), millrace);
+    }
+  }
+
+  /// Runs `action` for each of several things. A failure that affects only one of them is reported,
+  /// and the others are still processed. A failure that affects all of them is thrown.
+  public <T> void each(Iterable<T> things, Consumer<T> action) {
+    each(things, action, this::report);
+  }
+
+  /// The same with another way to report failures.
+  public <T> void each(Iterable<T> things, Consumer<T> action, Consumer<MillraceException> failed) {
+    for (T thing : things) {
+      stop.check();
+      try {
+        action.accept(thing);
+      } catch (MillraceException e) {
+        switch (e.code()) {
+          case NO_SUCH_BUCKET,
+              BUCKET_EXISTS,
+              BUCKET_NOT_EMPTY,
+              INVALID_BUCKET_NAME,
+              NO_SUCH_KEY,
+              NO_SUCH_VERSION,
+              INVALID_KEY,
+              INVALID_ARGUMENT,
+              NO_SUCH_JOB ->
+              failed.accept(e);
+          default -> throw e;
+        }
+      }
+    }
+  }
+
+  /// Prints a message that is not a failure on standard error.
+  public void remark(String text) {
+    complain(terminal, named(text));
+  }
+
+  /// The same on a new line, while a progress bar is shown.
+  public void interject(String text) {
+    print(terminal, "\n", text);
+  }
+
+  /// Says when a new version lacks copies. Each reason is said once, however many files it
+  /// concerns.
+  public void announce(ObjectInfo version) {
+    Optional<Shortfall> shortfall = version.shortfall();
+    if (shortfall.isPresent() && announced.add(shortfall.get())) {
+      remark("stored with " + shortfall.get());
+    }
+  }
+
+  public int status() {
+    return status;
+  }
+
+  public void status(int value) {
+    status = value;
+  }
+
+  public static void complain(Terminal terminal, String text) {
+    print(terminal, "", text);
+  }
+
+  private static void print(Terminal terminal, String before, String text) {
+    byte[] line = (before + "millrace: " + Printable.of(text) + "\n").getBytes(UTF_8);
+    try {
+      synchronized (terminal) {
+        terminal.err().write(line);
+        terminal.err().flush();
+      }
+    } catch (IOException e) {
+      // No one can read it. The exit status still reports the failure.
+    }
+  }
+
+  @Override
+  public void close() {
+    try (interrupts) {
+      if (millrace != null) {
+        millrace.close();
+      }
+    }
+  }
+}

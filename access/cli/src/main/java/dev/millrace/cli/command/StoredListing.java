@@ -1,0 +1,75 @@
+package dev.millrace.cli.command;
+
+import dev.millrace.cli.local.KeyOrder;
+import dev.millrace.client.Files;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+
+/// A listing of any length, in order. It holds one page in memory at a time. Not thread-safe.
+public final class StoredListing implements Iterator<StoredListing.Item> {
+  /// An object or version, or a common prefix.
+  ///
+  /// @param name the key or the prefix
+  /// @param listed absent for a prefix
+  public record Item(String name, Optional<Listed> listed) {
+    public static Item of(Listed listed) {
+      return new Item(listed.key().value(), Optional.of(listed));
+    }
+  }
+
+  private final Files files;
+  private ListRequest request;
+  private ListPage page;
+  private int nextEntry;
+  private int nextPrefix;
+
+  /// NO_SUCH_BUCKET.
+  public StoredListing(Files files, ListRequest request) {
+    this.files = files;
+    this.request = request;
+    this.page = files.list(request);
+  }
+
+  /// All current objects under a prefix.
+  public static StoredListing all(Files files, BucketName bucket, String prefix) {
+    return new StoredListing(files, ListRequest.all(bucket, prefix));
+  }
+
+  @Override
+  public boolean hasNext() {
+    while (nextEntry == page.entries().size() && nextPrefix == page.commonPrefixes().size()) {
+      if (page.next().isEmpty()) {
+        return false;
+      }
+      request = request.from(page.next().get());
+      page = files.list(request);
+      nextEntry = 0;
+      nextPrefix = 0;
+    }
+    return true;
+  }
+
+  @Override
+  public Item next() {
+    if (!hasNext()) {
+      throw new NoSuchElementException();
+    }
+    boolean entry = nextEntry < page.entries().size();
+    boolean prefix = nextPrefix < page.commonPrefixes().size();
+    if (entry
+        && (!prefix
+            || KeyOrder.compare(
+                    page.entries().get(nextEntry).key().value(),
+                    page.commonPrefixes().get(nextPrefix))
+                <= 0)) {
+      Listed listed = page.entries().get(nextEntry++);
+      return Item.of(listed);
+    }
+    return new Item(page.commonPrefixes().get(nextPrefix++), Optional.empty());
+  }
+}

@@ -1,0 +1,80 @@
+package dev.millrace.cli.command;
+
+import dev.millrace.base.Limits;
+import dev.millrace.client.Files;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeySelection;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The objects that a name means, in the order of their keys. It holds one page of the listing in
+/// memory at a time. Not thread-safe.
+final class StoredSelection implements Iterator<Listed> {
+  private final Files files;
+  private final BucketName bucket;
+  private final KeySelection selection;
+  private final boolean versions;
+  private final Deque<KeySelection.Range> ranges;
+  private KeySelection.@Nullable Range range;
+  private @Nullable StoredListing listing;
+  private @Nullable Listed next;
+
+  /// The first call of `hasNext` or `next` can throw NO_SUCH_BUCKET.
+  ///
+  /// @param versions whether it contains all versions and delete markers, and not only current
+  ///   objects
+  StoredSelection(Files files, BucketName bucket, KeySelection selection, boolean versions) {
+    this.files = files;
+    this.bucket = bucket;
+    this.selection = selection;
+    this.versions = versions;
+    this.ranges = new ArrayDeque<>(selection.ranges());
+  }
+
+  @Override
+  public boolean hasNext() {
+    while (next == null) {
+      if (listing == null || range == null) {
+        range = ranges.poll();
+        if (range == null) {
+          return false;
+        }
+        listing = new StoredListing(files, request(range));
+      }
+      if (!listing.hasNext()) {
+        listing = null;
+        continue;
+      }
+      Listed listed = listing.next().listed().orElseThrow();
+      if (range.exact() && !listed.key().value().equals(range.prefix())) {
+        listing = null; // The key itself comes first.
+      } else if (selection.selects(listed.key().value())) {
+        next = listed;
+      }
+    }
+    return true;
+  }
+
+  private ListRequest request(KeySelection.Range wanted) {
+    // A key is always the first of all keys that begin with it.
+    boolean one = wanted.exact() && !versions;
+    return new ListRequest(
+        bucket, wanted.prefix(), "", versions, Optional.empty(), one ? 1 : Limits.PAGE_ENTRIES);
+  }
+
+  @Override
+  public Listed next() {
+    if (!hasNext() || next == null) {
+      throw new NoSuchElementException();
+    }
+    Listed listed = next;
+    next = null;
+    return listed;
+  }
+}

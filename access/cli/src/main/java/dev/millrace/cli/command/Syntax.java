@@ -1,0 +1,257 @@
+package dev.millrace.cli.command;
+
+import dev.millrace.base.Nearest;
+import dev.millrace.base.RawText;
+import dev.millrace.base.Text;
+import dev.millrace.cli.help.CommandPage;
+import dev.millrace.cli.help.OptionLine;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.commons.cli.DefaultParser;
+import org.apache.commons.cli.MissingArgumentException;
+import org.apache.commons.cli.Option;
+import org.apache.commons.cli.Options;
+import org.apache.commons.cli.ParseException;
+import org.apache.commons.cli.UnrecognizedOptionException;
+
+/// The options and arguments of one command. It is built only for the command that runs, because
+/// building it takes start-up time.
+public final class Syntax {
+  private static final Set<String> FILE_LABELS = Set.of("FILE", "DIR", "OUT");
+
+  private final String name;
+  private final String summary;
+  private final Options options = new Options();
+  private final Set<Option> repeatable = new HashSet<>();
+
+  /// The options of all commands. Compared by identity, because a command may have its own option
+  /// with the same name.
+  private final Set<Option> common = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  private final Map<Option, String> groups = new HashMap<>();
+  private final List<String> examples = new ArrayList<>();
+  private String group = "";
+  private String wordsLabel = "";
+  private String wordsText = "";
+  private int fewestWords;
+  private int mostWords;
+  private boolean verbatimAfterFirst;
+  private String notVerbatim = "";
+
+  public Syntax(String name, String summary) {
+    this.name = name;
+    this.summary = summary;
+    flag("Print one JSON value instead of text", "--json");
+    flag("Show progress even if standard error is not a terminal", "--progress");
+    flag("Show no progress", "--no-progress");
+    value("DIR", "The home of the node (default: MILLRACE_HOME, or ~/.millrace)", "--home");
+    value(
+        "TIME",
+        "How long to wait for a home that another command has open (default: 10min; 0: don't wait)",
+        "--wait");
+    flag("Explain the command", "-h", "--help");
+    common.addAll(options.getOptions());
+  }
+
+  /// Any number of arguments.
+  public static final int ANY = Integer.MAX_VALUE;
+
+  /// An option without a value.
+  ///
+  /// @param names with their hyphens: a short name, a long name, or both
+  public Syntax flag(String text, String... names) {
+    return add(option(text, names).get());
+  }
+
+  /// An option with a value.
+  public Syntax value(String label, String text, String... names) {
+    return add(option(text, names).hasArg().argName(label).get());
+  }
+
+  /// An option with a value that can be given several times.
+  public Syntax values(String label, String text, String... names) {
+    Option option = option(text, names).hasArg().argName(label).get();
+    repeatable.add(option);
+    return add(option);
+  }
+
+  private Syntax add(Option option) {
+    if (!group.isEmpty()) {
+      groups.put(option, group);
+    }
+    options.addOption(option);
+    return this;
+  }
+
+  private static Option.Builder option(String text, String... names) {
+    Option.Builder option = Option.builder().desc(text);
+    for (String typed : names) {
+      if (typed.startsWith("--")) {
+        option.longOpt(typed.substring(2));
+      } else {
+        option.option(typed.substring(1));
+      }
+    }
+    return option;
+  }
+
+  /// The arguments that are not options.
+  public Syntax words(String label, int fewest, int most, String text) {
+    fewestWords = fewest;
+    mostWords = most;
+    wordsLabel = label;
+    wordsText = text;
+    return this;
+  }
+
+  /// Treats everything after the first argument as an argument, even if it looks like an option.
+  /// Not when `option` is given.
+  public Syntax verbatimAfterFirstWordUnless(String option) {
+    notVerbatim = option;
+    verbatimAfterFirst = true;
+    return this;
+  }
+
+  /// Adds a heading for the options that follow.
+  public Syntax group(String heading) {
+    this.group = heading;
+    return this;
+  }
+
+  /// Adds an example.
+  public Syntax example(String line) {
+    examples.add(line);
+    return this;
+  }
+
+  /// The data for the command's help page.
+  public CommandPage page() {
+    return new CommandPage(name, summary, wordsLabel, wordsText, lines(false), examples);
+  }
+
+  /// The options of all commands.
+  public static List<OptionLine> common() {
+    return new Syntax("", "").lines(true);
+  }
+
+  private List<OptionLine> lines(boolean common) {
+    return options.getOptions().stream()
+        .filter(option -> this.common.contains(option) == common)
+        .sorted(Comparator.comparing(Option::getLongOpt))
+        .map(option ->
+            new OptionLine(
+                option.getOpt() == null ? "" : "-" + option.getOpt(),
+                typed(option),
+                option.hasArg() ? option.getArgName() : "",
+                option.getDescription(),
+                repeatable.contains(option),
+                groups.getOrDefault(option, "")))
+        .toList();
+  }
+
+  public Arguments parse(List<String> args) {
+    boolean verbatim =
+        verbatimAfterFirst
+            && args.stream()
+                .noneMatch(arg -> arg.equals(notVerbatim) || arg.startsWith(notVerbatim + "="));
+    DefaultParser parser =
+        DefaultParser.builder()
+            .setAllowPartialMatching(false)
+            .setStripLeadingAndTrailingQuotes(false)
+            .get();
+    org.apache.commons.cli.CommandLine parsed;
+    try {
+      parsed = parser.parse(options, args.toArray(String[]::new), verbatim);
+    } catch (UnrecognizedOptionException e) {
+      throw unknown(e.getOption());
+    } catch (MissingArgumentException e) {
+      throw new UsageException(
+          "option '" + typed(e.getOption()) + "' needs a value: write one after it");
+    } catch (ParseException e) {
+      throw new UsageException(String.valueOf(e.getMessage()));
+    }
+    checkOnce(parsed.getOptions());
+    checkText(parsed.getOptions());
+    Arguments arguments = new Arguments(parsed);
+    List<String> words = arguments.words();
+    // Before the first argument there can also be options.
+    if (verbatim && !words.isEmpty() && looksLikeOption(words.getFirst())) {
+      throw unknown(words.getFirst());
+    }
+    check(words);
+    return arguments;
+  }
+
+  private static boolean looksLikeOption(String word) {
+    return word.startsWith("-") && word.length() > 1;
+  }
+
+  private UsageException unknown(String word) {
+    int value = word.indexOf('=');
+    if (value > 0 && options.hasOption(word.substring(0, value))) {
+      return new UsageException(
+          "option '"
+              + Text.printable(word.substring(0, value))
+              + "' takes no value: leave out '=' and what follows");
+    }
+    String meant = Nearest.suggestion(word, optionNames());
+    return new UsageException(
+        "unknown option '"
+            + Text.printable(word)
+            + "'"
+            + (meant.isEmpty() && mostWords > 0
+                ? ": names that begin with '-' stand after '--'"
+                : meant));
+  }
+
+  private void checkOnce(Option[] given) {
+    Set<Option> seen = new HashSet<>();
+    for (Option option : given) {
+      if (!seen.add(option) && !repeatable.contains(option)) {
+        throw new UsageException("option '" + typed(option) + "' is given twice: leave one out");
+      }
+    }
+  }
+
+  private static void checkText(Option[] given) {
+    for (Option option : given) {
+      // File names can have any bytes.
+      if (option.hasArg() && !FILE_LABELS.contains(option.getArgName())) {
+        requireText("option", typed(option) + "=" + option.getValue(""));
+      }
+    }
+  }
+
+  /// Refuses bytes that are not UTF-8, because they would change on their way to the node.
+  public static void requireText(String what, String typed) {
+    if (RawText.isIn(typed)) {
+      throw new UsageException(
+          what + " '" + Text.printable(typed) + "' is not valid UTF-8: write it in UTF-8");
+    }
+  }
+
+  private void check(List<String> words) {
+    if (words.size() < fewestWords) {
+      throw new UsageException("too few arguments: write " + wordsLabel);
+    }
+    if (words.size() > mostWords) {
+      throw new UsageException(
+          "unexpected argument '" + Text.printable(words.get(mostWords)) + "': leave it out");
+    }
+  }
+
+  private static String typed(Option option) {
+    return "--" + option.getLongOpt();
+  }
+
+  private List<String> optionNames() {
+    return options.getOptions().stream().map(Syntax::typed).toList();
+  }
+}

@@ -1,0 +1,65 @@
+package dev.millrace.cli.command;
+
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/// The surroundings of a command: its streams, its environment, and the user who may interrupt it.
+///
+/// @param out for results only
+/// @param err for errors, one line each, and for progress
+public record Terminal(
+    InputStream in,
+    OutputStream out,
+    OutputStream err,
+    Surroundings surroundings,
+    Interrupts interrupts) {
+
+  /// The process's surroundings.
+  ///
+  /// @param localZone called only when a time is shown, because the first call opens every jar
+  /// @param errIsTerminal whether standard error is a terminal
+  /// @param outIsTerminal whether standard output is a terminal
+  public record Surroundings(
+      Map<String, String> environment,
+      Path workingDirectory,
+      Supplier<ZoneId> localZone,
+      boolean errIsTerminal,
+      BooleanSupplier outIsTerminal) {
+    public Surroundings {
+      environment = Map.copyOf(environment);
+    }
+
+    public ZoneId zone() {
+      return localZone.get();
+    }
+
+    /// The value of a variable, if it is not empty.
+    public Optional<String> variable(String name) {
+      return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
+    }
+  }
+
+  /// Ctrl-C and SIGTERM.
+  public interface Interrupts {
+    /// Runs `action` on another thread when a person or the system asks the command to stop. The
+    /// command then has `SystemTerminal.GRACE_MILLIS` to end.
+    Registration on(Runnable action);
+
+    /// Lets the next Ctrl-C run `action` on another thread, instead of stopping the command.
+    default Registration insteadOfNext(Runnable action) {
+      return () -> {};
+    }
+  }
+
+  /// A registration that is valid until it is closed.
+  public interface Registration extends AutoCloseable {
+    @Override
+    void close();
+  }
+}

@@ -1,0 +1,27 @@
+package dev.millrace.cli.command;
+
+/// The command line is wrong. The exit status is 2. The message has the form `why: what to do`.
+public final class UsageException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  private final boolean whole;
+
+  public UsageException(String message) {
+    this(message, false);
+  }
+
+  private UsageException(String message, boolean whole) {
+    super(message);
+    this.whole = whole;
+  }
+
+  /// A failure for wrong arguments of a program. The message has the form `what: why: what to do`.
+  public static UsageException ofProgram(String message) {
+    return new UsageException(message, true);
+  }
+
+  /// Whether the message is complete, so that no help page needs to be mentioned.
+  public boolean whole() {
+    return whole;
+  }
+}

@@ -1,0 +1,76 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectionOptions;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.client.Files;
+import dev.millrace.client.OpenObject;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.KeySelection.Reach;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectRef;
+import java.util.Iterator;
+import java.util.Optional;
+
+/// Writes objects to standard output, one after another.
+public final class CatCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    SelectionOptions.defineFilter(syntax)
+        .words(
+            "BUCKET/KEY…",
+            1,
+            Syntax.ANY,
+            "The objects to write, in this order; * and ? are wildcards (put the name in quotes)")
+        .example("millrace cat lab/part-1 lab/part-2 > whole")
+        .example("millrace cat 'lab/2026-*.csv'");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    if (session.json()) {
+      throw new UsageException(
+          "standard output gets the bytes of the objects, not JSON: use get -o, or stat");
+    }
+    session.each(ObjectName.parseAll(arguments.words()), name -> all(name, arguments, session));
+  }
+
+  private static void all(ObjectName name, Arguments arguments, Session session) {
+    if (name.folder()) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT, name + ": it is a folder: name objects, or '" + name + "*'");
+    }
+    Files files = session.millrace().files();
+    SelectionOptions options =
+        new SelectionOptions(Reach.OBJECT, SelectionOptions.filter(arguments));
+    Selected selected = Selected.of(files, name, options, false);
+    if (selected.selection().single() && !options.filtered()) {
+      ObjectRef ref = name.ref(Optional.empty());
+      write(
+          GetCommand.find(files, selected, () -> files.open(ref, ByteRange.whole())),
+          name,
+          session);
+      return;
+    }
+    Iterator<Listed> listing = selected.list(files);
+    if (!listing.hasNext()) {
+      throw selected.nothing(files);
+    }
+    while (listing.hasNext()) {
+      write(files.open(selected.ref(listing.next()), ByteRange.whole()), name, session);
+    }
+  }
+
+  private static void write(OpenObject opened, ObjectName name, Session session) {
+    try (OpenObject object = opened) {
+      GetCommand.toStandardOutput(object, session.outForText(name.toString()), session);
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package dev.millrace.cli.files;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Parallel;
+import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectionOptions;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Progress;
+import dev.millrace.cli.show.Shapes;
+import dev.millrace.client.Files;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeySelection;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Copies or moves objects by reference, for `cp` and `mv`. The source of a move is removed only
+/// after the copy exists. So an object is always at one of the two places, or for a moment at both,
+/// and a second run continues where the first one ended. The counts are thread-safe.
+final class Copies implements AutoCloseable {
+  private final Session session;
+  private final Files files;
+  private final boolean move;
+  private final Progress progress;
+  private final @Nullable JsonOut json;
+  private final Set<ObjectRef> made = new HashSet<>();
+
+  @GuardedBy("this")
+  private long count;
+
+  @GuardedBy("this")
+  private long bytes;
+
+  /// @param move whether the source is removed after it was copied
+  Copies(Session session, boolean move) {
+    this.session = session;
+    this.files = session.millrace().files();
+    this.move = move;
+    this.progress = session.progress(move ? "mv" : "cp", false);
+    this.json = session.json() ? JsonOut.array(session.out()) : null;
+  }
+
+  /// Copies the objects that a name means. Objects that can't be copied are reported. Throws a
+  /// failure when the name matches nothing, or when the store fails.
+  ///
+  /// @param several whether other sources go to the same target
+  void all(ObjectName source, SelectionOptions options, ObjectName target, boolean several) {
+    Selected selected = Selected.of(files, source, options, false);
+    KeySelection selection = selected.selection();
+    checkApart(source, selection, target);
+    Iterator<Listed> listing = selected.list(files);
+    if (!listing.hasNext()) {
+      throw selected.nothing(files);
+    }
+    try (Parallel parallel = new Parallel(session.stop())) {
+      while (listing.hasNext()) {
+        Listed listed = listing.next();
+        String key = selection.at(target.path(), listed.key().value());
+        if (target.bucket().equals(source.bucket()) && selection.selects(key)) {
+          session.report(
+              invalid(
+                  source + ": '" + Text.printable(key) + "' would also be a source",
+                  "choose a target outside of it"));
+          continue;
+        }
+        try {
+          ObjectRef place = ObjectRef.current(target.bucket(), new ObjectKey(key));
+          if (several && !made.add(place)) {
+            throw invalid(
+                selected.ref(listed) + ": another source was stored as " + place,
+                "copy it to another place");
+          }
+          parallel.start(0, () -> one(selected.ref(listed), place));
+        } catch (MillraceException e) {
+          reportOrThrow(e);
+        }
+      }
+      parallel.finish();
+    }
+  }
+
+  // Copying a folder into itself would never end. Copying a name to itself does nothing.
+  private void checkApart(ObjectName source, KeySelection selection, ObjectName target) {
+    if (!source.bucket().equals(target.bucket()) || selection.wildcards()) {
+      return;
+    }
+    String inside = selection.under() ? source.path() : source.path() + "/";
+    boolean onto =
+        !selection.under() && selection.at(target.path(), source.path()).equals(source.path());
+    boolean into =
+        !selection.single() && selection.at(target.path(), inside + "x").startsWith(inside);
+    if (onto || into) {
+      throw invalid(
+          Text.printable(source + " to " + target)
+              + (onto ? ": both are the same" : ": the target is inside the source"),
+          "choose another target");
+    }
+  }
+
+  private static MillraceException invalid(String what, String remedy) {
+    return new MillraceException(ErrorCode.INVALID_ARGUMENT, what + ": " + remedy);
+  }
+
+  private void one(ObjectRef source, ObjectRef target) {
+    try {
+      done(single(files, move, source, target.bucket(), target.key()));
+    } catch (MillraceException e) {
+      reportOrThrow(e);
+    }
+  }
+
+  /// Copies one object, and removes the source of a move. The source names its version.
+  static ObjectInfo single(
+      Files files, boolean move, ObjectRef source, BucketName bucket, ObjectKey key) {
+    ObjectInfo copy = files.copy(source, bucket, key);
+    if (move) {
+      var _ = files.delete(source.bucket(), source.key(), source.version());
+    }
+    return copy;
+  }
+
+  private void reportOrThrow(MillraceException failure) {
+    switch (failure.code()) {
+      case NO_SUCH_KEY, NO_SUCH_VERSION, INVALID_KEY, INVALID_ARGUMENT, INPUT_CHANGED ->
+          session.report(failure);
+      default -> throw failure;
+    }
+  }
+
+  private synchronized void done(ObjectInfo version) {
+    count++;
+    bytes += version.sizeBytes();
+    session.announce(version);
+    progress.at(bytes, -1, Printable.count(count, "object"));
+    if (json != null) {
+      json.element(Shapes.version(version));
+    }
+  }
+
+  /// Prints the totals.
+  synchronized void summarise() {
+    progress.close();
+    if (json == null && count > 0) {
+      session
+          .out()
+          .line(
+              (move ? "moved " : "copied ")
+                  + Printable.count(count, "object")
+                  + ", "
+                  + ByteUnits.format(bytes));
+    }
+  }
+
+  @Override
+  public void close() {
+    progress.close();
+    if (json != null) {
+      json.close();
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectionOptions;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.show.Shapes;
+import dev.millrace.client.Files;
+import dev.millrace.model.KeyPattern;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Copies objects by reference, or moves them: `cp` and `mv`.
+public final class CopyCommand implements Command {
+  private final boolean move;
+
+  /// @param move whether sources are removed after they were copied
+  public CopyCommand(boolean move) {
+    this.move = move;
+  }
+
+  @Override
+  public void define(Syntax syntax) {
+    if (!move) {
+      syntax.value("VERSION", "Use this version instead of the current one", "--version");
+    }
+    SelectionOptions.define(syntax, "Include everything under KEY/, or a whole bucket")
+        .words(
+            "SOURCE… TARGET",
+            2,
+            Syntax.ANY,
+            "From BUCKET/KEY to BUCKET/KEY, or into BUCKET or BUCKET/FOLDER/; * and ? are"
+                + " wildcards (put the name in quotes). Bytes are written again only when they"
+                + " have too few copies for the target"
+                + (move ? ", and earlier versions stay if the bucket keeps them" : ""))
+        .example(move ? "millrace mv lab/nci archive/" : "millrace cp lab/nci archive/")
+        .example(move ? "millrace mv -r lab/2026 lab/old" : "millrace cp -r lab/2026 archive/2026")
+        .example(
+            move ? "millrace mv 'lab/*.log' lab/logs/" : "millrace cp 'lab/*.log' archive/logs/");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    List<ObjectName> sources =
+        ObjectName.parseAll(arguments.words().subList(0, arguments.words().size() - 1));
+    ObjectName target = ObjectName.parse(arguments.words().getLast());
+    SelectionOptions options = SelectionOptions.of(arguments);
+    boolean ofVersion = !move && arguments.version().isPresent();
+    check(sources, target, options.recursive(), ofVersion);
+    ObjectName first = sources.getFirst();
+    Files files = session.millrace().files();
+    if (sources.size() == 1) {
+      Selected selected =
+          ofVersion ? Selected.literal(first, options) : Selected.of(files, first, options, false);
+      if (selected.selection().single()) {
+        options.refuseFilter();
+        single(
+            first, selected, target, ofVersion ? arguments.version() : Optional.empty(), session);
+        return;
+      }
+    }
+    // A missing target is a single failure, and not one for each source.
+    var _ = files.list(new ListRequest(target.bucket(), "", "", false, Optional.empty(), 1));
+    try (Copies copies = new Copies(session, move)) {
+      session.each(sources, source -> copies.all(source, options, target, sources.size() > 1));
+      copies.summarise();
+    }
+  }
+
+  private static void check(
+      List<ObjectName> sources, ObjectName target, boolean recursive, boolean ofVersion) {
+    if (sources.size() > 1 && !target.folder()) {
+      throw new UsageException(
+          "several sources need a target that ends with a slash: write " + target + "/");
+    }
+    if (ofVersion && (recursive || sources.size() > 1)) {
+      throw new UsageException("--version needs a single object: name one, without --recursive");
+    }
+    Set<String> names = new HashSet<>();
+    for (ObjectName source : sources) {
+      if (source.folder() && !recursive) {
+        throw new UsageException("'" + source + "' is a folder: add --recursive");
+      }
+      boolean exact = !source.folder() && !KeyPattern.isIn(source.path());
+      if (exact && !names.add(source.lastName())) {
+        throw new UsageException(
+            "two sources would be stored as '" + target + source.lastName() + "': name one");
+      }
+    }
+  }
+
+  private void single(
+      ObjectName source,
+      Selected selected,
+      ObjectName target,
+      Optional<VersionId> version,
+      Session session) {
+    ObjectName place =
+        new ObjectName(target.bucket(), selected.selection().at(target.path(), source.path()));
+    if (move && place.equals(source)) {
+      throw new UsageException("'" + source + "' and the target are the same object");
+    }
+    Files files = session.millrace().files();
+    ObjectRef ref = source.ref(version);
+    ObjectInfo made;
+    if (move) {
+      // Names the current version, so that a move never removes a later one.
+      ObjectRef seen = GetCommand.find(files, selected, () -> files.stat(ref)).ref();
+      made = Copies.single(files, true, seen, place.bucket(), place.key());
+    } else {
+      made = GetCommand.find(files, selected, () -> files.copy(ref, place.bucket(), place.key()));
+    }
+    session.announce(made);
+    session.answer(Shapes.version(made), (move ? "moved " : "copied ") + source + " to " + place);
+  }
+}

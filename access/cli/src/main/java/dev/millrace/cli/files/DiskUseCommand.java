@@ -1,0 +1,176 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.cli.buckets.PolicyWords;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectionOptions;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.client.Files;
+import dev.millrace.model.KeySelection;
+import dev.millrace.model.KeySelection.Reach;
+import dev.millrace.model.Listed;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Adds up sizes by folder, like `du`, and prints each folder after its subfolders. It needs one
+/// pass over the listing, and one sum for each depth.
+public final class DiskUseCommand implements Command {
+  private static final int SIZE_COLUMNS = 9;
+  private static final int COUNT_COLUMNS = 9;
+
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .flag("Print only the total of each name, and not of its folders", "-s", "--summarize")
+        .flag("Print sizes in bytes", "-b", "--bytes")
+        .flag("Count all versions, not only the current ones", "--versions");
+    SelectionOptions.defineFilter(syntax)
+        .words(
+            "[BUCKET[/PREFIX]…]",
+            0,
+            Syntax.ANY,
+            "What to add up (default: each bucket); * and ? are wildcards (put the name in quotes)")
+        .example("millrace du lab")
+        .example("millrace du -s 'lab/*/'");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    Files files = session.millrace().files();
+    boolean all = arguments.words().isEmpty();
+    List<ObjectName> names =
+        all
+            ? files.buckets().stream().map(bucket -> new ObjectName(bucket.name(), "")).toList()
+            : ObjectName.parseAll(arguments.words());
+    SelectionOptions options = new SelectionOptions(Reach.TREE, SelectionOptions.filter(arguments));
+    try (Sums sums = new Sums(session, all || arguments.flag("-s"), arguments.flag("-b"))) {
+      session.each(
+          names,
+          name ->
+              sums.add(
+                  files, name, Selected.of(files, name, options, arguments.flag("--versions"))));
+    }
+    if (!session.json()) {
+      PolicyWords.striped(session).stream()
+          .filter(bucket -> names.stream().anyMatch(name -> name.bucket().equals(bucket.name())))
+          .forEach(bucket ->
+              session.remark(
+                  "bucket '"
+                      + bucket.name()
+                      + "': on the disks, "
+                      + PolicyWords.describe(bucket.policy())));
+    }
+  }
+
+  /// A folder whose total is not complete yet.
+  private static final class Open {
+    private final String prefix;
+    private long bytes;
+    private long count;
+
+    Open(String prefix) {
+      this.prefix = prefix;
+    }
+  }
+
+  private static final class Sums implements AutoCloseable {
+    private final Session session;
+    private final boolean only;
+    private final boolean exact;
+    private final @Nullable JsonOut json;
+
+    Sums(Session session, boolean only, boolean exact) {
+      this.session = session;
+      this.only = only;
+      this.exact = exact;
+      this.json = session.json() ? JsonOut.array(session.out()) : null;
+    }
+
+    void add(Files files, ObjectName name, Selected selected) {
+      KeySelection selection = selected.selection();
+      Iterator<Listed> listing = selected.list(files);
+      if (!listing.hasNext() && !name.path().isEmpty()) {
+        throw selected.nothing(files);
+      }
+      Open root = new Open(name.path());
+      Deque<Open> open = new ArrayDeque<>();
+      while (listing.hasNext()) {
+        session.stop().check();
+        Listed listed = listing.next();
+        String key = listed.key().value();
+        if (!only) {
+          close(name, open, key);
+          int depth = open.isEmpty() ? begin(selection, key) : open.getLast().prefix.length();
+          for (int slash = key.indexOf('/', depth);
+              slash >= 0;
+              slash = key.indexOf('/', slash + 1)) {
+            open.addLast(new Open(key.substring(0, slash + 1)));
+          }
+          open.forEach(folder -> count(folder, listed));
+        }
+        count(root, listed);
+      }
+      close(name, open, "");
+      line(name, root);
+    }
+
+    // The position in a key where the folders under the named one begin.
+    private static int begin(KeySelection selection, String key) {
+      return selection.wildcards() || selection.under()
+          ? key.length() - selection.path(key).length()
+          : Math.min(key.length(), selection.name().length() + 1);
+    }
+
+    private static void count(Open folder, Listed listed) {
+      folder.bytes += listed.sizeBytes();
+      folder.count++;
+    }
+
+    private void close(ObjectName name, Deque<Open> open, String key) {
+      while (!open.isEmpty() && (key.isEmpty() || !key.startsWith(open.getLast().prefix))) {
+        line(name, open.removeLast());
+      }
+    }
+
+    private void line(ObjectName name, Open folder) {
+      if (json != null) {
+        json.element(
+            Map.of(
+                "bucket",
+                name.bucket().value(),
+                "prefix",
+                folder.prefix,
+                "sizeBytes",
+                folder.bytes,
+                "count",
+                folder.count));
+        return;
+      }
+      String size = exact ? Long.toString(folder.bytes) : ByteUnits.format(folder.bytes);
+      session
+          .out()
+          .line(
+              " ".repeat(Math.max(0, SIZE_COLUMNS - size.length()))
+                  + size
+                  + String.format("  %" + COUNT_COLUMNS + "d  ", folder.count)
+                  + Printable.of(name.bucket() + "/" + folder.prefix));
+    }
+
+    @Override
+    public void close() {
+      if (json != null) {
+        json.close();
+      }
+    }
+  }
+}

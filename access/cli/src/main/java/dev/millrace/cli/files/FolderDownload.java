@@ -1,0 +1,145 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Parallel;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.local.AtomicFile;
+import dev.millrace.cli.local.KeyFolder;
+import dev.millrace.cli.local.SymbolicLink;
+import dev.millrace.client.OpenObject;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectRef;
+import java.io.ByteArrayOutputStream;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/// Downloads everything under a prefix into a folder, with many small files at the same time. Each
+/// file appears only when it is complete. Files are not synced one by one, so download them again
+/// after a power cut.
+///
+/// Stored symbolic links are created after the files. A link at the place of a file is replaced,
+/// and nothing is written through it. So no link can lead a file out of the folder.
+public final class FolderDownload {
+  private final Session session;
+
+  /// The most links that wait. When there are more, they are created earlier.
+  private static final int MOST_LINKS = 100_000;
+
+  private final KeyFolder folder;
+  private final Map<Path, ObjectRef> links = new LinkedHashMap<>();
+
+  public FolderDownload(Session session, KeyFolder folder) {
+    this.session = session;
+    this.folder = folder;
+  }
+
+  /// Downloads all objects of a listing. Keys that can't be file names are reported. A failure of
+  /// the store or a full disk is thrown.
+  ///
+  /// @param place returns the path in the folder for a key
+  void run(BucketName bucket, Iterator<Listed> listing, UnaryOperator<String> place) {
+    try (GetReport report = new GetReport(session);
+        Parallel parallel = new Parallel(session.stop())) {
+      while (listing.hasNext()) {
+        Listed listed = listing.next();
+        start(bucket, listed, place.apply(listed.key().value()), parallel, report);
+      }
+      parallel.finish();
+      makeLinks(report);
+      report.summarise();
+    }
+  }
+
+  /// Starts the download of one object.
+  ///
+  /// @param below its path in the folder
+  public void start(
+      BucketName bucket, Listed listed, String below, Parallel parallel, GetReport report) {
+    try {
+      if (listed.sizeBytes() == 0 && listed.key().value().endsWith("/")) {
+        // Other tools create such an object to show an empty folder.
+        folder.make(below);
+        return;
+      }
+      if (below.isEmpty()) {
+        throw new MillraceException(
+            ErrorCode.INVALID_KEY,
+            new ObjectName(bucket, listed.key().value())
+                + ": it is an object and a folder, and a file can't be both: get it by itself");
+      }
+      Path target = folder.place(below);
+      ObjectRef ref = new ObjectRef(bucket, listed.key(), Optional.of(listed.version()));
+      if (!listed.file().link()) {
+        parallel.start(listed.sizeBytes(), () -> transfer(ref, listed.file(), target, report));
+        return;
+      }
+      links.put(target, ref);
+      if (links.size() == MOST_LINKS) {
+        makeLinks(report);
+        folder.lookAgain();
+      }
+    } catch (MillraceException e) {
+      reportOrThrow(e, report);
+    }
+  }
+
+  /// Creates the waiting links.
+  void makeLinks(GetReport report) {
+    links.forEach((target, ref) -> {
+      session.stop().check();
+      try {
+        try (OpenObject object = session.millrace().files().open(ref, ByteRange.whole())) {
+          link(object, target);
+          report.read(object.info(), 0, target);
+        }
+      } catch (MillraceException e) {
+        reportOrThrow(e, report);
+      }
+    });
+    links.clear();
+  }
+
+  /// Creates a link from an object that was stored as one.
+  static void link(OpenObject object, Path target) {
+    byte[] leadsTo = new byte[0];
+    if (object.part().length() <= SymbolicLink.MOST_BYTES) {
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      object.writeTo(bytes);
+      leadsTo = bytes.toByteArray();
+    }
+    SymbolicLink.make(target, leadsTo, object.info().file());
+  }
+
+  private void transfer(ObjectRef ref, FileAttributes attributes, Path target, GetReport report) {
+    try (AtomicFile file = AtomicFile.replace(target, attributes);
+        OpenObject object = session.millrace().files().open(ref, ByteRange.whole())) {
+      GetCommand.read(object, new WatchedOutput(target, file, session.stop(), _ -> {}));
+      file.commit(false);
+      report.read(object.info(), object.info().sizeBytes(), target);
+    } catch (MillraceException e) {
+      reportOrThrow(e, report);
+    }
+  }
+
+  private static void reportOrThrow(MillraceException failure, GetReport report) {
+    switch (failure.code()) {
+      case INVALID_KEY,
+          INVALID_ARGUMENT,
+          ACCESS_DENIED,
+          NO_SUCH_KEY,
+          NO_SUCH_VERSION,
+          CORRUPT_DATA ->
+          report.failed(failure);
+      default -> throw failure;
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Parallel;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.StoredListing;
+import dev.millrace.cli.local.LocalFile;
+import dev.millrace.cli.local.LocalTree;
+import dev.millrace.cli.local.PathNames;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.KeyFilter;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// Stores a folder. It compares the folder with the bucket's listing, both in the order of keys,
+/// and sends every file that is not stored with the same size and MD5. Only files of equal size are
+/// digested. When only the time or the mode differs, it creates a new version with the same bytes,
+/// by reference.
+final class FolderUpload {
+  /// Options for storing a folder.
+  ///
+  /// @param filter selects files by their paths in the folder
+  /// @param byTime whether a file with equal size and time counts as equal, without a digest
+  /// @param dryRun whether to show only what would be done
+  record How(KeyFilter filter, boolean byTime, boolean dryRun) {
+    static final How PUT = new How(KeyFilter.ALL, false, false);
+  }
+
+  private final Session session;
+  private final Uploads uploads;
+  private final PutReport report;
+  private final How how;
+
+  FolderUpload(Session session, Uploads uploads, PutReport report, How how) {
+    this.session = session;
+    this.uploads = uploads;
+    this.report = report;
+    this.how = how;
+  }
+
+  /// Stores all files of `tree` under `prefix`. Files that can't be stored are reported. A failure
+  /// of the store itself is thrown.
+  ///
+  /// @return whether there was anything to store
+  boolean run(LocalTree tree, BucketName bucket, String prefix) {
+    boolean any = false;
+    SideBySide sides =
+        new SideBySide(
+            tree,
+            StoredListing.all(session.millrace().files(), bucket, prefix),
+            prefix,
+            how.filter());
+    try (Parallel parallel = new Parallel(session.stop())) {
+      while (sides.hasNext()) {
+        switch (sides.next()) {
+          case SideBySide.Step.Skipped skipped ->
+              session.remark(PathNames.shown(skipped.path()) + ": " + skipped.why() + ": skipped");
+          case SideBySide.Step.Reserved(Path path, String why) ->
+              session.remark(PathNames.shown(path) + ": " + why + ": skipped");
+          case SideBySide.Step.Failed failed -> {
+            any = true;
+            report.failed(failed.error());
+          }
+          case SideBySide.Step.Pair pair -> {
+            if (pair.local().isPresent()) {
+              any = true;
+              LocalFile file = pair.local().get();
+              key(file, prefix + pair.path())
+                  .ifPresent(key ->
+                      parallel.start(
+                          file.sizeBytes(), () -> transfer(file, bucket, key, pair.stored())));
+            }
+          }
+        }
+      }
+      parallel.finish();
+    }
+    return any;
+  }
+
+  private Optional<ObjectKey> key(LocalFile file, String key) {
+    try {
+      return Optional.of(new ObjectKey(key));
+    } catch (MillraceException e) {
+      report.failed(
+          new MillraceException(e.code(), PathNames.shown(file.path()) + ": " + e.getMessage()));
+      return Optional.empty();
+    }
+  }
+
+  private void transfer(LocalFile file, BucketName bucket, ObjectKey key, Optional<Listed> stored) {
+    if (stored.isPresent() && sameBytes(file, stored.get())) {
+      FileAttributes before = stored.get().file();
+      FileAttributes now = file.attributes().withSparse(before.sparse());
+      if (now.equals(before)) {
+        report.unchanged(file, bucket, key);
+      } else if (how.dryRun()) {
+        report.wouldStore(file, bucket, key);
+      } else {
+        ObjectRef ref = new ObjectRef(bucket, key, Optional.of(stored.get().version()));
+        report.updated(file, session.millrace().files().copy(ref, bucket, key, Optional.of(now)));
+      }
+      return;
+    }
+    if (how.dryRun()) {
+      report.wouldStore(file, bucket, key);
+      return;
+    }
+    switch (uploads.file(file, bucket, key, _ -> {})) {
+      case Uploads.Sent.Stored sent -> report.stored(PathNames.shown(file.path()), sent.version());
+      case Uploads.Sent.Refused refused -> report.failed(refused.why());
+    }
+  }
+
+  private boolean sameBytes(LocalFile file, Listed stored) {
+    return LocalCopy.sameBytes(file, stored, how.byTime(), session.stop());
+  }
+}

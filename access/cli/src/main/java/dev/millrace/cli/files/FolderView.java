@@ -1,0 +1,126 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.Limits;
+import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.StoredListing;
+import dev.millrace.cli.command.StoredListing.Item;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.client.Files;
+import dev.millrace.model.KeySelection;
+import dev.millrace.model.KeySelection.Reach;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Selected objects in the form of `ls`: objects, and one line for each folder into which the
+/// listing does not descend. Not thread-safe.
+final class FolderView implements Iterator<Item> {
+  private final KeySelection selection;
+  private final Deque<Iterator<Item>> parts;
+  private String lastName = "";
+  private @Nullable Item next;
+
+  private FolderView(KeySelection selection, List<Iterator<Item>> parts) {
+    this.selection = selection;
+    this.parts = new ArrayDeque<>(parts);
+  }
+
+  /// @param selected with [Reach#TREE]
+  /// @param delimiter the text that ends the name of a folder
+  static FolderView of(Files files, Selected selected, String delimiter) {
+    KeySelection selection = selected.selection();
+    if (selection.wildcards()) {
+      if (!delimiter.equals("/")) {
+        throw new UsageException("wildcards always use '/': leave --delimiter out");
+      }
+      return new FolderView(
+          selection,
+          List.of(
+              selection.withinFolder()
+                  ? level(files, selected, selection.prefix(), delimiter)
+                  : shown(selection, selected.list(files))));
+    }
+    if (selection.under()) {
+      return new FolderView(
+          selection, List.of(level(files, selected, selection.name(), delimiter)));
+    }
+    Selected object =
+        new Selected(
+            selected.bucket(),
+            KeySelection.literal(selection.name(), Reach.OBJECT, selection.filter()),
+            selected.allVersions());
+    return new FolderView(
+        selection,
+        List.of(
+            shown(selection, object.list(files)),
+            level(files, selected, selection.name() + "/", delimiter)));
+  }
+
+  private static Iterator<Item> level(
+      Files files, Selected selected, String prefix, String delimiter) {
+    return new StoredListing(
+        files,
+        new ListRequest(
+            selected.bucket(),
+            prefix,
+            delimiter,
+            selected.allVersions(),
+            Optional.empty(),
+            Limits.PAGE_ENTRIES));
+  }
+
+  private static Iterator<Item> shown(KeySelection selection, Iterator<Listed> listing) {
+    return new Iterator<>() {
+      @Override
+      public boolean hasNext() {
+        return listing.hasNext();
+      }
+
+      @Override
+      public Item next() {
+        Listed listed = listing.next();
+        String name = selection.shown(listed.key().value());
+        return name.equals(listed.key().value())
+            ? Item.of(listed)
+            : new Item(name, Optional.empty());
+      }
+    };
+  }
+
+  @Override
+  public boolean hasNext() {
+    while (next == null && !parts.isEmpty()) {
+      if (!parts.getFirst().hasNext()) {
+        parts.removeFirst();
+        continue;
+      }
+      Item item = parts.getFirst().next();
+      boolean folder = item.listed().isEmpty();
+      if (folder
+          ? !item.name().equals(lastName) && selection.selectsFolder(item.name())
+          : selection.selects(item.name())) {
+        next = item;
+      }
+      if (folder) {
+        lastName = item.name();
+      }
+    }
+    return next != null;
+  }
+
+  @Override
+  public Item next() {
+    Item found = hasNext() ? next : null;
+    if (found == null) {
+      throw new NoSuchElementException();
+    }
+    next = null;
+    return found;
+  }
+}

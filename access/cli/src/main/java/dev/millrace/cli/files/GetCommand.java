@@ -1,0 +1,304 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Parallel;
+import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectionOptions;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.local.AtomicFile;
+import dev.millrace.cli.local.KeyFolder;
+import dev.millrace.cli.local.OutsideData;
+import dev.millrace.cli.local.SpecialFiles;
+import dev.millrace.cli.show.Progress;
+import dev.millrace.client.Files;
+import dev.millrace.client.OpenObject;
+import dev.millrace.model.ByteRange;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.KeySelection;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ReadStats;
+import dev.millrace.model.VersionId;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/// Downloads an object to standard output or a file, or everything under a prefix to a folder.
+public final class GetCommand implements Command {
+  private static final String STANDARD_OUTPUT = "-";
+
+  @Override
+  public void define(Syntax syntax) {
+    GetLink.define(syntax);
+    SelectionOptions.define(syntax, "Include everything under KEY/, or a whole bucket")
+        .value("FILE", "Write to this file or folder (default: standard output)", "-o", "--output")
+        .value("RANGE", "Only these bytes: 0-99, 100- or -100 (the last 100)", "--range")
+        .value("VERSION", "Use this version instead of the current one", "--version")
+        .flag("Show which nodes delivered the bytes, on standard error", "--stats")
+        .words(
+            "BUCKET/KEY…",
+            1,
+            Syntax.ANY,
+            "What to download. A name that ends with /, or a bucket, means everything under it;"
+                + " * and ? are wildcards (put the name in quotes). Several names go into the"
+                + " folder that -o names. The URL of a share link needs no account")
+        .example("millrace get lab/nci -o nci")
+        .example("millrace get lab/2026/ -o results")
+        .example("millrace get 'lab/*.log' -o logs")
+        .example("millrace get lab/a lab/b -o both/")
+        .example("millrace get https://files.example.org/s/TOKEN -o report.pdf");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    GetLink link = new GetLink(arguments, session);
+    if (link.given()) {
+      link.run();
+      return;
+    }
+    if (arguments.words().size() > 1) {
+      refuseStats(arguments);
+      several(arguments, session);
+      return;
+    }
+    ObjectName name = ObjectName.parse(arguments.word(0));
+    Optional<String> output = arguments.value("-o");
+    Optional<VersionId> version = arguments.version();
+    ByteRange range = arguments.value("--range").map(Ranges::parse).orElse(ByteRange.whole());
+    SelectionOptions options = SelectionOptions.of(arguments);
+    Files files = session.millrace().files();
+    Selected selected =
+        version.isPresent()
+            ? Selected.literal(name, options)
+            : Selected.of(files, name, options, false);
+    if (selected.selection().single()) {
+      options.refuseFilter();
+      ObjectRef ref = name.ref(version);
+      boolean stats = arguments.flag("--stats");
+      try (OpenObject object =
+          find(
+              files,
+              selected,
+              () -> stats ? files.openWithStats(ref, range) : files.open(ref, range))) {
+        one(selected, object, range, output, session);
+        if (stats) {
+          showStats(object, session);
+        }
+      }
+    } else if (version.isPresent() || arguments.flag("--range")) {
+      throw new UsageException(
+          "--range and --version need one object, but '" + selected + "' may be many: name one");
+    } else {
+      refuseStats(arguments);
+      many(selected, output, session);
+    }
+  }
+
+  private static void refuseStats(Arguments arguments) {
+    if (arguments.flag("--stats")) {
+      throw new UsageException("--stats needs a single object: name one");
+    }
+  }
+
+  private static void showStats(OpenObject object, Session session) {
+    if (object.stats().isEmpty()) {
+      session.remark("read through the gateway: no figures by node");
+      return;
+    }
+    ReadStats stats = object.stats().get();
+    new TreeMap<>(stats.bytesByNode())
+        .forEach((node, bytes) ->
+            session.remark(ByteUnits.format(bytes) + " from node " + node.brief()));
+    session.remark("hedges: " + stats.hedges() + ", copies replaced: " + stats.replaced());
+  }
+
+  /// Returns what `look` finds. Otherwise throws a failure that says what exists instead.
+  static <T> T find(Files files, Selected selected, Supplier<T> look) {
+    try {
+      return look.get();
+    } catch (MillraceException e) {
+      // For a deleted object, the message says that it was deleted.
+      throw e.code() == ErrorCode.NO_SUCH_KEY && selected.folder().list(files).hasNext()
+          ? selected.nothing(files)
+          : e;
+    }
+  }
+
+  private static void one(
+      Selected selected,
+      OpenObject object,
+      ByteRange range,
+      Optional<String> output,
+      Session session) {
+    if (output.isEmpty() || output.get().equals(STANDARD_OUTPUT)) {
+      if (session.json()) {
+        throw new UsageException("with --json the object can't go to standard output: add -o FILE");
+      }
+      OutputStream out = output.isEmpty() ? session.outForText(selected.toString()) : session.out();
+      toStandardOutput(object, out, session);
+      return;
+    }
+    Path target = session.path(output.get());
+    if (SpecialFiles.isStandardOutput(target)) {
+      toStandardOutput(object, session.out(), session);
+      return;
+    }
+    if (into(output.get(), target)) {
+      target = new KeyFolder(target).place(selected.selection().path(object.info().key().value()));
+    }
+    toFile(object, range.equals(ByteRange.whole()), target, session);
+  }
+
+  /// Writes an object to standard output.
+  static void toStandardOutput(OpenObject object, OutputStream out, Session session) {
+    try (Progress progress = session.progress("get", false)) {
+      long total = object.part().length();
+      read(
+          object,
+          new WatchedOutput(
+              "standard output", out, session.stop(), bytes -> progress.at(bytes, total, "")));
+    }
+  }
+
+  private static void toFile(OpenObject object, boolean whole, Path target, Session session) {
+    long total = object.part().length();
+    if (whole && object.info().file().link() && replaceable(target)) {
+      OutsideData.requireName(target);
+      FolderDownload.link(object, target);
+      reportJson(object.info(), total, target, session);
+      return;
+    }
+    // A part of a file does not get its attributes.
+    FileAttributes attributes = whole ? object.info().file() : FileAttributes.NONE;
+    try (AtomicFile file = AtomicFile.create(target, attributes);
+        Progress progress = session.progress("get", false)) {
+      read(
+          object,
+          new WatchedOutput(target, file, session.stop(), bytes -> progress.at(bytes, total, "")));
+      session.stop().check();
+      file.commit(true);
+    }
+    reportJson(object.info(), total, target, session);
+  }
+
+  // A pipe or device can't be replaced, so it gets the bytes.
+  private static boolean replaceable(Path target) {
+    return !java.nio.file.Files.exists(target) || java.nio.file.Files.isRegularFile(target);
+  }
+
+  private static void reportJson(ObjectInfo found, long total, Path target, Session session) {
+    if (session.json()) {
+      try (GetReport report = new GetReport(session)) {
+        report.read(found, total, target);
+      }
+    }
+  }
+
+  /// Reads an object into `sink`. When the sink fails, throws the sink's own failure.
+  static void read(OpenObject object, WatchedOutput sink) {
+    try {
+      object.writeTo(sink);
+    } catch (MillraceException e) {
+      throw sink.failure().orElse(e);
+    }
+  }
+
+  private static void several(Arguments arguments, Session session) {
+    if (arguments.version().isPresent() || arguments.flag("--range")) {
+      throw new UsageException("--range and --version need a single object: name one");
+    }
+    String output = arguments.value("-o").orElse(STANDARD_OUTPUT);
+    Path target = session.path(output);
+    if (output.equals(STANDARD_OUTPUT) || !into(output, target)) {
+      throw new UsageException(
+          output.equals(STANDARD_OUTPUT)
+              ? "several sources need a folder: add -o FOLDER/, or use cat"
+              : "several sources need a folder as the target: write -o " + output + "/");
+    }
+    List<ObjectName> names = ObjectName.parseAll(arguments.words());
+    SelectionOptions options = SelectionOptions.of(arguments);
+    Files files = session.millrace().files();
+    Map<String, String> taken = new HashMap<>();
+    FolderDownload download = new FolderDownload(session, new KeyFolder(target));
+    try (GetReport report = new GetReport(session);
+        Parallel parallel = new Parallel(session.stop())) {
+      session.each(
+          names,
+          name -> {
+            Selected selected = Selected.of(files, name, options, false);
+            Iterator<Listed> listing = selected.list(files);
+            if (!listing.hasNext()) {
+              throw selected.nothing(files);
+            }
+            while (listing.hasNext()) {
+              Listed listed = listing.next();
+              String below = selected.selection().path(listed.key().value());
+              String source = new ObjectName(selected.bucket(), listed.key().value()).toString();
+              String other = taken.putIfAbsent(below, source);
+              if (other == null) {
+                download.start(selected.bucket(), listed, below, parallel, report);
+              } else {
+                report.failed(
+                    new MillraceException(
+                        ErrorCode.INVALID_ARGUMENT,
+                        Text.printable(source + ": " + other + " is written to " + below + " too")
+                            + ": get it by itself, to another place"));
+              }
+            }
+          },
+          report::failed);
+      parallel.finish();
+      download.makeLinks(report);
+      report.summarise();
+    }
+  }
+
+  // Whether a target is a folder into which objects go.
+  private static boolean into(String typed, Path target) {
+    return typed.endsWith("/") || java.nio.file.Files.isDirectory(target);
+  }
+
+  private static void many(Selected selected, Optional<String> output, Session session) {
+    if (output.isEmpty() || output.get().equals(STANDARD_OUTPUT)) {
+      throw new UsageException(
+          "'" + selected + "' may be many objects, which need a folder: add -o FOLDER");
+    }
+    Files files = session.millrace().files();
+    Iterator<Listed> listing = selected.list(files);
+    if (!listing.hasNext()) {
+      throw selected.nothing(files);
+    }
+    Path target = session.path(output.get());
+    KeySelection selection = selected.selection();
+    if (into(output.get(), target)) {
+      new FolderDownload(session, new KeyFolder(target))
+          .run(selected.bucket(), listing, selection::path);
+      return;
+    }
+    if (!selected.folder().list(files).hasNext()) {
+      ObjectRef ref = ObjectRef.current(selected.bucket(), new ObjectKey(selection.name()));
+      try (OpenObject object = find(files, selected, () -> files.open(ref, ByteRange.whole()))) {
+        one(selected, object, ByteRange.whole(), output, session);
+      }
+      return;
+    }
+    new FolderDownload(session, new KeyFolder(target))
+        .run(selected.bucket(), listing, selection::below);
+  }
+}

@@ -1,0 +1,242 @@
+package dev.millrace.cli.files;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Passwords;
+import dev.millrace.cli.command.SelectionOptions;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.local.AtomicFile;
+import dev.millrace.cli.local.KeyFolder;
+import dev.millrace.cli.local.PathNames;
+import dev.millrace.cli.local.ResumableFile;
+import dev.millrace.cli.local.SpecialFiles;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Progress;
+import dev.millrace.client.LinkPlan;
+import dev.millrace.client.login.Login;
+import dev.millrace.client.remote.CertificateTrust;
+import dev.millrace.client.remote.RemoteLink;
+import dev.millrace.http.Hosts;
+import dev.millrace.http.client.TlsChoice;
+import dev.millrace.http.tls.Fingerprint;
+import dev.millrace.model.Endpoint;
+import java.io.OutputStream;
+import java.net.URI;
+import java.net.URLDecoder;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// `get URL`: downloads what a share link names. It needs no account and no home.
+final class GetLink {
+  private static final List<String> OWN = List.of("--password-stdin", "--fingerprint");
+  private static final List<String> OTHERS =
+      List.of("--range", "--version", SelectionOptions.INCLUDE, SelectionOptions.EXCLUDE);
+  private static final Pattern LINK =
+      Pattern.compile("(https?://[^/?#@]+)(/s/[A-Za-z0-9_-]+)(?:\\?([^#]*))?(?:#.*)?");
+
+  private final Arguments arguments;
+  private final Session session;
+
+  GetLink(Arguments arguments, Session session) {
+    this.arguments = arguments;
+    this.session = session;
+  }
+
+  static void define(Syntax syntax) {
+    syntax
+        .flag("With a URL: read the link's password from standard input", "--password-stdin")
+        .value(
+            "SHA256", "With a URL: accept the certificate with this fingerprint", "--fingerprint");
+  }
+
+  /// Whether the arguments name a link. Refuses the options that don't go with the answer.
+  boolean given() {
+    boolean link =
+        arguments.words().stream()
+            .anyMatch(word -> word.startsWith("http://") || word.startsWith("https://"));
+    for (String option : link ? OTHERS : OWN) {
+      if (arguments.flag(option)) {
+        throw new UsageException(
+            "option '"
+                + option
+                + "' "
+                + (link ? "does not work" : "works only")
+                + " with a URL: leave it out");
+      }
+    }
+    return link;
+  }
+
+  void run() {
+    Matcher url = LINK.matcher(arguments.word(0));
+    if (arguments.words().size() > 1 || !url.matches()) {
+      throw new UsageException(
+          "not one share link: name a single URL such as https://HOST/s/TOKEN");
+    }
+    Optional<String> output = arguments.value("-o").filter(name -> !name.equals("-"));
+    if (output.isEmpty() && session.json()) {
+      throw new UsageException("with --json the file can't go to standard output: add -o FILE");
+    }
+    URI server = Login.server(url.group(1));
+    Optional<String> password = password(server);
+    try (RemoteLink link =
+        new RemoteLink(
+            server,
+            tls(server),
+            url.group(2),
+            path(Objects.requireNonNullElse(url.group(3), "")),
+            password)) {
+      LinkPlan plan = link.plan(0);
+      RemoteLink.Sources sources =
+          output.isPresent()
+              ? toFile(link, plan, output.get())
+              : copy(
+                  link,
+                  plan,
+                  0,
+                  "standard output",
+                  arguments.value("-o").isEmpty()
+                      ? session.outForText(plan.name())
+                      : session.out());
+      if (arguments.flag("--stats")) {
+        showStats(plan, sources);
+      }
+    }
+  }
+
+  private static Optional<String> path(String query) {
+    try {
+      return Stream.of(query.split("&", -1))
+          .filter(pair -> pair.startsWith("path="))
+          .findFirst()
+          .map(pair -> URLDecoder.decode(pair.substring(pair.indexOf('=') + 1), UTF_8));
+    } catch (IllegalArgumentException _) {
+      throw new UsageException("URL: its path is not encoded correctly: copy it again");
+    }
+  }
+
+  private Optional<String> password(URI server) {
+    if (!arguments.flag("--password-stdin")) {
+      return Optional.empty();
+    }
+    if (server.getScheme().equals("http") && !Hosts.isLoopback(Endpoint.of(server).host())) {
+      throw new UsageException(
+          "a password is not sent without encryption: begin the URL with https://");
+    }
+    return Optional.of(Passwords.read(arguments, session));
+  }
+
+  private TlsChoice tls(URI server) {
+    Optional<Fingerprint> given = arguments.value("--fingerprint").map(Fingerprint::parse);
+    if (server.getScheme().equals("http")) {
+      if (given.isPresent()) {
+        throw new UsageException("--fingerprint needs HTTPS: begin the URL with https://");
+      }
+      return TlsChoice.PLAIN;
+    }
+    CertificateTrust.Seen seen = CertificateTrust.inspect(server);
+    if (!given.map(seen.fingerprint()::equals).orElse(seen.trusted())) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "server "
+              + server
+              + ": its certificate "
+              + (given.isPresent() ? "is another one" : "can't be verified")
+              + ", with the fingerprint "
+              + seen.fingerprint()
+              + ": if the sender confirms this one, give it with --fingerprint");
+    }
+    return CertificateTrust.of(server, Optional.of(seen.fingerprint()));
+  }
+
+  private RemoteLink.Sources toFile(RemoteLink link, LinkPlan plan, String typed) {
+    Path named = session.path(typed);
+    if (SpecialFiles.isStandardOutput(named)) {
+      return copy(link, plan, 0, "standard output", session.out());
+    }
+    boolean folder = typed.endsWith("/") || Files.isDirectory(named);
+    Path target = folder ? new KeyFolder(named).place(plan.name().replace('/', '_')) : named;
+    RemoteLink.Sources sources;
+    if (plan.folder()
+        || SpecialFiles.isDescriptor(target)
+        || (Files.exists(target, LinkOption.NOFOLLOW_LINKS)
+            && !Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS))) {
+      try (AtomicFile file = AtomicFile.create(target)) {
+        sources = copy(link, plan, 0, PathNames.shown(target), file.stream());
+        file.commit(true);
+      }
+    } else {
+      sources = resume(link, plan, target);
+    }
+    if (session.json()) {
+      JsonOut.object(
+          session.out(),
+          new TreeMap<>(
+              Map.of("name", plan.name(), "etag", plan.etag(), "target", PathNames.shown(target))));
+    }
+    return sources;
+  }
+
+  private RemoteLink.Sources resume(RemoteLink link, LinkPlan plan, Path target) {
+    try (ResumableFile file = ResumableFile.open(target, plan.etag(), plan.sizeBytes())) {
+      long from = file.keptBytes();
+      if (from > 0) {
+        session.remark("resuming after " + ByteUnits.format(from));
+      }
+      RemoteLink.Sources sources =
+          copy(
+              link,
+              from > 0 ? link.plan(plan, from) : plan,
+              from,
+              PathNames.shown(target),
+              file.stream());
+      file.commit();
+      return sources;
+    }
+  }
+
+  private RemoteLink.Sources copy(
+      RemoteLink link, LinkPlan plan, long from, String name, OutputStream out) {
+    long total = plan.folder() ? -1 : plan.sizeBytes();
+    try (Progress progress = session.progress("get", false)) {
+      WatchedOutput sink =
+          new WatchedOutput(
+              name, out, session.stop(), bytes -> progress.at(from + bytes, total, ""));
+      try {
+        return link.download(plan, from, session.access().linkReader(), sink);
+      } catch (MillraceException e) {
+        throw sink.failure().orElse(e);
+      }
+    }
+  }
+
+  private void showStats(LinkPlan plan, RemoteLink.Sources sources) {
+    sources
+        .bytesByNode()
+        .forEach((node, bytes) ->
+            session.remark(
+                ByteUnits.format(bytes)
+                    + " from node "
+                    + node.brief()
+                    + (plan.cachedBytes().containsKey(node) ? ", which caches parts" : "")));
+    session.remark(ByteUnits.format(sources.gatewayBytes()) + " through the gateway");
+    if (!plan.chunks().isEmpty()) {
+      session.remark("earlier requests: " + plan.requests());
+    }
+  }
+}

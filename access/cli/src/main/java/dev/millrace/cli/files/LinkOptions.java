@@ -1,0 +1,54 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.local.Links;
+import dev.millrace.cli.local.LocalFile;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// The option `--links` of commands that store local files.
+final class LinkOptions {
+  private static final String NAME = "--links";
+
+  private LinkOptions() {}
+
+  static void define(Syntax syntax) {
+    syntax.value(
+        "follow|keep|skip",
+        "Symbolic links: 'follow' stores the file or folder that they lead to (default),"
+            + " 'keep' stores them as links, 'skip' leaves them out",
+        NAME);
+  }
+
+  static Links links(Arguments arguments) {
+    String how = arguments.value(NAME).orElse("follow");
+    return switch (how) {
+      case "follow" -> Links.FOLLOW;
+      case "keep" -> Links.KEEP;
+      case "skip" -> Links.SKIP;
+      default ->
+          throw new UsageException(
+              NAME + " '" + Text.printable(how) + "': write follow, keep or skip");
+    };
+  }
+
+  /// Whether a path on the command line is a folder, and not a link to keep or leave out.
+  static boolean folder(Path path, Links links) {
+    return links == Links.FOLLOW
+        ? Files.isDirectory(path)
+        : Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
+  }
+
+  /// A file on the command line. Absent when it is a link to leave out.
+  static Optional<LocalFile> file(Path path, Links links) {
+    if (links == Links.FOLLOW || !Files.isSymbolicLink(path)) {
+      return Optional.of(LocalFile.at(path));
+    }
+    return links == Links.KEEP ? Optional.of(LocalFile.link(path)) : Optional.empty();
+  }
+}

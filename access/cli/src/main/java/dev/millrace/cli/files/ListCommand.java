@@ -1,0 +1,143 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectionOptions;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.StoredListing.Item;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Shapes;
+import dev.millrace.cli.show.Table;
+import dev.millrace.client.Files;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.KeySelection.Reach;
+import dev.millrace.model.Listed;
+import java.time.ZoneId;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+
+/// Lists buckets, or the contents of a bucket. A long listing is printed while it arrives.
+public final class ListCommand implements Command {
+  private static final int SIZE_COLUMNS = 9;
+  private static final int TIME_COLUMNS = 19;
+  private static final int VERSION_COLUMNS = 32;
+
+  @Override
+  public void define(Syntax syntax) {
+    SelectionOptions.define(syntax, "List every key, instead of one line for each folder")
+        .flag("List every version and delete marker, newest first", "--versions")
+        .value("TEXT", "The text between the parts of keys (default: /)", "--delimiter")
+        .words(
+            "BUCKET[/KEY]",
+            0,
+            1,
+            "What to list: a bucket, an object and everything under KEY/, or everything that"
+                + " matches the wildcards * and ? (put the name in quotes). Without a name: the"
+                + " buckets")
+        .example("millrace ls lab/2026/");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    Files files = session.millrace().files();
+    if (arguments.words().isEmpty()) {
+      buckets(files, session);
+      return;
+    }
+    SelectionOptions options = SelectionOptions.of(arguments);
+    if (options.recursive() && arguments.flag("--delimiter")) {
+      throw new UsageException("--recursive uses no delimiter: leave one of the two out");
+    }
+    boolean versions = arguments.flag("--versions");
+    ObjectName name = ObjectName.parse(arguments.word(0));
+    Selected selected = Selected.of(files, name, options.with(Reach.TREE), versions);
+    Iterator<Item> listing =
+        options.recursive()
+            ? items(selected.list(files))
+            : FolderView.of(files, selected, arguments.value("--delimiter").orElse("/"));
+    // An empty bucket is not a failure.
+    boolean whole = name.path().isEmpty() && !options.filtered();
+    if (!whole && !listing.hasNext()) {
+      session.report(selected.nothing(files));
+    }
+    if (session.json()) {
+      json(listing, session);
+    } else {
+      text(listing, versions, session);
+    }
+  }
+
+  private static Iterator<Item> items(Iterator<Listed> listing) {
+    return new Iterator<>() {
+      @Override
+      public boolean hasNext() {
+        return listing.hasNext();
+      }
+
+      @Override
+      public Item next() {
+        return Item.of(listing.next());
+      }
+    };
+  }
+
+  private static void buckets(Files files, Session session) {
+    List<Bucket> buckets = files.buckets();
+    if (session.json()) {
+      try (JsonOut out = JsonOut.array(session.out())) {
+        buckets.forEach(bucket -> out.element(Shapes.bucket(bucket)));
+      }
+      return;
+    }
+    ZoneId zone = session.terminal().surroundings().zone();
+    Table table = new Table("BUCKET", "POLICY", "CREATED");
+    for (Bucket bucket : buckets) {
+      table.row(bucket.name(), bucket.policy(), Printable.time(bucket.createdMillis(), zone));
+    }
+    table.print(session.out());
+  }
+
+  private static void json(Iterator<Item> listing, Session session) {
+    try (JsonOut out = JsonOut.array(session.out())) {
+      while (listing.hasNext()) {
+        session.stop().check();
+        Item item = listing.next();
+        out.element(
+            item.listed().map(Shapes::listed).orElseGet(() -> Map.of("prefix", item.name())));
+      }
+    }
+  }
+
+  private static void text(Iterator<Item> listing, boolean versions, Session session) {
+    ZoneId zone = session.terminal().surroundings().zone();
+    StringBuilder line = new StringBuilder();
+    while (listing.hasNext()) {
+      session.stop().check();
+      Item item = listing.next();
+      line.setLength(0);
+      if (item.listed().isPresent()) {
+        line(line, item.listed().get(), versions, zone);
+      } else {
+        line.repeat(
+            ' ', SIZE_COLUMNS + 2 + TIME_COLUMNS + 2 + (versions ? VERSION_COLUMNS + 2 : 0));
+      }
+      session.out().line(line.append(Printable.of(item.name())).toString());
+    }
+  }
+
+  private static void line(StringBuilder line, Listed listed, boolean versions, ZoneId zone) {
+    String size = listed.deleteMarker() ? "deleted" : ByteUnits.format(listed.sizeBytes());
+    line.repeat(' ', Math.max(0, SIZE_COLUMNS - size.length())).append(size).append("  ");
+    line.append(Printable.time(listed.createdMillis(), zone)).append("  ");
+    if (versions) {
+      line.append(listed.version()).append("  ");
+    }
+  }
+}

@@ -1,0 +1,48 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.local.FileDigest;
+import dev.millrace.cli.local.LocalFile;
+import dev.millrace.cli.local.Stop;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.Listed;
+
+/// Compares a local file with a stored one.
+public final class LocalCopy {
+  private LocalCopy() {}
+
+  /// Whether both have the same bytes and the same kind.
+  ///
+  /// @param byTime whether equal size and equal time are enough. Otherwise, and when the times
+  ///   differ, the file is digested
+  public static boolean sameBytes(LocalFile file, Listed stored, boolean byTime, Stop stop) {
+    if (stored.sizeBytes() != file.sizeBytes()
+        || stored.file().kind() != file.attributes().kind()) {
+      return false;
+    }
+    return (byTime && sameTime(file, stored)) || sameDigest(file, stored.etag(), stop);
+  }
+
+  /// Whether the file has the stored time and mode, if they are stored.
+  static boolean sameAttributes(LocalFile file, Listed stored) {
+    FileAttributes here = file.attributes();
+    FileAttributes there = stored.file();
+    return (there.modified().isEmpty() || there.modified().equals(here.modified()))
+        && (there.mode().isEmpty() || there.mode().equals(here.mode()));
+  }
+
+  private static boolean sameTime(LocalFile file, Listed stored) {
+    return stored.file().modified().isPresent()
+        && stored.file().modified().equals(file.attributes().modified());
+  }
+
+  // A file that can't be digested is transferred again, and the transfer then reports the problem.
+  private static boolean sameDigest(LocalFile file, String etag, Stop stop) {
+    try {
+      return etag.equals(FileDigest.md5(file, stop));
+    } catch (MillraceException e) {
+      stop.check();
+      return false;
+    }
+  }
+}

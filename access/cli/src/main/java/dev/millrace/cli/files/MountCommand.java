@@ -1,0 +1,140 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.base.Waits;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Durations;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.local.PathNames;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.mount.BucketTree;
+import dev.millrace.mount.Mount;
+import dev.millrace.mount.MountPoint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// Shows a bucket as a folder, until the command is stopped or the folder is unmounted.
+public final class MountCommand implements Command {
+  private static final String TIMEOUT = "--timeout";
+  private static final String WRITE = "--write";
+
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .words(
+            "BUCKET[/PREFIX] DIR",
+            2,
+            2,
+            "What to show, and an empty or a new folder. Ctrl-C or 'fusermount3 -u DIR' ends the"
+                + " mount")
+        .flag("Allow changes: a file that is written and closed becomes a new version", WRITE)
+        .value(
+            "TIME",
+            "How long a program waits for a silent node before it gets an error (default: 30s)",
+            TIMEOUT)
+        .example("millrace mount lab ~/lab")
+        .example("millrace mount --write lab/results ~/results");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    ObjectName name = ObjectName.parse(arguments.word(0));
+    String prefix = name.folder() ? name.path() : name.path() + "/";
+    boolean writes = arguments.flag(WRITE);
+    Duration timeout = timeout(arguments);
+    MountPoint point = new MountPoint(session.path(arguments.word(1)));
+    if (!PathNames.isText(point.path())) {
+      throw new UsageException("the name of the folder is not valid UTF-8: choose another");
+    }
+    Path scratch = scratch(session, point, writes);
+    BucketTree tree =
+        new BucketTree(
+            session.millrace().files(), name.bucket(), prefix, timeout, scratch, Clock.system());
+    if (tree.isEmpty() && !prefix.isEmpty() && !writes) {
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_KEY,
+          Text.printable(name.toString())
+              + ": no object is under it: name a folder that 'millrace ls' shows, or add --write");
+    }
+    Mount.Use use = writes ? Mount.Use.WRITING : Mount.Use.READING;
+    try (Mount mount = Mount.start(tree, point, use, e -> session.remark("" + e.getMessage()));
+        tree) {
+      announce(new ObjectName(name.bucket(), prefix), point, writes, session);
+      awaitEnd(mount, session);
+      for (String lost : tree.unsaved()) {
+        session.report(
+            new MillraceException(
+                ErrorCode.CANCELLED,
+                lost + ": it was still open, and its changes are not stored: write it again"));
+      }
+    }
+  }
+
+  private static Duration timeout(Arguments arguments) {
+    String text = arguments.value(TIMEOUT).orElse("30s");
+    return Durations.parse(text)
+        .filter(time -> time.isPositive() && time.toDays() < 1)
+        .orElseThrow(() ->
+            new UsageException(
+                TIMEOUT + " '" + Text.printable(text) + "': write a time such as 10s or 2min"));
+  }
+
+  private static Path scratch(Session session, MountPoint point, boolean writes) {
+    Path scratch =
+        session.path(session.terminal().surroundings().variable("TMPDIR").orElse("/tmp"));
+    if (new MountPoint(scratch).path().startsWith(point.path())
+        || (writes && !(Files.isDirectory(scratch) && Files.isWritable(scratch)))) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "TMPDIR "
+              + PathNames.shown(scratch)
+              + ": the mount can't keep its temporary files there: set it to a writable folder"
+              + " outside of the mount");
+    }
+    return scratch;
+  }
+
+  private static void announce(ObjectName name, MountPoint point, boolean writes, Session session) {
+    if (!session.millrace().remote()) {
+      session.remark(
+          "no node runs, so other commands on this home wait until the mount ends: to use both,"
+              + " run 'millrace up' first");
+    }
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("bucket", name.bucket().value());
+    json.put("prefix", name.path());
+    json.put("folder", point.path().toString());
+    json.put("write", writes);
+    session.answer(
+        json,
+        Printable.of("mounted " + name + " on " + point.path() + (writes ? "" : ", read-only")));
+    try {
+      session.out().flush();
+    } catch (IOException e) {
+      // The output keeps this failure, and the command ends with it.
+    }
+  }
+
+  /// Files stay open after a lazy unmount. Also, the kernel tells of the last `close` a moment
+  /// later.
+  private static void awaitEnd(Mount mount, Session session) {
+    Duration look = Duration.ofMillis(200);
+    while (!session.stop().requested() && (mount.mounted() || mount.hasOpenFiles())) {
+      Waits.pause("mount", look);
+    }
+    if (mount.hasOpenFiles()) {
+      Waits.pause("mount", look);
+    }
+  }
+}

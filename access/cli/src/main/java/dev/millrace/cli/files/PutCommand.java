@@ -1,0 +1,199 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.SelectionOptions;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.local.Links;
+import dev.millrace.cli.local.LocalFile;
+import dev.millrace.cli.local.LocalTree;
+import dev.millrace.cli.local.PathNames;
+import dev.millrace.model.KeyFilter;
+import dev.millrace.model.ObjectKey;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Stores files, folders and standard input.
+public final class PutCommand implements Command {
+  private static final String STANDARD_INPUT = "-";
+
+  @Override
+  public void define(Syntax syntax) {
+    LinkOptions.define(syntax);
+    SelectionOptions.defineFilter(syntax)
+        .flag("Fail when a file can't have all its copies now", "--require-full")
+        .words(
+            "FILE… BUCKET/KEY",
+            2,
+            Syntax.ANY,
+            "Files, folders or - for standard input, and then the target. Into a target that"
+                + " is a bucket or ends with /, files and folders go under their own names. A /"
+                + " after a source means the contents of the folder. Files in a folder that are"
+                + " stored already with the same size and MD5 are not sent again")
+        .example("millrace put report.pdf data/ lab/2026/")
+        .example("millrace put --include '*.csv' data lab/");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    List<String> words = arguments.words();
+    if (words.size() < 2) {
+      throw new UsageException("the files or the target are missing: write FILE… BUCKET/KEY");
+    }
+    List<String> sources = words.subList(0, words.size() - 1);
+    ObjectName target = ObjectName.parse(words.getLast());
+    check(sources, target);
+    Links links = LinkOptions.links(arguments);
+    KeyFilter filter = SelectionOptions.filter(arguments);
+    try (PutReport report = new PutReport(session)) {
+      new Put(session, target, links, filter, arguments.flag("--require-full"), report)
+          .run(sources);
+      report.summarise();
+    }
+  }
+
+  private static void check(List<String> sources, ObjectName target) {
+    if (sources.size() > 1 && !target.folder()) {
+      throw new UsageException(
+          "several sources need a target that ends with a slash: write " + target + "/");
+    }
+    if (sources.contains(STANDARD_INPUT) && target.folder()) {
+      throw new UsageException(
+          "standard input has no name: write a whole key, as in " + target + "NAME");
+    }
+    if (!target.folder()) {
+      var _ = target.key();
+    }
+  }
+
+  /// One call of `put`.
+  ///
+  /// @param filter selects some of the files
+  private record Put(
+      Session session,
+      ObjectName target,
+      Links links,
+      KeyFilter filter,
+      boolean requireFull,
+      PutReport report) {
+    void run(List<String> typed) {
+      List<PutSource> found = look(typed);
+      if (filtered() && found.size() == 1 && !found.getFirst().folder()) {
+        throw new UsageException(
+            "--include and --exclude select among several files: name a folder, or several files");
+      }
+      List<PutSource> sources = found.stream().filter(this::accepted).toList();
+      if (sources.isEmpty() && !found.isEmpty()) {
+        report.failed(nothing("the files that are named"));
+      }
+      PutSource.checkDistinct(sources, target, this::tree);
+      for (PutSource source : sources) {
+        session.stop().check();
+        store(source);
+      }
+    }
+
+    private boolean accepted(PutSource source) {
+      try {
+        return !filtered() || source.accepted(filter);
+      } catch (MillraceException e) {
+        report.failed(e);
+        return false;
+      }
+    }
+
+    private boolean filtered() {
+      return !filter.equals(KeyFilter.ALL);
+    }
+
+    private static MillraceException nothing(String what) {
+      return new MillraceException(
+          ErrorCode.NO_SUCH_FILE,
+          what + ": nothing matches --include and --exclude: correct the patterns");
+    }
+
+    private LocalTree tree(PutSource folder) {
+      return new LocalTree(
+          folder.path(), session.home(), links, filter, filtered() ? folder.begin() : "");
+    }
+
+    private Uploads uploads() {
+      return new Uploads(session.millrace().files(), session.stop(), requireFull);
+    }
+
+    // A source that can't be read is reported, and the others are still stored.
+    private List<PutSource> look(List<String> typed) {
+      List<PutSource> found = new ArrayList<>();
+      for (String source : typed) {
+        if (source.equals(STANDARD_INPUT)) {
+          found.add(new PutSource(source, Path.of(source), false, false, target.path()));
+          continue;
+        }
+        try {
+          found.add(PutSource.of(source, session.path(source), target, links));
+        } catch (MillraceException e) {
+          report.failed(e);
+        }
+      }
+      return found;
+    }
+
+    private void store(PutSource source) {
+      if (source.typed().equals(STANDARD_INPUT)) {
+        report.stored(
+            "-",
+            uploads().stream(
+                session.terminal().in(),
+                target.bucket(),
+                new ObjectKey(source.key()),
+                bytes -> report.at(bytes, -1)));
+        return;
+      }
+      Runnable transfer;
+      try {
+        transfer = prepare(source);
+      } catch (MillraceException e) {
+        // So far only local files were involved.
+        report.failed(e);
+        return;
+      }
+      transfer.run();
+    }
+
+    private Runnable prepare(PutSource source) {
+      if (source.folder()) {
+        LocalTree tree = tree(source);
+        return () -> {
+          boolean any =
+              new FolderUpload(session, uploads(), report, FolderUpload.How.PUT)
+                  .run(tree, target.bucket(), source.key());
+          if (!any && filtered()) {
+            report.failed(nothing(PathNames.shown(source.path())));
+          }
+        };
+      }
+      Optional<LocalFile> file = LinkOptions.file(source.path(), links);
+      if (file.isEmpty()) {
+        return () -> session.remark(PathNames.shown(source.path()) + ": a symbolic link: skipped");
+      }
+      ObjectKey key = new ObjectKey(source.key());
+      return () -> send(file.get(), key);
+    }
+
+    private void send(LocalFile file, ObjectKey key) {
+      long total = file.expectedBytes().orElse(-1L);
+      switch (uploads().file(file, target.bucket(), key, bytes -> report.at(bytes, total))) {
+        case Uploads.Sent.Stored stored ->
+            report.stored(PathNames.shown(file.path()), stored.version());
+        case Uploads.Sent.Refused refused -> report.failed(refused.why());
+      }
+    }
+  }
+}

@@ -1,0 +1,161 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.local.KeyOrder;
+import dev.millrace.cli.local.Links;
+import dev.millrace.cli.local.LocalTree;
+import dev.millrace.cli.local.OutsideData;
+import dev.millrace.cli.local.PathNames;
+import dev.millrace.cli.local.SpecialFiles;
+import dev.millrace.model.KeyFilter;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A file or folder to store, and the key or prefix that it goes to.
+///
+/// @param typed as written on the command line
+/// @param folder whether it is a folder
+/// @param contents whether only the contents of the folder are stored, without the name of the
+///   folder
+/// @param key the key of a file, or the beginning of the keys of a folder's files
+record PutSource(String typed, Path path, boolean folder, boolean contents, String key) {
+  /// Reads a source from the command line.
+  ///
+  /// @throws MillraceException INVALID_KEY when its name is needed and can't be a part of a key;
+  ///   INVALID_ARGUMENT for a folder that belongs to a home or disk of Millrace
+  static PutSource of(String typed, Path path, ObjectName target, Links links) {
+    if (!LinkOptions.folder(path, links)) {
+      if (target.folder() && SpecialFiles.isDescriptor(path)) {
+        throw new UsageException(
+            "'" + typed + "' has no name: write a whole key, as in " + target + "NAME");
+      }
+      String key = target.folder() ? target.path() + PathNames.lastName(path) : target.path();
+      return new PutSource(typed, path, false, false, key);
+    }
+    OutsideData.require(path);
+    boolean contents =
+        typed.endsWith("/") || typed.equals(".") || typed.endsWith("..") || typed.endsWith("/.");
+    String prefix;
+    if (!target.folder()) {
+      prefix = target.path() + "/";
+    } else if (contents) {
+      prefix = target.path();
+    } else {
+      prefix = target.path() + PathNames.lastName(path.toAbsolutePath().normalize()) + "/";
+    }
+    return new PutSource(typed, path, true, contents, prefix);
+  }
+
+  /// The beginning of the paths for a filter. As in the store, a path begins with the name of the
+  /// source, or after it when only the contents are stored.
+  ///
+  /// @throws MillraceException INVALID_KEY when this name can't be a part of a key
+  String begin() {
+    return contents ? "" : PathNames.lastName(path.toAbsolutePath().normalize()) + "/";
+  }
+
+  /// Whether a filter selects the file. For a folder this is true, and its files are checked later.
+  ///
+  /// @throws MillraceException INVALID_KEY when its name can't be a part of a key
+  boolean accepted(KeyFilter filter) {
+    return folder || filter.accepts(PathNames.lastName(path.toAbsolutePath().normalize()));
+  }
+
+  /// Refuses two sources with files for the same key. Reads folders only when their files could be
+  /// stored between those of other sources.
+  ///
+  /// @param trees returns the files in a folder
+  static void checkDistinct(
+      List<PutSource> sources, ObjectName target, Function<PutSource, LocalTree> trees) {
+    Map<String, PutSource> names = new HashMap<>();
+    boolean mixed = false;
+    for (PutSource source : sources) {
+      mixed |= source.contents() && sources.size() > 1;
+      String name =
+          source.folder() && !source.contents()
+              ? source.key().substring(0, source.key().length() - 1)
+              : source.key();
+      PutSource other = source.contents() ? null : names.put(name, source);
+      if (other != null) {
+        throw twice(other.typed(), source.typed(), new ObjectName(target.bucket(), name));
+      }
+    }
+    if (mixed) {
+      checkFiles(sources, target, trees);
+    }
+  }
+
+  private static void checkFiles(
+      List<PutSource> sources, ObjectName target, Function<PutSource, LocalTree> trees) {
+    PriorityQueue<Keys> queue =
+        new PriorityQueue<>(Comparator.comparing(keys -> keys.key, KeyOrder::compare));
+    for (PutSource source : sources) {
+      Keys keys = new Keys(source, trees);
+      if (keys.advance()) {
+        queue.add(keys);
+      }
+    }
+    while (queue.size() > 1) {
+      Keys first = queue.remove();
+      Keys second = queue.element();
+      if (first.key.equals(second.key)) {
+        throw twice(first.path, second.path, new ObjectName(target.bucket(), first.key));
+      }
+      if (first.advance()) {
+        queue.add(first);
+      }
+    }
+  }
+
+  private static UsageException twice(String one, String other, ObjectName name) {
+    return new UsageException(
+        "'"
+            + one
+            + "' and '"
+            + other
+            + "' would both be stored as "
+            + name
+            + ": rename one, or put it elsewhere");
+  }
+
+  /// The keys of one source, in order.
+  private static final class Keys {
+    private final PutSource source;
+    private final @Nullable LocalTree tree;
+    private boolean begun;
+    private String key;
+    private String path;
+
+    Keys(PutSource source, Function<PutSource, LocalTree> trees) {
+      this.source = source;
+      this.tree = source.folder() ? trees.apply(source) : null;
+      this.key = source.key();
+      this.path = source.typed();
+    }
+
+    /// Moves to the next key. Returns false at the end.
+    boolean advance() {
+      if (tree == null) {
+        boolean first = !begun;
+        begun = true;
+        return first;
+      }
+      while (tree.hasNext()) {
+        if (tree.next() instanceof LocalTree.Found.File file) {
+          key = source.key() + file.key();
+          path = PathNames.shown(file.file().path());
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Parallel;
+import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectionOptions;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.client.Files;
+import dev.millrace.model.KeyPattern;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
+import java.util.Iterator;
+import java.util.Optional;
+
+/// Removes objects as the versioning of their bucket says, or versions for good.
+public final class RemoveCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    SelectionOptions.define(syntax, "Include everything under KEY/, or a whole bucket")
+        .flag("Show what would be removed, and remove nothing", "-n", "--dry-run")
+        .flag("With --recursive: destroy every version, for good", "--versions")
+        .flag("With --recursive: destroy replaced and deleted versions, for good", "--old-versions")
+        .value("VERSION", "Destroy this version, for good", "--version")
+        .words(
+            "BUCKET/KEY…",
+            1,
+            Syntax.ANY,
+            "What to remove; * and ? are wildcards (put the name in quotes)")
+        .example("millrace rm lab/nci")
+        .example("millrace rm --recursive lab/2026/")
+        .example("millrace rm --recursive --old-versions lab/2026/")
+        .example("millrace rm --dry-run 'lab/*.tmp'");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    Optional<VersionId> version = arguments.version();
+    SelectionOptions options = SelectionOptions.of(arguments);
+    boolean versions = arguments.flag("--versions");
+    if (version.isPresent()
+        && (options.recursive() || options.filtered() || arguments.words().size() > 1)) {
+      throw new UsageException(
+          "--version needs a single object: name one, and leave out --recursive");
+    }
+    if (versions && !options.recursive()) {
+      throw new UsageException("--versions destroys everything under a prefix: add --recursive");
+    }
+    boolean old = arguments.flag("--old-versions");
+    if (old && (versions || !options.recursive())) {
+      throw new UsageException(
+          versions
+              ? "--versions destroys the current versions too: leave it out, or --old-versions"
+              : "--old-versions works on everything under a prefix: add --recursive");
+    }
+    try (RemoveReport report =
+        new RemoveReport(
+            session, old || versions || version.isPresent(), arguments.flag("--dry-run"))) {
+      Removals removals = new Removals(session, options, versions, report);
+      session.each(
+          ObjectName.parseAll(arguments.words()),
+          name -> {
+            if (version.isPresent()) {
+              removals.destroy(name.ref(version));
+            } else if (old) {
+              new OldVersions(session, Selected.of(removals.files(), name, options, true), report)
+                  .destroy();
+            } else {
+              removals.remove(name);
+            }
+          });
+      report.summarise();
+    }
+  }
+
+  private record Removals(
+      Session session, SelectionOptions options, boolean versions, RemoveReport report) {
+    private Files files() {
+      return session.millrace().files();
+    }
+
+    void remove(ObjectName name) {
+      if (options.recursive() || KeyPattern.isIn(name.path())) {
+        selected(name);
+      } else {
+        one(name);
+      }
+    }
+
+    // The key of an object may end with a slash. Removing only this object does not remove a
+    // folder.
+    private void one(ObjectName name) {
+      options.refuseFilter();
+      try {
+        delete(ObjectRef.current(name.bucket(), name.key()));
+      } catch (MillraceException e) {
+        if (e.code() != ErrorCode.NO_SUCH_KEY) {
+          throw e;
+        }
+        throw name.folder()
+            ? new MillraceException(
+                e.code(),
+                Selected.literal(name, options)
+                    + ": no such object: add --recursive to remove everything under it",
+                e)
+            : Selected.literal(name, options).nothing(files());
+      }
+    }
+
+    private void selected(ObjectName name) {
+      Selected selected = Selected.of(files(), name, options, versions);
+      Iterator<Listed> listing = selected.list(files());
+      if (!listing.hasNext()) {
+        throw selected.nothing(files());
+      }
+      try (Parallel parallel = new Parallel(session.stop())) {
+        while (listing.hasNext()) {
+          Listed listed = listing.next();
+          if (report.dryRun()) {
+            report.would(ref(name, listed)); // in the listing's order
+          } else {
+            parallel.start(0, () -> listed(name, listed));
+          }
+        }
+        parallel.finish();
+      }
+    }
+
+    // Another command has removed it already, which is fine.
+    private void listed(ObjectName name, Listed listed) {
+      try {
+        ObjectRef ref = ref(name, listed);
+        if (versions) {
+          destroy(ref);
+        } else {
+          delete(ref);
+        }
+      } catch (MillraceException e) {
+        if (e.code() != ErrorCode.NO_SUCH_KEY && e.code() != ErrorCode.NO_SUCH_VERSION) {
+          throw e;
+        }
+      }
+    }
+
+    private static ObjectRef ref(ObjectName name, Listed listed) {
+      return new ObjectRef(name.bucket(), listed.key(), Optional.of(listed.version()));
+    }
+
+    private void delete(ObjectRef ref) {
+      if (report.dryRun()) {
+        report.would(ref.version().isPresent() ? ref : files().stat(ref).ref());
+      } else {
+        report.removed(files().delete(ref.bucket(), ref.key()));
+      }
+    }
+
+    void destroy(ObjectRef ref) {
+      if (report.dryRun()) {
+        report.would(versions ? ref : files().stat(ref).ref());
+      } else {
+        files().destroy(ref);
+        report.destroyed(ref);
+      }
+    }
+  }
+}

@@ -1,0 +1,98 @@
+package dev.millrace.cli.files;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Shapes;
+import dev.millrace.model.DeleteMarker;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Reports what an `rm` did, or would do. Thread-safe.
+final class RemoveReport implements AutoCloseable {
+  private final Session session;
+  private final boolean versions;
+  private final boolean dryRun;
+  private final @Nullable JsonOut json;
+
+  @GuardedBy("this")
+  private long count;
+
+  /// @param versions whether versions are destroyed, and not objects removed
+  RemoveReport(Session session, boolean versions, boolean dryRun) {
+    this.session = session;
+    this.versions = versions;
+    this.dryRun = dryRun;
+    this.json = session.json() ? JsonOut.array(session.out()) : null;
+  }
+
+  boolean dryRun() {
+    return dryRun;
+  }
+
+  synchronized void removed(DeleteMarker marker) {
+    count++;
+    if (json != null) {
+      json.element(Shapes.version(marker));
+    }
+  }
+
+  synchronized void destroyed(ObjectRef ref) {
+    count++;
+    if (json != null) {
+      json.element(fields(ref, "destroyed"));
+    }
+  }
+
+  /// In a dry run: this object would be removed.
+  synchronized void would(ObjectRef ref) {
+    count++;
+    if (json != null) {
+      json.element(fields(ref, "dryRun"));
+    } else {
+      String version = versions ? " " + ref.version().map(VersionId::toString).orElse("") : "";
+      session.out().line(Printable.of("would " + verb() + " " + name(ref) + version));
+    }
+  }
+
+  private static String name(ObjectRef ref) {
+    return new ObjectName(ref.bucket(), ref.key().value()).toString();
+  }
+
+  private static Map<String, @Nullable Object> fields(ObjectRef ref, String what) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("bucket", ref.bucket().value());
+    fields.put("key", ref.key().value());
+    fields.put("version", ref.version().map(VersionId::toString).orElse(null));
+    fields.put(what, true);
+    return fields;
+  }
+
+  private String verb() {
+    return versions ? "destroy" : "remove";
+  }
+
+  /// Prints the totals.
+  synchronized void summarise() {
+    if (json == null && count > 0) {
+      session
+          .out()
+          .line(
+              (dryRun ? "would " + verb() : versions ? "destroyed" : "removed")
+                  + " "
+                  + Printable.count(count, versions ? "version" : "object"));
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    if (json != null) {
+      json.close();
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Moments;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectionOptions;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.show.Shapes;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.VersionId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// Makes earlier versions the current ones.
+public final class RestoreCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    SelectionOptions.define(syntax, "Restore the deleted objects under KEY/, or in a whole bucket")
+        .value("TIME", "Restore what was current at this time: 2026-11-21T08:30:00", "--at")
+        .flag("With --at: also remove objects that did not exist at that time", "--delete")
+        .flag("Show what would be restored, and change nothing", "-n", "--dry-run")
+        .value("VERSION", "The version to restore ('millrace versions' lists them)", "--version")
+        .words("BUCKET/KEY", 1, 1, "The object or folder to restore")
+        .example("millrace restore lab/nci --version 01a1fc49805ff7f045b9538215677b2b")
+        .example("millrace restore -r lab/2026/")
+        .example("millrace restore -r lab/2026/ --at 2026-11-21T08:30:00");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    ObjectName name = ObjectName.parse(arguments.word(0));
+    SelectionOptions options = SelectionOptions.of(arguments);
+    Optional<Instant> at =
+        arguments
+            .value("--at")
+            .map(text -> Moments.parse(text, session.terminal().surroundings().zone()));
+    Optional<VersionId> version = arguments.version();
+    if (version.isPresent()) {
+      for (String option : List.of("--recursive", "--at", "--delete", "--dry-run")) {
+        if (arguments.flag(option)) {
+          throw new UsageException("--version names one version: leave out " + option);
+        }
+      }
+      options.refuseFilter();
+      one(name, version.get(), session);
+      return;
+    }
+    if (!options.recursive() && name.folder()) {
+      throw new UsageException(name + " is a folder: add --recursive");
+    }
+    if (!options.recursive() && at.isEmpty()) {
+      throw new UsageException("no version given: add --version ID");
+    }
+    if (arguments.flag("--delete") && at.isEmpty()) {
+      throw new UsageException("--delete removes what is newer than a time: add --at TIME");
+    }
+    new FolderRestore(session, at, arguments.flag("--delete"), arguments.flag("--dry-run"))
+        .run(Selected.of(session.millrace().files(), name, options, true));
+  }
+
+  private static void one(ObjectName name, VersionId version, Session session) {
+    ObjectInfo made =
+        session.millrace().files().copy(name.ref(Optional.of(version)), name.bucket(), name.key());
+    session.announce(made);
+    session.answer(
+        Shapes.version(made), "restored " + name + " from " + version + " as " + made.id());
+  }
+}

@@ -1,0 +1,158 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.buckets.PolicyWords;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Origin;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Shapes;
+import dev.millrace.client.Explanation;
+import dev.millrace.client.operation.FileOperations;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.JobId;
+import dev.millrace.model.ObjectInfo;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Shows one object.
+public final class StatCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .value("VERSION", "Show this version instead of the current one", "--version")
+        .words("BUCKET/KEY", 1, 1, "The object to show");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    ObjectName name = ObjectName.parse(arguments.word(0));
+    ObjectInfo found = session.millrace().files().stat(name.ref(arguments.version()));
+    Optional<FileOperations.Popularity> popularity =
+        arguments.version().isPresent() ? Optional.empty() : popularity(found, session);
+    if (session.json()) {
+      Map<String, @Nullable Object> fields = Shapes.version(found);
+      fields.put(
+          "provenance", explain(found, session, Integer.MAX_VALUE).map(Origin::shape).orElse(null));
+      popularity.ifPresent(known -> {
+        fields.put("requests", known.requests());
+        fields.put(
+            "caches",
+            known.caches().stream()
+                .map(cache ->
+                    new TreeMap<>(Map.of("machine", cache.machine(), "bytes", cache.bytes())))
+                .toList());
+      });
+      JsonOut.object(session.out(), fields);
+      return;
+    }
+    line(session, "object", found.bucket() + "/" + found.key());
+    line(
+        session,
+        "size",
+        found.sizeBytes() < ByteUnits.KIB
+            ? found.sizeBytes() + " B"
+            : ByteUnits.format(found.sizeBytes()) + " (" + found.sizeBytes() + " B)");
+    line(session, "version", found.id().toString());
+    line(
+        session,
+        "created",
+        Printable.time(found.createdMillis(), session.terminal().surroundings().zone()));
+    file(found, session);
+    line(session, "etag", found.etag());
+    if (found.sizeBytes() > Limits.INLINE_BYTES) {
+      PolicyWords.striped(session).stream()
+          .filter(bucket -> bucket.name().equals(found.bucket()))
+          .forEach(bucket -> line(session, "policy", PolicyWords.describe(bucket.policy())));
+    }
+    found
+        .shortfall()
+        .ifPresent(shortfall -> line(session, "stored", "with " + shortfall + " (at that time)"));
+    popularity.ifPresent(known -> {
+      line(session, "requests", known.requests() + " by links, lately");
+      known
+          .caches()
+          .forEach(cache ->
+              line(session, "parts", ByteUnits.format(cache.bytes()) + " on " + cache.machine()));
+    });
+    origin(found, session);
+    found.metadata().forEach((header, value) -> line(session, "metadata", header + "=" + value));
+  }
+
+  /// Only a cluster counts. The rest is worth showing also when it does not answer this.
+  private static Optional<FileOperations.Popularity> popularity(ObjectInfo found, Session session) {
+    if (!session.access().leadsToCluster(session.home())) {
+      return Optional.empty();
+    }
+    try {
+      return session
+          .millrace()
+          .call(FileOperations.COPIES, new FileOperations.OfFile(found.bucket(), found.key()))
+          .popularity();
+    } catch (MillraceException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static void file(ObjectInfo found, Session session) {
+    FileAttributes file = found.file();
+    if (file.link()) {
+      line(session, "kind", "symbolic link (its bytes are the path to which it leads)");
+    }
+    file.modified()
+        .ifPresent(time ->
+            line(
+                session,
+                "modified",
+                Printable.time(time.toEpochMilli(), session.terminal().surroundings().zone())));
+    file.modeText().ifPresent(mode -> line(session, "mode", mode));
+    if (file.sparse()) {
+      line(session, "holes", "yes");
+    }
+  }
+
+  private static void origin(ObjectInfo found, Session session) {
+    Optional<Explanation> known = explain(found, session, 0);
+    if (known.isEmpty()) {
+      found.producer().ifPresent(job -> line(session, "job", job + ", whose record was deleted"));
+      return;
+    }
+    Explanation from = known.get();
+    Origin.lines(from).forEach((name, value) -> line(session, name, value));
+    line(
+        session,
+        "computed",
+        Origin.times(from.computed(), session.terminal().surroundings().zone())
+            + ", from "
+            + Printable.count(from.inputCount(), "input"));
+  }
+
+  /// Absent when no job made the object, or when the record of the job was deleted.
+  private static Optional<Explanation> explain(ObjectInfo found, Session session, int mostInputs) {
+    Optional<JobId> job = found.producer();
+    if (job.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(session.millrace().jobs().explain(job.get(), mostInputs));
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.NO_SUCH_JOB) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private static void line(Session session, String name, String value) {
+    session.out().line(String.format("%-9s %s", name, Printable.of(value)));
+  }
+}

@@ -1,0 +1,295 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Parallel;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.StoredListing;
+import dev.millrace.cli.local.KeyFolder;
+import dev.millrace.cli.local.Links;
+import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.cli.local.LocalFile;
+import dev.millrace.cli.local.LocalTree;
+import dev.millrace.cli.local.PathNames;
+import dev.millrace.client.Files;
+import dev.millrace.model.KeyFilter;
+import dev.millrace.model.Listed;
+import dev.millrace.model.Missing;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// One call of `sync`. It first copies everything that is missing or different. A second pass over
+/// both sides then finds what the target has and the source doesn't. It runs only when nothing
+/// failed, because an entry that could not be read may still exist. A file whose place is taken by
+/// a local folder, or the other way round, is downloaded after this pass has made room.
+final class Sync {
+  private final Session session;
+  private final Files files;
+  private final FolderUpload.How how;
+  private final boolean delete;
+
+  Sync(Session session, FolderUpload.How how, boolean delete) {
+    this.session = session;
+    this.files = session.millrace().files();
+    this.how = how;
+    this.delete = delete;
+  }
+
+  /// Copies from the local folder to the store.
+  ///
+  /// @param tree reads the source and leaves out the home
+  void up(Function<Path, LocalTree> tree, ObjectName target) {
+    LocalTree first = tree.apply(session.home());
+    try (PutReport report = new PutReport(session, "sync", how.dryRun())) {
+      var _ =
+          new FolderUpload(session, new Uploads(files, session.stop()), report, how)
+              .run(first, target.bucket(), target.path());
+      if (mayDelete(report.failures())) {
+        removeStored(tree.apply(session.home()), target, report);
+      }
+      report.summarise();
+    }
+  }
+
+  KeyFilter filter() {
+    return how.filter();
+  }
+
+  private boolean mayDelete(long failures) {
+    if (delete && failures > 0) {
+      session.remark("nothing was removed, because not everything could be read or copied");
+    }
+    return delete && failures == 0;
+  }
+
+  private void removeStored(LocalTree tree, ObjectName target, PutReport report) {
+    SideBySide sides = sides(tree, target, how.filter());
+    try (Parallel parallel = new Parallel(session.stop())) {
+      while (sides.hasNext()) {
+        switch (sides.next()) {
+          case SideBySide.Step.Skipped _, SideBySide.Step.Reserved _ -> {}
+          case SideBySide.Step.Failed failed -> throw failed.error();
+          case SideBySide.Step.Pair pair -> {
+            if (pair.local().isEmpty()) {
+              Listed listed = pair.stored().orElseThrow();
+              parallel.start(0, () -> remove(target, listed, report));
+            }
+          }
+        }
+      }
+      parallel.finish();
+    }
+  }
+
+  private void remove(ObjectName target, Listed listed, PutReport report) {
+    if (!how.dryRun()) {
+      try {
+        var _ = files.delete(target.bucket(), listed.key(), Optional.of(listed.version()));
+      } catch (MillraceException e) {
+        if (e.code() == ErrorCode.INPUT_CHANGED) {
+          report.failed(e);
+          return;
+        }
+        if (e.code() != ErrorCode.NO_SUCH_KEY) {
+          throw e;
+        }
+      }
+    }
+    report.removed(target.bucket(), listed.key());
+  }
+
+  /// Copies from the store to the local folder. NO_SUCH_KEY when the source is empty, because a
+  /// mistyped name is more likely than the wish to empty the target.
+  void down(ObjectName source, Path target) {
+    if (!StoredListing.all(files, source.bucket(), source.path()).hasNext()) {
+      throw Missing.prefix(source.toString(), source.bucket());
+    }
+    boolean there = java.nio.file.Files.exists(target);
+    if (how.dryRun() && !there) {
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_FILE,
+          target + ": no such folder: all objects would be downloaded to it");
+    }
+    KeyFolder folder = new KeyFolder(target);
+    try (GetReport report = new GetReport(session, "sync", how.dryRun());
+        Parallel parallel = new Parallel(session.stop())) {
+      FolderDownload download = new FolderDownload(session, folder);
+      List<SideBySide.Step.Pair> blocked = new ArrayList<>();
+      SideBySide sides = sides(local(target), source, how.filter());
+      while (sides.hasNext()) {
+        switch (sides.next()) {
+          case SideBySide.Step.Skipped _ -> {}
+          case SideBySide.Step.Reserved(Path path, String why) ->
+              session.remark(PathNames.shown(path) + ": " + why + ": skipped");
+          case SideBySide.Step.Failed failed -> report.failed(failed.error());
+          case SideBySide.Step.Pair pair when isBlocked(pair, target) -> blocked.add(pair);
+          case SideBySide.Step.Pair pair -> {
+            if (pair.stored().isPresent()) {
+              read(download, source, pair, parallel, report);
+            }
+          }
+        }
+      }
+      parallel.finish();
+      download.makeLinks(report);
+      if (mayDelete(report.failures())) {
+        removeLocal(target, source, report);
+        blocked.stream()
+            .map(pair -> PathNames.parse(target, pair.path()))
+            .filter(path -> isBelowFolders(path, target))
+            .forEach(Sync::removeEmptyFolders);
+      }
+      download(blocked, source, target, report);
+      report.summarise();
+    }
+  }
+
+  /// Whether a local folder is in the place of a stored file, or anything else in the place of a
+  /// folder above it.
+  private boolean isBlocked(SideBySide.Step.Pair pair, Path target) {
+    if (!delete || how.dryRun() || pair.local().isPresent() || !KeyFolder.isPath(pair.path())) {
+      return false;
+    }
+    Path path = target;
+    for (Iterator<String> names = List.of(pair.path().split("/", -1)).iterator();
+        names.hasNext(); ) {
+      path = PathNames.parse(path, names.next());
+      if (!java.nio.file.Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+        return names.hasNext() && java.nio.file.Files.exists(path, LinkOption.NOFOLLOW_LINKS);
+      }
+    }
+    return true;
+  }
+
+  private void download(
+      List<SideBySide.Step.Pair> pairs, ObjectName source, Path target, GetReport report) {
+    if (pairs.isEmpty()) {
+      return;
+    }
+    FolderDownload download = new FolderDownload(session, new KeyFolder(target));
+    try (Parallel parallel = new Parallel(session.stop())) {
+      pairs.forEach(pair -> read(download, source, pair, parallel, report));
+      parallel.finish();
+    }
+    download.makeLinks(report);
+  }
+
+  /// Whether no link is on the way from `root` to `path`.
+  private static boolean isBelowFolders(Path path, Path root) {
+    Path parent = path.getParent();
+    return parent == null
+        || parent.equals(root)
+        || (!java.nio.file.Files.isSymbolicLink(parent) && isBelowFolders(parent, root));
+  }
+
+  /// Removes a folder if it has only folders. One with an excluded file stays.
+  private static void removeEmptyFolders(Path folder) {
+    if (!java.nio.file.Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
+      return;
+    }
+    try (Stream<Path> walk = java.nio.file.Files.walk(folder)) {
+      List<Path> all = walk.toList();
+      if (all.stream()
+          .allMatch(path -> java.nio.file.Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS))) {
+        for (Path path : all.reversed()) {
+          java.nio.file.Files.delete(path);
+        }
+      }
+    } catch (IOException | UncheckedIOException _) {
+      // The download then reports that a folder is in its place.
+    }
+  }
+
+  private void read(
+      FolderDownload download,
+      ObjectName source,
+      SideBySide.Step.Pair pair,
+      Parallel parallel,
+      GetReport report) {
+    Listed stored = pair.stored().orElseThrow();
+    if (pair.local().isEmpty()) {
+      if (how.dryRun()) {
+        report.wouldRead(source.bucket(), stored);
+      } else {
+        download.start(source.bucket(), stored, pair.path(), parallel, report);
+      }
+      return;
+    }
+    LocalFile local = pair.local().get();
+    // The comparison may have to read the whole file.
+    boolean same = LocalCopy.sameBytes(local, stored, how.byTime(), session.stop());
+    if (same && LocalCopy.sameAttributes(local, stored)) {
+      report.unchanged();
+    } else if (how.dryRun()) {
+      report.wouldRead(source.bucket(), stored);
+    } else if (same) {
+      try {
+        local.become(stored.file());
+        report.updated(local.path());
+      } catch (MillraceException e) {
+        report.failed(e);
+      }
+    } else {
+      download.start(source.bucket(), stored, pair.path(), parallel, report);
+    }
+  }
+
+  private void removeLocal(Path target, ObjectName source, GetReport report) {
+    SideBySide sides = sides(local(target), source, how.filter());
+    while (sides.hasNext()) {
+      session.stop().check();
+      switch (sides.next()) {
+        case SideBySide.Step.Skipped _, SideBySide.Step.Reserved _ -> {}
+        case SideBySide.Step.Failed failed -> throw failed.error();
+        case SideBySide.Step.Pair pair -> {
+          if (pair.stored().isEmpty()) {
+            Path path = pair.local().orElseThrow().path();
+            if (!how.dryRun()) {
+              remove(path, target);
+            }
+            report.removed(path);
+          }
+        }
+      }
+    }
+  }
+
+  private static void remove(Path path, Path root) {
+    try {
+      java.nio.file.Files.deleteIfExists(path);
+      Path folder = path.getParent();
+      while (folder != null
+          && !folder.equals(root)
+          && java.nio.file.Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
+        java.nio.file.Files.delete(folder);
+        folder = folder.getParent();
+      }
+    } catch (DirectoryNotEmptyException | NoSuchFileException e) {
+      // The folder is not empty, so it stays.
+    } catch (IOException e) {
+      throw LocalErrors.writing(path, e);
+    }
+  }
+
+  /// Reads the local folder without following links, because what they lead to is not a part of the
+  /// folder.
+  private LocalTree local(Path folder) {
+    return new LocalTree(folder, session.home(), Links.KEEP, how.filter(), "");
+  }
+
+  private SideBySide sides(LocalTree tree, ObjectName stored, KeyFilter filter) {
+    return new SideBySide(
+        tree, StoredListing.all(files, stored.bucket(), stored.path()), stored.path(), filter);
+  }
+}

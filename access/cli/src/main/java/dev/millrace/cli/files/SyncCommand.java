@@ -1,0 +1,100 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.SelectionOptions;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.local.Links;
+import dev.millrace.cli.local.LocalTree;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// Makes a folder in the store equal to a local folder, or the other way round. It copies what is
+/// missing or different, and removes something only with --delete.
+public final class SyncCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .flag("Remove from the target what the source doesn't have", "--delete")
+        .flag("Only show what would be done", "-n", "--dry-run")
+        .flag("Compare the bytes even if size and time are equal", "-c", "--checksum");
+    LinkOptions.define(syntax);
+    SelectionOptions.defineFilter(syntax)
+        .words(
+            "SOURCE TARGET",
+            2,
+            2,
+            "A local folder and BUCKET[/FOLDER], or the other way round. The contents of"
+                + " SOURCE go into TARGET. Write mr:// before the bucket to make clear which one it"
+                + " is")
+        .example("millrace sync data mr://lab/data")
+        .example("millrace sync --delete --exclude '*.tmp' data mr://lab/data")
+        .example("millrace sync mr://lab/data restored");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    String source = arguments.word(0);
+    String target = arguments.word(1);
+    FolderUpload.How how =
+        new FolderUpload.How(
+            SelectionOptions.filter(arguments),
+            !arguments.flag("--checksum"),
+            arguments.flag("--dry-run"));
+    boolean delete = arguments.flag("--delete");
+    if (goesUp(source, target, session)) {
+      up(
+          session.path(source),
+          folder(target),
+          LinkOptions.links(arguments),
+          new Sync(session, how, delete));
+    } else {
+      if (arguments.value("--links").isPresent()) {
+        throw new UsageException("--links works only for files that are stored: leave it out");
+      }
+      new Sync(session, how, delete).down(folder(source), session.path(target));
+    }
+  }
+
+  /// Whether files go to the store. The local side is the one without `mr://`, or the one that
+  /// exists on this machine.
+  private static boolean goesUp(String source, String target, Session session) {
+    boolean sourceStored = source.startsWith(ObjectName.SCHEME);
+    boolean targetStored = target.startsWith(ObjectName.SCHEME);
+    if (sourceStored && targetStored) {
+      throw new UsageException("source and target are both in the store: use cp -r");
+    }
+    if (sourceStored || targetStored) {
+      return targetStored;
+    }
+    boolean sourceThere = Files.exists(session.path(source));
+    if (sourceThere && Files.exists(session.path(target))) {
+      throw new UsageException(
+          "both '"
+              + Text.printable(source)
+              + "' and '"
+              + Text.printable(target)
+              + "' are local files: write mr:// before the one in the store");
+    }
+    return sourceThere;
+  }
+
+  private static ObjectName folder(String word) {
+    ObjectName name = ObjectName.parse(word);
+    return name.folder() ? name : new ObjectName(name.bucket(), name.path() + "/");
+  }
+
+  private static void up(Path source, ObjectName target, Links links, Sync sync) {
+    if (Files.exists(source) && !Files.isDirectory(source)) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT, source + ": a folder is needed: use put for a file");
+    }
+    sync.up(home -> new LocalTree(source, home, links, sync.filter(), ""), target);
+  }
+}

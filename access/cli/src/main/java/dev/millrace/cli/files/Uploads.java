@@ -1,0 +1,120 @@
+package dev.millrace.cli.files;
+
+import dev.millrace.base.BlockInput;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.cli.local.LocalFile;
+import dev.millrace.cli.local.Stop;
+import dev.millrace.cli.local.WatchedInput;
+import dev.millrace.client.Files;
+import dev.millrace.client.Files.PutRequest;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.catalog.Precondition;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+
+/// Stores local bytes, and distinguishes failures of the file from failures of the store.
+public final class Uploads {
+  private final Files files;
+  private final Stop stop;
+  private final boolean requireFull;
+
+  public Uploads(Files files, Stop stop) {
+    this(files, stop, false);
+  }
+
+  Uploads(Files files, Stop stop, boolean requireFull) {
+    this.files = files;
+    this.stop = stop;
+    this.requireFull = requireFull;
+  }
+
+  /// The result for one file.
+  public sealed interface Sent {
+    record Stored(ObjectInfo version) implements Sent {}
+
+    /// The file itself could not be read, so the command can continue with others.
+    record Refused(MillraceException why) implements Sent {}
+  }
+
+  /// Stores a file in its current state. Throws failures of the store, and CANCELLED.
+  public Sent file(LocalFile file, BucketName bucket, ObjectKey key, LongConsumer progress) {
+    WatchedInput input;
+    try {
+      input = file.open(stop);
+    } catch (MillraceException e) {
+      return new Sent.Refused(e);
+    }
+    try (input) {
+      return new Sent.Stored(
+          files.put(
+              request(bucket, key, file.expectedBytes(), progress).with(file.attributes()), input));
+    } catch (IOException e) {
+      return new Sent.Refused(LocalErrors.reading(file.path(), e));
+    } catch (MillraceException e) {
+      MillraceException why = input.failure().orElseThrow(() -> e);
+      if (why.code() == ErrorCode.CANCELLED) {
+        throw why;
+      }
+      return new Sent.Refused(why);
+    }
+  }
+
+  /// Stores standard input, `source`, until its end.
+  public ObjectInfo stream(
+      InputStream source, BucketName bucket, ObjectKey key, LongConsumer progress) {
+    StoppableInput input = new StoppableInput(source, stop);
+    try {
+      return files.put(request(bucket, key, Optional.empty(), progress), input);
+    } catch (MillraceException e) {
+      throw input.failure.orElse(e);
+    }
+  }
+
+  private PutRequest request(
+      BucketName bucket, ObjectKey key, Optional<Long> expectedBytes, LongConsumer progress) {
+    return new PutRequest(
+            bucket,
+            key,
+            Map.of(),
+            new Precondition.None(),
+            expectedBytes,
+            Optional.empty(),
+            progress)
+        .requiringFull(requireFull);
+  }
+
+  /// Standard input. An interrupt ends it with a failure, and not with an end of file.
+  private static final class StoppableInput extends BlockInput {
+    private final InputStream in;
+    private final Stop stop;
+    private Optional<MillraceException> failure = Optional.empty();
+
+    StoppableInput(InputStream source, Stop stop) {
+      this.in = source;
+      this.stop = stop;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      try {
+        int count = in.read(target, offset, length);
+        stop.check();
+        return count;
+      } catch (MillraceException e) {
+        failure = Optional.of(e);
+        throw new IOException(e.getMessage(), e);
+      } catch (IOException e) {
+        failure = Optional.of(LocalErrors.reading(Path.of("standard input"), e));
+        throw e;
+      }
+    }
+  }
+}

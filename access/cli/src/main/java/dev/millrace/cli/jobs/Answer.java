@@ -1,0 +1,56 @@
+package dev.millrace.cli.jobs;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Session;
+import dev.millrace.client.Explanation;
+import dev.millrace.model.JobId;
+import dev.millrace.model.ObjectInfo;
+
+/// A stored object that is the answer of a job.
+record Answer(ObjectInfo version, JobId job) {
+  /// Finds the object that was named on the command line.
+  ///
+  /// @throws MillraceException NO_SUCH_JOB when no job made it
+  static Answer find(Arguments arguments, Session session) {
+    ObjectName name = ObjectName.parse(arguments.word(0));
+    ObjectInfo version = session.millrace().files().stat(name.ref(arguments.version()));
+    JobId job =
+        version
+            .producer()
+            .orElseThrow(() ->
+                new MillraceException(
+                    ErrorCode.NO_SUCH_JOB,
+                    Text.printable(name.toString())
+                        + ": it is not the answer of a job: name one that is"));
+    return new Answer(version, job);
+  }
+
+  /// Explains where the answer comes from.
+  ///
+  /// @throws MillraceException NO_SUCH_JOB when the record of its job was deleted
+  Explanation explain(Session session, int mostInputs) {
+    try {
+      return session.millrace().jobs().explain(job, mostInputs);
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_JOB) {
+        throw e;
+      }
+      throw forgotten(e);
+    }
+  }
+
+  /// The failure for a missing job record. It also names the object.
+  MillraceException forgotten(MillraceException cause) {
+    return new MillraceException(
+        ErrorCode.NO_SUCH_JOB,
+        Text.printable(version.bucket() + "/" + version.key())
+            + ": the record of job "
+            + job
+            + ", which made it, was deleted or is another user's: run that job again",
+        cause);
+  }
+}

@@ -1,0 +1,112 @@
+package dev.millrace.cli.jobs;
+
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.model.Program.Cut;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/// The options of `run` that say how the input of a shell command is cut.
+final class CutOptions {
+  static final String KEEP_HEADER = "--keep-header";
+  private static final String SPLIT = "--split";
+  private static final String START = "--record-start";
+  private static final String END = "--record-end";
+  private static final String LINES = "--record-lines";
+  private static final String HEADER = "--header";
+  static final List<String> ALL = List.of(SPLIT, START, END, LINES, HEADER, KEEP_HEADER);
+
+  private CutOptions() {}
+
+  static Syntax define(Syntax syntax) {
+    return syntax
+        .value(
+            "auto|lines|csv|fasta|fastq|records|bytes|whole",
+            "How to cut the input; whole runs once for each file (default: auto, which looks at each file)",
+            SPLIT)
+        .value("TEXT", "The beginning of a record's first line", START)
+        .value("TEXT", "The beginning of a record's last line", END)
+        .value("N", "The number of lines of each record", LINES)
+        .value(
+            "N",
+            "Repeat the first N lines of a file at the beginning of each of its pieces",
+            HEADER)
+        .flag("Each run prints the same header, and the answer has it once", KEEP_HEADER);
+  }
+
+  /// @param option has each run read one whole file
+  private static Cut whole(Arguments arguments, String option) {
+    for (String other : ALL) {
+      boolean joinsAnswers = other.equals(KEEP_HEADER) && !option.equals(RunWords.EACH);
+      if (arguments.flag(other)
+          && !joinsAnswers
+          && !(other.equals(SPLIT) && arguments.value(SPLIT).orElseThrow().equals("whole"))) {
+        throw new UsageException(
+            other + ": with " + option + " an input is not cut: leave one out");
+      }
+    }
+    return new Cut(Cut.Unit.WHOLE, 0, "");
+  }
+
+  static Cut cut(Arguments arguments) {
+    if (arguments.flag(RunWords.EACH)) {
+      return whole(arguments, RunWords.EACH);
+    }
+    if (arguments.flag(ExecutableOptions.AS_FILE)) {
+      return whole(arguments, ExecutableOptions.AS_FILE);
+    }
+    List<String> rules =
+        Stream.of(START, END, LINES).filter(option -> arguments.value(option).isPresent()).toList();
+    Cut.Unit unit = unit(arguments.value(SPLIT).orElse(rules.isEmpty() ? "auto" : "records"));
+    if (unit == Cut.Unit.RECORDS && rules.isEmpty()) {
+      throw new UsageException(
+          "--split records: add --record-end TEXT, --record-start TEXT or --record-lines N");
+    }
+    if (unit != Cut.Unit.RECORDS && !rules.isEmpty()) {
+      throw new UsageException(
+          rules.getFirst() + " works only with --split records: leave one out");
+    }
+    if (rules.size() > 1) {
+      throw new UsageException(
+          String.join(" and ", rules) + " each say what a record is: keep one");
+    }
+    Cut cut =
+        new Cut(
+            unit,
+            number(arguments, HEADER),
+            arguments.value(END).orElse(""),
+            arguments.value(START).orElse(""),
+            number(arguments, LINES));
+    if (rules.contains(LINES) && cut.recordLines() < 1) {
+      throw new UsageException(LINES + " '" + cut.recordLines() + "': write 1 or more");
+    }
+    if (arguments.flag(KEEP_HEADER) && cut.headerLines() == 0 && unit != Cut.Unit.WHOLE) {
+      throw new UsageException(
+          KEEP_HEADER + ": the pieces have no header: add --header 1, or --split whole");
+    }
+    return cut;
+  }
+
+  private static Cut.Unit unit(String word) {
+    try {
+      return Cut.Unit.valueOf(word.toUpperCase(Locale.ROOT));
+    } catch (IllegalArgumentException e) {
+      throw new UsageException(
+          "--split '"
+              + Text.printable(word)
+              + "': choose auto, lines, csv, fasta, fastq, records, bytes or whole");
+    }
+  }
+
+  private static int number(Arguments arguments, String option) {
+    String text = arguments.value(option).orElse("0");
+    try {
+      return Integer.parseInt(text);
+    } catch (NumberFormatException e) {
+      throw new UsageException(option + " '" + Text.printable(text) + "': write a whole number");
+    }
+  }
+}

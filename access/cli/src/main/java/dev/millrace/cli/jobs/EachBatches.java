@@ -1,0 +1,110 @@
+package dev.millrace.cli.jobs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.StoredListing;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.client.Files;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.client.Jobs.PrefixInput;
+import dev.millrace.model.EachNames;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.catalog.CatalogCommand.PublishFiles;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Divides a request with `--each` that is too large for one job. The outputs of a job appear in
+/// one entry of the catalog's log, which limits their number and their names.
+final class EachBatches {
+  /// Names of the inputs and outputs of one batch: half of what a job may have of either.
+  private static final long NAME_BYTES = 4 * ByteUnits.MIB;
+
+  private record Input(ObjectRef ref, String label) {}
+
+  private EachBatches() {}
+
+  /// Requests that have each input once, with its present version.
+  ///
+  /// @throws UsageException when an output would replace another one, or an input
+  static List<JobRequest> of(JobRequest whole, Files files) {
+    List<Input> inputs = inputs(whole, files);
+    checkOutputs(whole, inputs);
+    int folderBytes = whole.outputKey().orElseThrow().utf8().length;
+    List<JobRequest> batches = new ArrayList<>();
+    List<Input> batch = new ArrayList<>();
+    long nameBytes = 0;
+    for (Input input : inputs) {
+      if (batch.size() == PublishFiles.FILES || nameBytes >= NAME_BYTES) {
+        batches.add(request(whole, batch));
+        batch.clear();
+        nameBytes = 0;
+      }
+      batch.add(input);
+      nameBytes +=
+          Math.max(folderBytes, input.ref().key().utf8().length)
+              + input.label().getBytes(UTF_8).length;
+    }
+    batches.add(request(whole, batch));
+    return batches;
+  }
+
+  private static List<Input> inputs(JobRequest whole, Files files) {
+    List<Input> inputs = new ArrayList<>();
+    for (int i = 0; i < whole.inputs().size(); i++) {
+      inputs.add(new Input(whole.inputs().get(i), whole.labels().get(i)));
+    }
+    for (PrefixInput prefix : whole.prefixes()) {
+      StoredListing listing = StoredListing.all(files, prefix.bucket(), prefix.prefix());
+      while (listing.hasNext()) {
+        var file = listing.next().listed().orElseThrow();
+        String key = file.key().value();
+        if (!key.endsWith("/") && prefix.only().map(only -> only.selects(key)).orElse(true)) {
+          ObjectRef ref = new ObjectRef(prefix.bucket(), file.key(), Optional.of(file.version()));
+          inputs.add(new Input(ref, EachNames.label(prefix.prefix(), key)));
+        }
+      }
+    }
+    return inputs;
+  }
+
+  /// The node checks this too, but only within one job.
+  private static void checkOutputs(JobRequest whole, List<Input> inputs) {
+    Set<String> read =
+        inputs.stream()
+            .filter(input -> input.ref().bucket().equals(whole.outputBucket().orElseThrow()))
+            .map(input -> input.ref().key().value())
+            .collect(Collectors.toSet());
+    Set<String> written = new HashSet<>();
+    for (Input input : inputs) {
+      String output = EachNames.output(whole.program(), input.label());
+      if (read.contains(whole.outputKey().orElseThrow().value() + output)) {
+        throw refusal(output, "it would be an input too: choose an output outside of the inputs");
+      }
+      if (!written.add(output)) {
+        throw refusal(output, "two inputs would write it: name the folder above both");
+      }
+    }
+  }
+
+  private static UsageException refusal(String output, String why) {
+    return new UsageException("output '" + Text.printable(output) + "': " + why);
+  }
+
+  private static JobRequest request(JobRequest whole, List<Input> batch) {
+    return new JobRequest(
+        whole.program(),
+        batch.stream().map(Input::ref).toList(),
+        batch.stream().map(Input::label).toList(),
+        whole.outputBucket(),
+        whole.outputKey(),
+        whole.options(),
+        whole.reuse(),
+        List.of());
+  }
+}

@@ -1,0 +1,268 @@
+package dev.millrace.cli.jobs;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Durations;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.help.PageText;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.Priority;
+import dev.millrace.model.Program.Cut;
+import dev.millrace.model.Program.Executable;
+import dev.millrace.model.Program.Shipped;
+import dev.millrace.model.ProgramSettings;
+import dev.millrace.model.TaskLimits;
+import dev.millrace.model.WithFiles;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The options of `run` for shell commands.
+public final class ExecutableOptions {
+  public static final String EXEC = "--exec";
+
+  /// This option is also for instructions.
+  static final String UNPACK = "--unpack";
+
+  /// This option is also for instructions.
+  static final String MOST_OUTPUT = "--max-output";
+
+  static final String AS_FILE = "--as-file";
+  private static final String WITH = "--with";
+
+  private static final List<String> REST =
+      List.of(
+          "--reduce",
+          AS_FILE,
+          WITH,
+          "--files",
+          "--ship",
+          "--env",
+          "--ok-status",
+          "--memory",
+          "--processes",
+          "--cores",
+          "--scratch",
+          "--time",
+          "--unsandboxed");
+
+  private static final Pattern CORES = Pattern.compile("\\d{1,4}(\\.\\d{1,3})?");
+  private static final int MILLI = 1000;
+
+  private final Arguments arguments;
+
+  ExecutableOptions(Arguments arguments) {
+    this.arguments = arguments;
+  }
+
+  static void define(Syntax syntax) {
+    syntax
+        .value("CMD", "Run this shell command on each piece of the input", EXEC)
+        .flag(
+            "Give the program the decompressed bytes of gzip and zstd inputs; no input is cut",
+            UNPACK)
+        .group("Options with --exec");
+    CutOptions.define(syntax)
+        .flag(
+            "Run once for each input, with {} as its path. With --each, {} works without this option",
+            AS_FILE)
+        .values(
+            "mr://BUCKET/KEY",
+            "Show this object, or all under a PREFIX/, to each run, at /with/BUCKET/KEY",
+            WITH)
+        .value(
+            "CMD",
+            "Run this command over the output of --exec for all pieces, in order",
+            "--reduce")
+        .flag(
+            "The answer consists of the files in the command's working folder. They become"
+                + " objects under -o mr://BUCKET/PREFIX/. Each name may occur only once;"
+                + " $MILLRACE_PIECE is the number of the piece",
+            "--files")
+        .values(
+            "FILE",
+            "Ship a file or a folder with the command. It lies in /program, and is on the PATH",
+            "--ship")
+        .values("NAME=VALUE", "Set a variable for the command", "--env")
+        .value("LIST", "The exit statuses that mean success, such as 0,1 for grep", "--ok-status")
+        .value(
+            "SIZE", "Memory of each run, including its files in /tmp (default: 1GiB)", "--memory")
+        .value("N", "Processes and threads of each run (default: 64)", "--processes")
+        .value("N", "Processor time of each run, in cores (default: 1)", "--cores")
+        .value("SIZE", "Total size of the files in /tmp of each run (default: 512MiB)", "--scratch")
+        .value(
+            "SIZE",
+            "Output of each run (default: 4GiB; for an instruction also up to 100 times its input)",
+            MOST_OUTPUT)
+        .value("TIME", "Time of each run, such as 90s, 10min or 2h (default: 10min)", "--time")
+        .flag("Run without the sandbox, with all your rights on the node", "--unsandboxed")
+        .group("");
+  }
+
+  /// The help page about shell commands.
+  public static String page() {
+    Syntax syntax =
+        new Syntax(
+            "run --exec CMD", "Run a shell command on each piece of the input, in a sandbox");
+    define(syntax);
+    syntax.words(
+        "INPUT… [-o OUT]",
+        1,
+        Syntax.ANY,
+        "Local files, - for standard input, mr://BUCKET/KEY, or mr://BUCKET/PREFIX/ for"
+            + " everything under it. The command reads a piece from standard input. Its"
+            + " standard output, in the order of the pieces, is the answer");
+    syntax
+        .example("millrace run --exec 'sed -n /error/p' mr://lab/logs/ -o errors.txt")
+        .example("millrace run --each --exec 'unzip -l {}' mr://lab/zips/ -o mr://lab/lists/")
+        .example("millrace run --exec 'sort | uniq -c' --split whole table.txt");
+    return PageText.of(syntax.page(), Syntax.common());
+  }
+
+  boolean given() {
+    return arguments.value(EXEC).isPresent();
+  }
+
+  /// Refuses the options of shell commands when there is no shell command.
+  void refuseWithoutCommand() {
+    for (String option : Stream.concat(CutOptions.ALL.stream(), REST.stream()).toList()) {
+      if (arguments.flag(option)) {
+        throw new UsageException("option '" + option + "' works only with --exec: leave it out");
+      }
+    }
+  }
+
+  /// Whether the answer consists of files.
+  boolean files() {
+    boolean files = arguments.flag("--files");
+    if (files && arguments.value("--reduce").isPresent()) {
+      throw new UsageException(
+          "--files: --reduce reads what --exec prints, not its files: leave one out");
+    }
+    return files;
+  }
+
+  Executable program(List<Shipped> shipped) {
+    String command = arguments.value(EXEC).orElseThrow();
+    Cut cut = CutOptions.cut(arguments);
+    return typed(() ->
+        new Executable(command, cut, arguments.value("--reduce"), files(), shipped, settings()));
+  }
+
+  /// Calls `noun`, and reports a value that it refuses as wrong usage.
+  private static <T> T typed(Supplier<T> noun) {
+    try {
+      return noun.get();
+    } catch (MillraceException e) {
+      throw new UsageException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  List<String> shipped() {
+    return arguments.values("--ship");
+  }
+
+  private ProgramSettings settings() {
+    return ProgramSettings.NONE
+        .withVariables(arguments.values("--env"))
+        .withOkStatuses(arguments.value("--ok-status"))
+        .withEach(arguments.flag(RunWords.EACH))
+        .withUnpack(arguments.flag(UNPACK))
+        .withAsFile(arguments.flag(AS_FILE))
+        .withFiles(arguments.values(WITH).stream().map(ExecutableOptions::with).toList())
+        .withKeepHeader(arguments.flag(CutOptions.KEEP_HEADER));
+  }
+
+  private static WithFiles with(String word) {
+    if (!word.startsWith(ObjectName.SCHEME)) {
+      throw wrong(
+          WITH, Optional.of(word), "not a name with mr://: store it first, or send it with --ship");
+    }
+    ObjectName name = ObjectName.parse(word);
+    return new WithFiles(name.bucket(), name.path());
+  }
+
+  JobOptions options() {
+    TaskLimits usual = TaskLimits.USUAL;
+    TaskLimits limits =
+        typed(() ->
+            new TaskLimits(
+                size("--memory", usual.memoryBytes()),
+                number("--processes", usual.processes()),
+                milliCores(usual.milliCores()),
+                size("--scratch", usual.scratchBytes()),
+                size(MOST_OUTPUT, usual.outputBytes()),
+                millis(usual.timeMillis())));
+    return new JobOptions(limits, arguments.flag("--unsandboxed"), Priority.NORMAL);
+  }
+
+  /// The options for an instruction. Of the limits it has only the one on its output.
+  ///
+  /// @param after the value of [#MOST_OUTPUT] after the instruction's name
+  JobOptions ofInstruction(Optional<String> after) {
+    Optional<String> before = arguments.value(MOST_OUTPUT);
+    if (before.isPresent() && after.isPresent()) {
+      throw new UsageException("option '" + MOST_OUTPUT + "' is given twice: leave one out");
+    }
+    TaskLimits usual = TaskLimits.USUAL;
+    TaskLimits limits =
+        typed(
+            () -> usual.withOutput(size(MOST_OUTPUT, before.or(() -> after), usual.outputBytes())));
+    return new JobOptions(limits, false, Priority.NORMAL);
+  }
+
+  private int number(String option, int usual) {
+    try {
+      return arguments.value(option).map(Integer::parseInt).orElse(usual);
+    } catch (NumberFormatException e) {
+      throw wrong(option, "write a whole number");
+    }
+  }
+
+  private long size(String option, long usual) {
+    return size(option, arguments.value(option), usual);
+  }
+
+  private static long size(String option, Optional<String> given, long usual) {
+    try {
+      return given.map(ByteUnits::parse).orElse(usual);
+    } catch (MillraceException e) {
+      throw wrong(option, given, "write a size such as 512MiB or 2GiB");
+    }
+  }
+
+  private int milliCores(int usual) {
+    Optional<String> cores = arguments.value("--cores");
+    if (cores.isEmpty()) {
+      return usual;
+    }
+    if (!CORES.matcher(cores.get()).matches()) {
+      throw wrong("--cores", "write a number such as 2 or 0.5");
+    }
+    return (int) Math.round(Double.parseDouble(cores.get()) * MILLI);
+  }
+
+  private long millis(long usual) {
+    Optional<String> time = arguments.value("--time");
+    if (time.isEmpty()) {
+      return usual;
+    }
+    return Durations.parse(time.get())
+        .orElseThrow(() -> wrong("--time", "write a time such as 90s, 10min or 2h"))
+        .toMillis();
+  }
+
+  private UsageException wrong(String option, String remedy) {
+    return wrong(option, arguments.value(option), remedy);
+  }
+
+  private static UsageException wrong(String option, Optional<String> given, String remedy) {
+    return new UsageException(option + " '" + Text.printable(given.orElse("")) + "': " + remedy);
+  }
+}

@@ -1,0 +1,121 @@
+package dev.millrace.cli.jobs;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.WorkText;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSpread;
+import dev.millrace.model.JobState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/// Parses ids of jobs, and formats jobs for people.
+public final class JobText {
+  private JobText() {}
+
+  static JobId parse(String text) {
+    try {
+      return JobId.parse(text);
+    } catch (MillraceException e) {
+      throw new UsageException(
+          "job '" + Text.printable(text) + "': not a job's id: copy one from 'millrace jobs'");
+    }
+  }
+
+  static String state(JobProgress progress) {
+    return progress.job().state().name().toLowerCase(Locale.ROOT);
+  }
+
+  /// `45%`, or `-` while the progress is unknown.
+  static String done(JobProgress progress) {
+    if (progress.job().state() == JobState.SUCCEEDED) {
+      return "100%";
+    }
+    long total = progress.inputBytesTotal();
+    return total <= 0 ? "-" : Math.min(100, progress.inputBytesDone() * 100 / total) + "%";
+  }
+
+  /// `3 of 17 pieces`.
+  static String pieces(JobProgress progress) {
+    return progress.piecesDone() + " of " + Printable.count(progress.piecesTotal(), "piece");
+  }
+
+  /// The remark on a job's progress bar: the resources that are not limited, and the pieces.
+  static String note(JobProgress progress) {
+    return progress.notLimited().isEmpty()
+        ? pieces(progress)
+        : notLimited(progress) + " not limited, " + pieces(progress);
+  }
+
+  /// What the progress line of a job in a cluster says, the most important first.
+  static List<String> facts(JobProgress progress, JobSpread spread) {
+    List<String> facts = new ArrayList<>();
+    spread.waiting().ifPresent(why -> facts.add("waiting: " + why));
+    progress.stall().ifPresent(facts::add);
+    if (progress.stage() > 0) {
+      facts.add("stage " + progress.stage());
+    }
+    // When all is read, nothing says how long the programs go on.
+    if (progress.remaining().filter(left -> left.millis() > 0).isPresent()) {
+      facts.add(remainingRange(progress) + " left");
+    }
+    facts.add(WorkText.summary(spread));
+    spread.restriction().ifPresent(facts::add);
+    if (progress.bytesPerSecond() > 0) {
+      facts.add(speed(progress));
+    }
+    facts.add(note(progress));
+    return facts;
+  }
+
+  static String notLimited(JobProgress progress) {
+    return Printable.of(String.join(", ", progress.notLimited()));
+  }
+
+  static String speed(JobProgress progress) {
+    return progress.bytesPerSecond() > 0 ? ByteUnits.format(progress.bytesPerSecond()) + "/s" : "-";
+  }
+
+  static String remaining(JobProgress progress) {
+    return progress.job().state().ended()
+        ? "-"
+        : progress.remaining().map(left -> Printable.duration(left.millis())).orElse("-");
+  }
+
+  /// The same as [#remaining], with the range of the estimate.
+  static String remainingRange(JobProgress progress) {
+    String range =
+        progress
+            .remaining()
+            .filter(left -> left.leastMillis() < left.mostMillis())
+            .map(left ->
+                " ("
+                    + Printable.duration(left.leastMillis())
+                    + " to "
+                    + Printable.duration(left.mostMillis())
+                    + ")")
+            .orElse("");
+    return remaining(progress) + range;
+  }
+
+  /// The failure of a job that did not succeed.
+  public static MillraceException failure(JobInfo job) {
+    boolean cancelled = job.state() == JobState.CANCELLED;
+    return new MillraceException(
+        cancelled ? ErrorCode.CANCELLED : ErrorCode.JOB_FAILED,
+        job.failure()
+            .orElse(
+                "job "
+                    + job.id()
+                    + (cancelled
+                        ? ": it was cancelled: run it again"
+                        : ": it failed without a reason: see the node's log")));
+  }
+}

@@ -1,0 +1,70 @@
+package dev.millrace.cli.jobs;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.Progress;
+import dev.millrace.client.Jobs;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.Remaining;
+import java.time.Duration;
+
+/// Shows the progress of a job on its own thread, until the job has ended or this is closed.
+final class JobWatch implements AutoCloseable {
+  private static final Duration POLL = Duration.ofMillis(250);
+
+  private final Jobs jobs;
+  private final JobId id;
+  private final Progress progress;
+  private final Thread thread;
+  private volatile boolean closed;
+
+  JobWatch(Jobs jobs, JobId id, Progress progress) {
+    this.jobs = jobs;
+    this.id = id;
+    this.progress = progress;
+    // Not a virtual thread: after one has waited for a socket, the JVM needs 300 ms to exit,
+    // because one of its internal threads never returns from the system's wait.
+    this.thread = Thread.ofPlatform().daemon().name("job-watch").start(this::watch);
+  }
+
+  /// Cancels a job for which no one waits any more, or says that it may still run.
+  static void cancel(Jobs jobs, JobId id, Session session) {
+    try {
+      jobs.cancel(id);
+    } catch (MillraceException _) {
+      session.remark("job " + id + ": it may still run: end it with 'millrace cancel " + id + "'");
+    }
+  }
+
+  private void watch() {
+    try {
+      JobProgress now = jobs.progress(id);
+      show(now);
+      while (!closed && !now.job().state().ended()) {
+        now = jobs.await(id, now.revision(), POLL);
+        show(now);
+      }
+    } catch (MillraceException e) {
+      // The code that receives the answer gets the same failure and reports it.
+      closed = true;
+    }
+  }
+
+  private void show(JobProgress now) {
+    progress.remaining(now.remaining().map(Remaining::millis));
+    now.spread().ifPresent(spread -> progress.facts(JobText.facts(now, spread)));
+    progress.at(
+        now.inputBytesDone(),
+        now.inputBytesTotal(),
+        now.stall().orElseGet(() -> JobText.note(now)));
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    Waits.uninterrupted(thread::join);
+    progress.close();
+  }
+}

@@ -1,0 +1,118 @@
+package dev.millrace.cli.jobs;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.local.Links;
+import dev.millrace.cli.local.LocalTree;
+import dev.millrace.cli.local.PathNames;
+import dev.millrace.model.KeyFilter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// The files in the local folders that are inputs of a job.
+final class LocalInputs {
+  /// The most inputs of a job.
+  private static final int MOST_FILES = 100_000;
+
+  private final Session session;
+  private final KeyFilter filter;
+  private final Map<String, List<LocalTree.Found.File>> byWord = new LinkedHashMap<>();
+  private final Set<Path> namedFiles = new HashSet<>();
+  private final Set<Path> folders = new HashSet<>();
+  private int count;
+
+  LocalInputs(Session session, KeyFilter filter) {
+    this.session = session;
+    this.filter = filter;
+  }
+
+  /// Takes note of a file that is an input by itself.
+  void addFile(Path file) {
+    namedFiles.add(real(file));
+  }
+
+  /// Reads a folder, and follows links as a program would that opens the files.
+  void addFolder(String word) {
+    Path root = session.path(word);
+    List<LocalTree.Found.File> found = new ArrayList<>();
+    LocalTree tree = new LocalTree(root, session.home(), Links.FOLLOW, filter, "");
+    while (tree.hasNext()) {
+      switch (tree.next()) {
+        case LocalTree.Found.File file -> add(file, found, word);
+        case LocalTree.Found.Skipped(Path path, String why) -> {
+          if (!path.equals(root)) { // The error below says that.
+            skip(path, why);
+          }
+        }
+        case LocalTree.Found.Reserved(_, Path path, String why) -> skip(path, why);
+        case LocalTree.Found.Failed(MillraceException error) -> throw error;
+      }
+    }
+    if (found.isEmpty()) {
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_FILE,
+          Text.printable(word) + ": no file in this folder is selected: name another folder");
+    }
+    byWord.put(word, found);
+    folders.add(real(root));
+  }
+
+  private void add(LocalTree.Found.File file, List<LocalTree.Found.File> found, String word) {
+    if (++count > MOST_FILES) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          Text.printable(word)
+              + ": it has more than the "
+              + MOST_FILES
+              + " inputs a job may have: split the inputs among several jobs");
+    }
+    found.add(file);
+  }
+
+  private void skip(Path path, String why) {
+    session.remark(PathNames.shown(path) + ": " + why + ": skipped");
+  }
+
+  /// The files of a folder that was added; none for any other word.
+  List<LocalTree.Found.File> under(String word) {
+    return byWord.getOrDefault(word, List.of());
+  }
+
+  /// Refuses an output that would replace an input, or become one when the command is repeated.
+  void refuseAsOutput(Path output) {
+    if (namedFiles.isEmpty() && folders.isEmpty()) {
+      return;
+    }
+    Path real = real(output);
+    if ((namedFiles.contains(real) && Files.isRegularFile(real))
+        || folders.stream()
+            .anyMatch(root ->
+                real.startsWith(root) && filter.accepts(root.relativize(real).toString()))) {
+      throw new UsageException(
+          "'" + PathNames.shown(output) + "' would be input and output: choose another output");
+    }
+  }
+
+  /// The path without links, as far as it exists.
+  private static Path real(Path path) {
+    try {
+      return path.toRealPath();
+    } catch (IOException e) {
+      Path absolute = path.toAbsolutePath();
+      Path parent = absolute.getParent();
+      return parent == null
+          ? absolute
+          : real(parent).resolve(parent.relativize(absolute)).normalize();
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package dev.millrace.cli.jobs;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.help.OptionLine;
+import dev.millrace.cli.help.PageText;
+import dev.millrace.cli.help.ProgramPage;
+import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.Missing;
+import dev.millrace.plugin.Option;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Finds the help pages of programs. Needs a node only for the programs of plug-ins.
+public final class ProgramPages {
+  private ProgramPages() {}
+
+  /// The built-in programs, and those of this home's plug-ins. It does not wait for a cluster.
+  public static List<ProgramPage> ofThisMachine(Session session) {
+    return all(session, hasPlugins(session));
+  }
+
+  /// All programs, including those of plug-ins. When the node can't be reached, a message says so,
+  /// and only the built-in programs are listed.
+  static List<ProgramPage> all(Session session) {
+    return all(session, mayHaveMore(session));
+  }
+
+  private static List<ProgramPage> all(Session session, boolean asksNode) {
+    List<InstructionInfo> programs = session.access().programs();
+    if (asksNode) {
+      try {
+        programs = session.millrace().jobs().instructions();
+      } catch (MillraceException e) {
+        session.remark("plug-ins are not listed: " + e.getMessage());
+      }
+    }
+    return programs.stream().map(ProgramPages::page).toList();
+  }
+
+  /// A built-in program, or one of a plug-in.
+  public static Optional<ProgramPage> find(String name, Session session) {
+    return builtIn(name, session)
+        .or(() ->
+            mayHaveMore(session)
+                ? session.millrace().jobs().instructions().stream()
+                    .filter(one -> one.name().equals(name))
+                    .findFirst()
+                : Optional.empty())
+        .map(ProgramPages::page);
+  }
+
+  /// The help page of the program with this name, or of `--exec`.
+  ///
+  /// @throws MillraceException NO_SUCH_PROGRAM
+  public static String text(String name, Session session) {
+    if (name.equals(ExecutableOptions.EXEC)) {
+      return ExecutableOptions.page();
+    }
+    return PageText.of(of(name, session));
+  }
+
+  private static ProgramPage of(String name, Session session) {
+    Optional<InstructionInfo> builtIn = builtIn(name, session);
+    if (builtIn.isPresent()) {
+      return page(builtIn.get());
+    }
+    if (mayHaveMore(session)) {
+      return page(session.millrace().jobs().instruction(name));
+    }
+    throw Missing.program(
+        name, "", session.access().programs().stream().map(InstructionInfo::name).toList());
+  }
+
+  private static boolean mayHaveMore(Session session) {
+    return hasPlugins(session) || ofHome(session, session.access()::leadsToCluster);
+  }
+
+  private static boolean hasPlugins(Session session) {
+    return ofHome(session, session.access()::hasPlugins);
+  }
+
+  /// False when the caller has no home.
+  private static boolean ofHome(Session session, Predicate<Path> question) {
+    try {
+      return question.test(session.home());
+    } catch (UsageException _) {
+      return false;
+    }
+  }
+
+  private static Optional<InstructionInfo> builtIn(String name, Session session) {
+    return session.access().programs().stream().filter(one -> one.name().equals(name)).findFirst();
+  }
+
+  private static ProgramPage page(InstructionInfo info) {
+    List<OptionLine> options = new ArrayList<>();
+    List<OptionLine> words = new ArrayList<>();
+    for (Option option : info.options()) {
+      (option.use() == Option.Use.WORD ? words : options).add(line(option));
+    }
+    return new ProgramPage(
+        info.name(), info.usage(), info.description(), info.example(), words, options);
+  }
+
+  private static OptionLine line(Option option) {
+    String text = option.description();
+    if (!option.usual().isEmpty()) {
+      text += " (default: " + Text.printable(option.usual()) + ")";
+    }
+    return option.use() == Option.Use.WORD
+        ? new OptionLine("", option.called(), "", text, false, "")
+        : new OptionLine(
+            option.letter().isEmpty() ? "" : "-" + option.letter(),
+            option.typed().getLast(),
+            option.called(),
+            text,
+            option.use() == Option.Use.REPEATED,
+            "");
+  }
+}

@@ -1,0 +1,360 @@
+package dev.millrace.cli.jobs;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.SelectionOptions;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.help.PageText;
+import dev.millrace.cli.help.ProgramPage;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.JobOptions;
+import dev.millrace.model.KeyFilter;
+import dev.millrace.model.KeyPattern;
+import dev.millrace.model.KeySelection;
+import dev.millrace.model.KeySelection.Reach;
+import dev.millrace.model.Priority;
+import dev.millrace.model.Program;
+import dev.millrace.model.ProgramSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Runs a program over files or objects and delivers its answer.
+public final class RunCommand implements Command {
+  private final Supplier<String> ownPage;
+
+  /// Creates the command. It answers `--help` itself, because that may ask about a program.
+  ///
+  /// @param ownPage makes the help page of `run`
+  public RunCommand(Supplier<String> ownPage) {
+    this.ownPage = ownPage;
+  }
+
+  @Override
+  public void define(Syntax syntax) {
+    syntax.value(
+        "OUT",
+        "Where to write the answer: a local file or mr://BUCKET/KEY (default: standard"
+            + " output). An answer that consists of files needs mr://BUCKET/PREFIX/, or with --each a local folder",
+        "-o",
+        "--output");
+    VolunteerOptions.define(syntax);
+    ExecutableOptions.define(syntax);
+    SelectionOptions.defineFilter(syntax)
+        .flag(
+            "Give each input an output of its own, with its relative path, in the folder OUT."
+                + " Outputs that are up to date are not computed again",
+            RunWords.EACH)
+        .flag("Compute the answer again, even if a result is recorded", "--fresh")
+        .flag("Print the id of the job and leave it running; needs a running node", RunWords.DETACH)
+        .value("low|normal|high", "How urgent the job is (default: normal)", "--priority")
+        .words(
+            "[PROGRAM [ARGS]] INPUT…",
+            0,
+            Syntax.ANY,
+            "The program, its own arguments, and inputs: local files and folders, - for standard input,"
+                + " mr://BUCKET/KEY, mr://BUCKET/PREFIX/ for everything under it, or"
+                + " 'mr://BUCKET/*.log' with wildcards. Without arguments, run lists the programs;"
+                + " 'millrace run PROGRAM --help' explains one")
+        .example("millrace run compress big.log -o big.log.zst")
+        .example("millrace run count mr://lab/logs/")
+        .example("millrace run --each compress mr://lab/raw/ -o mr://lab/packed/")
+        .example("millrace run --exec 'sed -n /error/p' mr://lab/logs/ -o errors.txt")
+        .verbatimAfterFirstWordUnless(ExecutableOptions.EXEC);
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    if (explained(arguments, session)) {
+      return;
+    }
+    ExecutableOptions executable = new ExecutableOptions(arguments);
+    if (executable.given()) {
+      RunWords words = RunWords.inputs(arguments.words());
+      Running running =
+          new Running(
+              words,
+              arguments.value("-o"),
+              executable.files(),
+              session.json(),
+              List.of(),
+              fresh(arguments, words),
+              filter(arguments, words),
+              arguments.flag(RunWords.DETACH),
+              arguments.flag(RunWords.EACH));
+      JobOptions options =
+          executable
+              .options()
+              .with(priority(arguments, words.priority()))
+              .with(VolunteerOptions.of(arguments));
+      executable.program(List.of()); // refuses a wrong program before anything is sent
+      run(running, () -> program(executable, session), options, session);
+      return;
+    }
+    executable.refuseWithoutCommand();
+    List<String> words = arguments.words();
+    if (words.isEmpty()) {
+      list(ProgramPages.all(session), session);
+      return;
+    }
+    Jobs jobs = session.millrace().jobs();
+    InstructionInfo instruction = jobs.instruction(words.getFirst());
+    RunWords sorted = ProgramWords.sort(words.subList(1, words.size()), instruction);
+    if (sorted.inputs().isEmpty()) {
+      throw noInput("; 'millrace run " + instruction.name() + " --help' explains the program");
+    }
+    Running running =
+        new Running(
+            sorted,
+            arguments.value("-o").or(sorted::output),
+            instruction.files(),
+            session.json() || sorted.flags().contains("--json"),
+            ProgramWords.optionalChoices(instruction),
+            fresh(arguments, sorted),
+            filter(arguments, sorted),
+            arguments.flag(RunWords.DETACH) || sorted.flags().contains(RunWords.DETACH),
+            arguments.flag(RunWords.EACH) || sorted.flags().contains(RunWords.EACH));
+    sorted.arguments().forEach(argument -> Syntax.requireText("argument", argument));
+    boolean unpack =
+        arguments.flag(ExecutableOptions.UNPACK)
+            || sorted.flags().contains(ExecutableOptions.UNPACK);
+    Program program =
+        new Program.Instruction(
+            instruction.name(),
+            sorted.arguments(),
+            ProgramSettings.NONE.withEach(running.each()).withUnpack(unpack));
+    JobOptions options =
+        executable
+            .ofInstruction(sorted.mostOutput())
+            .with(priority(arguments, sorted.priority()))
+            .with(VolunteerOptions.of(arguments, sorted));
+    run(running, () -> program, options, session);
+  }
+
+  /// Shows a help page if the arguments ask for one, and returns whether they did. The page is
+  /// about the named program, if there is one.
+  private boolean explained(Arguments arguments, Session session) {
+    List<String> words = arguments.words();
+    Optional<String> page = Optional.empty();
+    if (arguments.flag("--help")) {
+      page = Optional.of(ownPage.get());
+    } else if (arguments.value(ExecutableOptions.EXEC).isEmpty() && !words.isEmpty()) {
+      int end = words.contains("--") ? words.indexOf("--") : words.size();
+      if (words.subList(1, Math.max(1, end)).contains("--help")) {
+        page = Optional.of(ProgramPages.text(words.getFirst(), session));
+      }
+    }
+    page.ifPresent(text -> session.out().line(text.stripTrailing()));
+    return page.isPresent();
+  }
+
+  private static void list(List<ProgramPage> programs, Session session) {
+    if (!session.json()) {
+      session.out().line("Programs:");
+      session.out().line(PageText.programs(programs).stripTrailing());
+      session.out().line("");
+      session.out().line("'millrace run PROGRAM --help' explains one.");
+      return;
+    }
+    try (JsonOut out = JsonOut.array(session.out())) {
+      for (ProgramPage program : programs) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("name", program.name());
+        fields.put("usage", program.usage());
+        fields.put("description", program.description());
+        fields.put("example", program.example());
+        out.element(fields);
+      }
+    }
+  }
+
+  private static Program program(ExecutableOptions executable, Session session) {
+    ShippedUploads uploads = new ShippedUploads(session);
+    return executable.program(executable.shipped().stream().map(uploads::ship).toList());
+  }
+
+  /// The arguments other than the program.
+  ///
+  /// @param files whether the program's own answer consists of files
+  /// @param choices arguments of the program that the first input could be a mistyped form of
+  private record Running(
+      RunWords words,
+      Optional<String> output,
+      boolean files,
+      boolean json,
+      List<String> choices,
+      JobRequest.Reuse reuse,
+      KeyFilter filter,
+      boolean detach,
+      boolean each) {}
+
+  private static KeyFilter filter(Arguments arguments, RunWords words) {
+    return KeyFilter.of(
+        Stream.concat(
+                arguments.values(SelectionOptions.INCLUDE).stream(),
+                words.all(SelectionOptions.INCLUDE).stream())
+            .toList(),
+        Stream.concat(
+                arguments.values(SelectionOptions.EXCLUDE).stream(),
+                words.all(SelectionOptions.EXCLUDE).stream())
+            .toList());
+  }
+
+  private static JobRequest.Reuse fresh(Arguments arguments, RunWords words) {
+    return arguments.flag("--fresh") || words.flags().contains("--fresh")
+        ? JobRequest.Reuse.FRESH
+        : JobRequest.Reuse.ALLOWED;
+  }
+
+  /// @param program created after the inputs were found
+  private static void run(
+      Running running, Supplier<Program> program, JobOptions options, Session session) {
+    RunWords words = running.words();
+    Optional<Path> localFolder =
+        running.each() ? EachOutputs.localFolder(running.output(), session) : Optional.empty();
+    if (localFolder.isEmpty() && (running.files() || running.each())) {
+      RunOutput.folder(running.output());
+    }
+    check(running, session);
+    RunInputs inputs = new RunInputs(session, Clock.system(), running.filter(), running.each());
+    inputs.check(words.inputs(), running.choices());
+    Optional<Program> early = localFolder.map(_ -> program.get()); // its outputs are found by it
+    try (RunOutput sink =
+        early.isPresent()
+            ? EachOutputs.open(
+                localFolder.orElseThrow(), early.get(), running.files(), inputs, session)
+            : open(running, inputs, session)) {
+      Program ready = early.orElseGet(program);
+      words.inputs().forEach(inputs::add);
+      JobRequest request =
+          new JobRequest(
+              ready,
+              inputs.refs(),
+              inputs.labels(),
+              sink.published().map(ObjectName::bucket),
+              sink.published().map(ObjectName::key),
+              options,
+              running.reuse(),
+              inputs.prefixes());
+      boolean progress = words.flags().contains("--progress");
+      new RunSubmission(session, running.detach(), running.json(), progress).run(request, sink);
+    }
+  }
+
+  private static RunOutput open(Running running, RunInputs inputs, Session session) {
+    running
+        .output()
+        .filter(word -> !word.equals("-") && !word.startsWith(ObjectName.SCHEME))
+        .ifPresent(word -> inputs.refuseAsOutput(session.path(word)));
+    return RunOutput.open(running.output(), running.files() || running.each(), session);
+  }
+
+  private static Priority priority(Arguments arguments, Optional<String> after) {
+    return arguments
+        .value("--priority")
+        .or(() -> after)
+        .map(RunCommand::priority)
+        .orElse(Priority.NORMAL);
+  }
+
+  private static Priority priority(String word) {
+    try {
+      return Priority.parse(word);
+    } catch (MillraceException e) {
+      throw new UsageException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static UsageException noInput(String more) {
+    return new UsageException(
+        "no input given: name files, mr://BUCKET/KEY, or - for standard input" + more);
+  }
+
+  private static void check(Running running, Session session) {
+    RunWords words = running.words();
+    Optional<String> output = running.output();
+    if (words.inputs().isEmpty()) {
+      throw noInput("");
+    }
+    boolean toStandardOutput = output.isEmpty() || output.get().equals("-");
+    if (running.detach()) {
+      checkDetached(output, session);
+    } else if (running.json() && toStandardOutput) {
+      throw new UsageException("with --json the answer can't go to standard output: add -o OUT");
+    }
+    if (words.inputs().stream().filter("-"::equals).count() > 1) {
+      throw new UsageException("standard input is given twice: leave one '-' out");
+    }
+    if (running.each() && words.inputs().contains("-")) {
+      throw new UsageException("--each: standard input has no name for its output: name a file");
+    }
+    if (!toStandardOutput && !running.each()) { // there the name of each output is checked
+      for (String input : words.inputs()) {
+        if (same(input, output.get(), running.filter(), session)) {
+          throw new UsageException(
+              "'" + Text.printable(input) + "' is input and output: choose another output");
+        }
+      }
+    }
+  }
+
+  private static void checkDetached(Optional<String> output, Session session) {
+    if (output.isPresent() && !output.get().startsWith(ObjectName.SCHEME)) {
+      throw new UsageException(
+          "with --detach this command does not receive the answer: write -o mr://BUCKET/KEY");
+    }
+    if (!session.millrace().remote()) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "--detach: no node is running, so the job would stop with this command: start one with 'millrace up'");
+    }
+  }
+
+  private static boolean same(String input, String output, KeyFilter filter, Session session) {
+    boolean stored = input.startsWith(ObjectName.SCHEME);
+    if (input.equals("-") || stored != output.startsWith(ObjectName.SCHEME)) {
+      return false;
+    }
+    if (stored) {
+      ObjectName from = ObjectName.parse(input);
+      ObjectName to = ObjectName.parse(output);
+      return from.equals(to)
+          || (from.bucket().equals(to.bucket())
+              && (from.folder() || KeyPattern.isIn(from.path()))
+              && KeySelection.matching(from.path(), Reach.OBJECT, filter).selects(to.path())
+              && exists(to, session));
+    }
+    Path from = session.path(input);
+    Path to = session.path(output);
+    try {
+      return Files.isRegularFile(to) && Files.isRegularFile(from) && Files.isSameFile(from, to);
+    } catch (IOException e) {
+      return from.normalize().equals(to.normalize());
+    }
+  }
+
+  private static boolean exists(ObjectName name, Session session) {
+    try {
+      session.millrace().files().stat(name.ref(Optional.empty()));
+      return true;
+    } catch (MillraceException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,341 @@
+package dev.millrace.cli.jobs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Nearest;
+import dev.millrace.base.RawText;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Parallel;
+import dev.millrace.cli.command.Selected;
+import dev.millrace.cli.command.SelectionOptions;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.StoredListing;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.files.Uploads;
+import dev.millrace.cli.local.FileDigest;
+import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.cli.local.LocalFile;
+import dev.millrace.cli.local.LocalTree;
+import dev.millrace.cli.show.Progress;
+import dev.millrace.client.Files;
+import dev.millrace.client.Jobs.PrefixInput;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.EachNames;
+import dev.millrace.model.KeyFilter;
+import dev.millrace.model.KeySelection;
+import dev.millrace.model.KeySelection.Reach;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the inputs of a job from the arguments. It looks up objects, passes prefixes on, and
+/// stores local files. The key of a stored file is made from its path, size and times, so that an
+/// unchanged file is not sent again.
+public final class RunInputs {
+  /// A file that was changed within this time may change again without getting a new time. So it is
+  /// always sent.
+  private static final long RACY_MILLIS = 2000;
+
+  private static final int NONCE_BYTES = 16;
+
+  private final Session session;
+  private final Files files;
+  private final Clock clock;
+  private final SelectionOptions options;
+  private final boolean each;
+  private final LocalInputs local;
+  private final List<String> checked = new ArrayList<>();
+  private final List<ObjectRef> refs = new ArrayList<>();
+  private final List<String> labels = new ArrayList<>();
+  private final List<PrefixInput> prefixes = new ArrayList<>();
+
+  /// Whether bytes are sent before the node looks at the job. Then a stored input is looked up
+  /// first, so that a mistyped name costs nothing. Otherwise only the node looks it up.
+  private boolean sends;
+
+  /// @param filter selects among the objects under prefixes, and those that match wildcards
+  public RunInputs(Session session, Clock clock, KeyFilter filter) {
+    this(session, clock, filter, false);
+  }
+
+  /// @param each whether labels are the relative paths that outputs get
+  RunInputs(Session session, Clock clock, KeyFilter filter, boolean each) {
+    this.each = each;
+    this.local = new LocalInputs(session, filter);
+    this.session = session;
+    this.files = session.millrace().files();
+    this.clock = clock;
+    this.options = new SelectionOptions(Reach.OBJECT, filter);
+  }
+
+  List<ObjectRef> refs() {
+    return refs;
+  }
+
+  List<String> labels() {
+    return labels;
+  }
+
+  List<PrefixInput> prefixes() {
+    return prefixes;
+  }
+
+  /// Checks every input before any byte is sent, so that a mistyped name costs no time.
+  ///
+  /// @param choices arguments of the program that the first word could be a mistyped form of
+  void check(List<String> words, List<String> choices) {
+    checked.addAll(words);
+    for (int i = 0; i < words.size(); i++) {
+      String word = words.get(i);
+      sends |= !word.startsWith(ObjectName.SCHEME);
+      if (!local(word)) {
+        continue;
+      }
+      if (java.nio.file.Files.isDirectory(session.path(word))) {
+        Syntax.requireText("folder", word);
+        local.addFolder(word);
+        continue;
+      }
+      try {
+        local.addFile(look(word).path());
+      } catch (MillraceException e) {
+        if (i == 0 && e.code() == ErrorCode.NO_SUCH_FILE && !choices.isEmpty()) {
+          throw neither(word, choices, e);
+        }
+        throw e;
+      }
+    }
+  }
+
+  /// As [LocalInputs#refuseAsOutput], for the inputs that were checked.
+  void refuseAsOutput(Path output) {
+    local.refuseAsOutput(output);
+  }
+
+  /// The relative paths of all inputs that were checked. This lists the prefixes.
+  List<String> allLabels() {
+    List<String> all = new ArrayList<>();
+    for (String word : checked) {
+      Optional<Selected> many =
+          Optional.of(word)
+              .filter(_ -> word.startsWith(ObjectName.SCHEME))
+              .map(_ -> Selected.of(files, ObjectName.parse(word), options, false))
+              .filter(selected -> !selected.selection().single());
+      if (many.isPresent()) {
+        KeySelection selection = many.get().selection();
+        StoredListing.all(files, many.get().bucket(), selection.prefix())
+            .forEachRemaining(item -> {
+              if (selection.selects(item.name()) && !item.name().endsWith("/")) {
+                all.add(EachNames.label(selection.prefix(), item.name()));
+              }
+            });
+      } else if (local.under(word).isEmpty()) {
+        all.add(label(word));
+      }
+      local.under(word).forEach(file -> all.add(file.key()));
+    }
+    return all;
+  }
+
+  private String label(String word) {
+    return each ? word.substring(word.lastIndexOf('/') + 1) : word;
+  }
+
+  private static MillraceException neither(
+      String word, List<String> choices, MillraceException cause) {
+    return new MillraceException(
+        ErrorCode.NO_SUCH_FILE,
+        word
+            + ": neither a file nor one of "
+            + String.join(", ", choices)
+            + ": "
+            + Nearest.of(word, choices)
+                .map(near -> "did you mean '" + near + "'?")
+                .orElse("check the name"),
+        cause);
+  }
+
+  private static boolean local(String word) {
+    return !word.equals("-") && !word.startsWith(ObjectName.SCHEME);
+  }
+
+  private LocalFile look(String word) {
+    if (RawText.isIn(word)) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          word
+              + ": its name is not valid UTF-8, and answers name their inputs: rename it, or write"
+              + " '-' and give it on standard input");
+    }
+    try {
+      LocalFile file = LocalFile.at(session.path(word));
+      if (!java.nio.file.Files.isReadable(file.path())) {
+        throw new MillraceException(
+            ErrorCode.ACCESS_DENIED,
+            word + ": permission denied: change its permissions or run as its owner");
+      }
+      return file;
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.NO_SUCH_FILE && word.contains("/")) {
+        throw new MillraceException(
+            e.code(),
+            word + ": no such file: check the name, or write mr://" + word + " for a stored object",
+            e);
+      }
+      throw e;
+    }
+  }
+
+  /// Adds one input, or a prefix, from which the node makes many inputs.
+  void add(String word) {
+    if (word.startsWith(ObjectName.SCHEME)) {
+      ObjectName name = ObjectName.parse(word);
+      Selected selected = Selected.of(files, name, options, false);
+      if (selected.selection().single()) {
+        ObjectRef current = name.ref(Optional.empty());
+        take(sends ? files.stat(current).ref() : current, label(word));
+      } else {
+        prefixes.add(prefix(selected));
+      }
+      return;
+    }
+    try (Progress progress = session.progress("store", false)) {
+      if (local.under(word).isEmpty()) {
+        ObjectInfo stored = word.equals("-") ? storeInput(progress) : storeFile(word, progress);
+        take(stored.ref(), label(word));
+      } else {
+        addFolder(word, progress);
+      }
+    }
+  }
+
+  private void addFolder(String word, Progress progress) {
+    List<LocalTree.Found.File> found = local.under(word);
+    Map<String, ObjectRef> stored = new ConcurrentHashMap<>();
+    long total = found.stream().mapToLong(one -> one.file().sizeBytes()).sum();
+    long started = 0;
+    try (Parallel parallel = new Parallel(session.stop())) {
+      for (LocalTree.Found.File one : found) {
+        parallel.start(
+            one.file().sizeBytes(), () -> stored.put(one.key(), store(one.file(), _ -> {}).ref()));
+        progress.at(started, total, "");
+        started += one.file().sizeBytes();
+      }
+      parallel.finish();
+    }
+    String head = each ? "" : word.endsWith("/") ? word : word + "/";
+    found.forEach(one -> take(Objects.requireNonNull(stored.get(one.key())), head + one.key()));
+  }
+
+  /// Stores a local file, unless it is stored already.
+  public ObjectRef store(String path) {
+    try (Progress progress = session.progress("store", false)) {
+      return storeFile(path, progress).ref();
+    }
+  }
+
+  // The node finds the objects, so the request stays small for any number of them.
+  private PrefixInput prefix(Selected selected) {
+    KeySelection selection = selected.selection();
+    return new PrefixInput(
+        refs.size(),
+        selected.bucket(),
+        selection.prefix(),
+        new ObjectName(selected.bucket(), "").toString(),
+        selection.wildcards() || options.filtered() ? Optional.of(selection) : Optional.empty());
+  }
+
+  private void take(ObjectRef ref, String label) {
+    refs.add(ref);
+    labels.add(label);
+  }
+
+  private ObjectInfo storeInput(Progress progress) {
+    return new Uploads(files, session.stop())
+        .stream(
+            session.terminal().in(),
+            BucketName.INPUTS,
+            new ObjectKey("stdin-" + nonce()),
+            bytes -> progress.at(bytes, -1, ""));
+  }
+
+  private ObjectInfo storeFile(String word, Progress progress) {
+    LocalFile file = look(word);
+    long total = file.expectedBytes().orElse(-1L);
+    return store(file, bytes -> progress.at(bytes, total, ""));
+  }
+
+  private ObjectInfo store(LocalFile file, LongConsumer sent) {
+    ObjectKey key = key(file);
+    ObjectInfo known = file.regular() ? known(key) : null;
+    if (known != null && known.sizeBytes() == file.sizeBytes()) {
+      return known;
+    }
+    Uploads uploads = new Uploads(files, session.stop());
+    return switch (uploads.file(file, BucketName.INPUTS, key, sent)) {
+      case Uploads.Sent.Stored stored -> stored.version();
+      case Uploads.Sent.Refused refused -> throw refused.why();
+    };
+  }
+
+  private @Nullable ObjectInfo known(ObjectKey key) {
+    try {
+      return files.stat(ObjectRef.current(BucketName.INPUTS, key));
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.NO_SUCH_KEY || e.code() == ErrorCode.NO_SUCH_BUCKET) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  private ObjectKey key(LocalFile file) {
+    FileTime changed = file.modified();
+    if (!file.regular()) {
+      return CopyKey.of("stream-" + nonce(), file.path());
+    }
+    Path path;
+    try {
+      path = file.path().toRealPath();
+      // Copying tools can set the time of writing, but not this time of the last change.
+      if (java.nio.file.Files.getAttribute(file.path(), "unix:ctime") instanceof FileTime time) {
+        changed = time.compareTo(changed) > 0 ? time : changed;
+      }
+    } catch (IOException e) {
+      throw LocalErrors.reading(file.path(), e);
+    } catch (UnsupportedOperationException | IllegalArgumentException e) {
+      path = file.path().toAbsolutePath().normalize();
+    }
+    boolean settled = clock.currentMillis() - changed.toMillis() > RACY_MILLIS;
+    MessageDigest digest = FileDigest.digest("SHA-256");
+    digest.update(path.toString().getBytes(UTF_8));
+    String state =
+        "\0" + file.sizeBytes() + " " + file.modified() + " " + changed + " " + file.identity();
+    digest.update(state.getBytes(UTF_8));
+    String id = Text.hex(digest.digest());
+    return CopyKey.of(settled ? id : id + "-" + nonce(), path);
+  }
+
+  private static String nonce() {
+    byte[] random = new byte[NONCE_BYTES];
+    new SecureRandom().nextBytes(random);
+    return Text.hex(random);
+  }
+}

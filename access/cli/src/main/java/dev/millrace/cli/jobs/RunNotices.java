@@ -1,0 +1,40 @@
+package dev.millrace.cli.jobs;
+
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.Program;
+import dev.millrace.model.Provenance;
+
+/// What `run` says on standard error about how an answer came to be.
+final class RunNotices {
+  private RunNotices() {}
+
+  /// @param asked the program as it was submitted
+  static void atStart(Program asked, JobInfo job, Session session) {
+    job.reusedFrom()
+        .ifPresent(from ->
+            session.remark("reused the answer of job " + from + ": --fresh computes it again"));
+    job.provenance()
+        .flatMap(Provenance::tookFrom)
+        .ifPresent(from ->
+            session.remark(
+                "reused the answers of job "
+                    + from
+                    + " for unchanged inputs: --fresh computes them again"));
+    if (isAuto(asked) && !isAuto(job.spec().program())) {
+      session.remark(
+          "the input is cut between lines, whatever it is, until 'millrace upgrade finish' has run: for other data add --split whole");
+    }
+  }
+
+  /// Says how the inputs of a command were cut.
+  static void atEnd(JobProgress ended, Session session) {
+    ended.notes().forEach(note -> session.remark(Printable.of(note)));
+  }
+
+  private static boolean isAuto(Program program) {
+    return !program.withoutAutoCut().equals(program);
+  }
+}

@@ -1,0 +1,166 @@
+package dev.millrace.cli.jobs;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.files.WatchedOutput;
+import dev.millrace.cli.local.AtomicFile;
+import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.cli.local.SpecialFiles;
+import dev.millrace.client.Jobs;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobState;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/// The target of a job's answer.
+interface RunOutput extends AutoCloseable {
+  /// Waits for the job, and writes its answer while it arrives.
+  void receive(Jobs jobs, JobId id, Session session);
+
+  /// Removes an answer that was not received completely.
+  @Override
+  void close();
+
+  /// The key or folder under which the job itself publishes its answer. Absent when the command
+  /// receives the answer.
+  default Optional<ObjectName> published() {
+    return Optional.empty();
+  }
+
+  /// Returns the folder for an answer that consists of files, or refuses the target.
+  static ObjectName folder(Optional<String> typed) {
+    if (typed.isPresent() && typed.get().startsWith(ObjectName.SCHEME)) {
+      ObjectName name = ObjectName.parse(typed.get());
+      if (name.folder() && name.path().length() > 1) {
+        return name;
+      }
+    }
+    throw new UsageException(
+        "the answer consists of files"
+            + typed.map(place -> ", and '" + Text.printable(place) + "' can't hold them").orElse("")
+            + ": name a folder for them with -o mr://BUCKET/PREFIX/");
+  }
+
+  /// Opens the target from the command line, before anything is stored or run.
+  ///
+  /// @param files whether the answer consists of files
+  static RunOutput open(Optional<String> typed, boolean files, Session session) {
+    if (files) {
+      return new Folder(folder(typed));
+    }
+    if (typed.isEmpty() || typed.get().equals("-")) {
+      return new Standard(typed.isEmpty() ? session.outForText("the answer") : session.out());
+    }
+    if (typed.get().startsWith(ObjectName.SCHEME)) {
+      ObjectName name = ObjectName.parse(typed.get());
+      if (name.folder()) {
+        throw new UsageException(
+            "the answer is one object, and '"
+                + typed.get()
+                + "' is a folder: write a complete key");
+      }
+      return new Published(name);
+    }
+    Path target = session.path(typed.get());
+    if (SpecialFiles.isStandardOutput(target)) {
+      return new Standard(session.out());
+    }
+    return new Local(target, AtomicFile.create(target));
+  }
+
+  /// Standard output.
+  record Standard(OutputStream out) implements RunOutput {
+    @Override
+    public void receive(Jobs jobs, JobId id, Session session) {
+      pass(
+          jobs, id, new WatchedOutput("standard output", out, session.stop(), _ -> flush(session)));
+    }
+
+    // A person or the next program sees each part as soon as it arrives.
+    private static void flush(Session session) {
+      try {
+        session.out().flush();
+      } catch (IOException e) {
+        throw LocalErrors.writing("standard output", e);
+      }
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  /// A local file, which appears only when it is complete.
+  record Local(Path target, AtomicFile file) implements RunOutput {
+    @Override
+    public void receive(Jobs jobs, JobId id, Session session) {
+      pass(jobs, id, new WatchedOutput(target, file, session.stop(), _ -> {}));
+      session.stop().check();
+      file.commit(true);
+    }
+
+    @Override
+    public void close() {
+      file.close();
+    }
+  }
+
+  /// An object that the job itself publishes.
+  record Published(ObjectName name) implements RunOutput {
+    private static final Duration POLL = Duration.ofMillis(500);
+
+    @Override
+    public Optional<ObjectName> published() {
+      return Optional.of(name);
+    }
+
+    @Override
+    public void receive(Jobs jobs, JobId id, Session session) {
+      await(jobs, id);
+    }
+
+    /// Returns when the job has succeeded. Throws the job's failure.
+    static void await(Jobs jobs, JobId id) {
+      JobProgress progress = jobs.progress(id);
+      while (!progress.job().state().ended()) {
+        progress = jobs.await(id, progress.revision(), POLL);
+      }
+      if (progress.job().state() != JobState.SUCCEEDED) {
+        throw JobText.failure(progress.job());
+      }
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  /// A folder of objects that the job itself publishes.
+  record Folder(ObjectName name) implements RunOutput {
+    @Override
+    public Optional<ObjectName> published() {
+      return Optional.of(name);
+    }
+
+    @Override
+    public void receive(Jobs jobs, JobId id, Session session) {
+      Published.await(jobs, id);
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  private static void pass(Jobs jobs, JobId id, WatchedOutput sink) {
+    try {
+      jobs.output(id, sink);
+    } catch (MillraceException e) {
+      throw sink.failure().orElse(e);
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package dev.millrace.cli.jobs;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Terminal;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Progress;
+import dev.millrace.cli.show.Shapes;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.Program;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Submits the job of `run`, and follows it to its end. With `--each`, a request that is too large
+/// becomes several jobs. Not thread-safe.
+final class RunSubmission {
+  private final Session session;
+  private final Jobs jobs;
+  private final boolean detach;
+  private final boolean json;
+  private final boolean showProgress;
+
+  RunSubmission(Session session, boolean detach, boolean json, boolean showProgress) {
+    this.session = session;
+    this.jobs = session.millrace().jobs();
+    this.detach = detach;
+    this.json = json;
+    this.showProgress = showProgress;
+  }
+
+  void run(JobRequest request, RunOutput sink) {
+    JobProgress begun;
+    try {
+      begun = submit(request);
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.TOO_LARGE || !request.program().settings().each()) {
+        throw e;
+      }
+      List<JobRequest> batches = EachBatches.of(request, session.millrace().files());
+      if (batches.size() == 1) {
+        throw e;
+      }
+      runAll(batches, sink);
+      return;
+    }
+    JobProgress last = finish(request, begun, sink);
+    if (json) {
+      JsonOut.object(session.out(), Shapes.job(last));
+    }
+  }
+
+  /// A job that fails does not keep the later ones from running. A local folder gets the outputs of
+  /// all jobs after the last one.
+  private void runAll(List<JobRequest> batches, RunOutput sink) {
+    session.remark("the inputs are too many for one job, so they get " + batches.size());
+    RunOutput stored = new RunOutput.Folder(sink.published().orElseThrow());
+    List<JobProgress> succeeded = new ArrayList<>();
+    for (int i = 0; i < batches.size(); i++) {
+      JobRequest batch = batches.get(i);
+      try {
+        succeeded.add(finish(batch, submit(batch), i == batches.size() - 1 ? sink : stored));
+      } catch (MillraceException e) {
+        if (e.code() != ErrorCode.JOB_FAILED) {
+          throw e;
+        }
+        session.remark(Printable.of(String.valueOf(e.getMessage())));
+      }
+    }
+    if (succeeded.size() < batches.size()) {
+      throw new MillraceException(
+          ErrorCode.JOB_FAILED,
+          "--each: "
+              + (batches.size() - succeeded.size())
+              + " of "
+              + batches.size()
+              + " jobs failed: correct the causes above, and run the command again");
+    }
+    if (json) {
+      Map<String, @Nullable Object> fields = Shapes.job(succeeded.removeLast());
+      fields.put("earlierJobs", succeeded.stream().map(Shapes::job).toList());
+      JsonOut.object(session.out(), fields);
+    }
+  }
+
+  private JobProgress submit(JobRequest request) {
+    session.stop().check();
+    JobProgress begun = jobs.submit(request);
+    RunNotices.atStart(request.program(), begun.job(), session);
+    if (request.program().settings().each()) {
+      begun.notes().forEach(session::remark);
+    }
+    return begun;
+  }
+
+  /// Waits for the end of a job, unless it is detached.
+  ///
+  /// @return its latest progress that was asked for
+  private JobProgress finish(JobRequest request, JobProgress begun, RunOutput sink) {
+    JobId id = begun.job().id();
+    if (detach) {
+      if (!json) {
+        session.out().line(id.toString());
+      }
+      return begun;
+    }
+    follow(id, sink);
+    boolean volunteers = request.options().volunteers().wanted();
+    if (!json && !volunteers && !(request.program() instanceof Program.Executable)) {
+      return begun;
+    }
+    JobProgress ended = jobs.progress(id);
+    RunNotices.atEnd(ended, session);
+    ended.volunteers().filter(_ -> volunteers).ifPresent(work -> session.remark(work.describe()));
+    return ended;
+  }
+
+  /// Only a person can answer. And a job in this process can't go on, because the terminal sends
+  /// Ctrl-C to its programs, too.
+  private Terminal.Registration askBeforeCancelling(JobId id) {
+    if (!session.terminal().surroundings().errIsTerminal() || !session.millrace().remote()) {
+      return () -> {};
+    }
+    return session
+        .terminal()
+        .interrupts()
+        .insteadOfNext(() -> session.interject("cancel job " + id + "? Press Ctrl-C again"));
+  }
+
+  private void follow(JobId id, RunOutput sink) {
+    try (Terminal.Registration _ =
+            session.terminal().interrupts().on(() -> JobWatch.cancel(jobs, id, session));
+        Terminal.Registration _ = askBeforeCancelling(id)) {
+      if (session.stop().requested()) {
+        jobs.cancel(id);
+      }
+      Progress progress = session.progress("run", showProgress);
+      RunOutput target =
+          sink instanceof RunOutput.Standard(OutputStream out)
+                  && session.terminal().surroundings().errIsTerminal()
+                  && session.terminal().surroundings().outIsTerminal().getAsBoolean()
+              ? new RunOutput.Standard(progress.endingBefore(out))
+              : sink;
+      try (JobWatch _ = new JobWatch(jobs, id, progress)) {
+        target.receive(jobs, id, session);
+      } catch (RuntimeException e) {
+        if (session.millrace().remote()
+            && e instanceof MillraceException failure
+            && failure.code().isOutage()) {
+          // The job outlasts what has stopped this command.
+          session.remark("job " + id + ": it was not cancelled: see 'millrace job " + id + "'");
+        } else {
+          // No one waits for the answer any more. This has no effect on a job that has ended.
+          JobWatch.cancel(jobs, id, session);
+        }
+        throw e;
+      }
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package dev.millrace.cli.process;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ExitStatus;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Shapes;
+import dev.millrace.cli.show.Table;
+import dev.millrace.client.Admin;
+import dev.millrace.client.Admin.Checkup;
+import dev.millrace.client.Admin.Finding;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// Shows which protections of the sandbox work on the node's machine, and what to do about the
+/// others. Fails when a required protection is missing, because programs are then refused. A
+/// protection that only keeps programs from being unfair to each other is shown as not limited. The
+/// last row says whether commands get stored files through FUSE.
+public final class DoctorCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {}
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    Checkup checkup = session.atOwnNode(Admin::doctor);
+    if (!checkup.complete()) {
+      session.status(ExitStatus.FAILED);
+    }
+    if (session.json()) {
+      Map<String, Object> fields = new LinkedHashMap<>();
+      fields.put("complete", checkup.complete());
+      fields.put("sandbox", checkup.sandbox().stream().map(Shapes::finding).toList());
+      JsonOut.object(session.out(), fields);
+      return;
+    }
+    Table table = new Table("PROPERTY", "HOLDS", "WHAT WAS TRIED");
+    for (Finding finding : checkup.sandbox()) {
+      table.row(finding.name(), holds(finding), finding.detail());
+    }
+    table.print(session.out());
+    showRemedies(checkup, session);
+  }
+
+  private static String holds(Finding finding) {
+    if (finding.holds()) {
+      return "yes";
+    }
+    if (finding.needed()) {
+      return "NO";
+    }
+    return finding.name().endsWith(" limit") ? "not limited" : "no";
+  }
+
+  /// Prints each remedy once, under the names of all findings that it solves.
+  private static void showRemedies(Checkup checkup, Session session) {
+    Map<String, String> namesByRemedy = new LinkedHashMap<>();
+    for (Finding finding : checkup.sandbox()) {
+      if (!finding.holds()) {
+        namesByRemedy.merge(finding.remedy(), finding.name(), (a, b) -> a + ", " + b);
+      }
+    }
+    namesByRemedy.forEach((remedy, names) -> {
+      session.out().line("");
+      session.out().line(Printable.of(names) + ":");
+      remedy.lines().forEach(line -> session.out().line("  " + Printable.of(line)));
+    });
+  }
+}

@@ -1,0 +1,43 @@
+package dev.millrace.cli.process;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Supervision;
+import dev.millrace.cli.command.Supervision.HomeProcess;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.Printable;
+import java.util.List;
+import java.util.Map;
+
+/// Stops what runs on a home: its node, its monitor, or `millrace local`.
+public final class DownCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {}
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    Supervision supervision = session.access().supervision();
+    List<HomeProcess> processes = supervision.processes(session.home());
+    processes.stream()
+        .flatMap(process -> process.unit().stream())
+        .findFirst()
+        .ifPresent(unit -> {
+          throw new MillraceException(
+              ErrorCode.PRECONDITION_FAILED,
+              "home "
+                  + session.home()
+                  + ": systemd would start its node again: run 'sudo systemctl stop "
+                  + unit
+                  + "'");
+        });
+    supervision.stop(processes);
+    session.answer(
+        Map.of("stopped", processes.stream().map(HomeProcess::pid).toList()),
+        processes.isEmpty()
+            ? StatusCommand.nothingRuns(session)
+            : "stopped Millrace on " + Printable.of(session.home().toString()));
+  }
+}

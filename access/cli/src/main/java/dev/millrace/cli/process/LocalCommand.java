@@ -1,0 +1,136 @@
+package dev.millrace.cli.process;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Supervision;
+import dev.millrace.cli.command.Supervision.LocalNode;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.local.LocalErrors;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Table;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.model.cluster.Role;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Runs a cluster on this machine.
+public final class LocalCommand implements Command {
+  private static final int MOST_NODES = 32;
+  private static final int USUAL_MASTERS = 3;
+  private static final int MOST_MASTERS = 5;
+
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .value(
+            "COUNT",
+            "Failure domains, each with a monitor; the default is one for each node",
+            "--machines")
+        .value(
+            "COUNT",
+            "Masters: 1, 3 or 5; the default is 3, or 1 with fewer than three nodes",
+            "--masters");
+    MonitorCommand.defineShared(syntax)
+        .words("N", 1, 1, "The number of nodes. Their homes are local/1 to local/N in the home")
+        .example("millrace local 3")
+        .example("millrace local 6 --machines 3 --set cluster.repair-after=10");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    int nodes = count("nodes", arguments.word(0), MOST_NODES);
+    int machines =
+        arguments.value("--machines").map(text -> count("--machines", text, nodes)).orElse(nodes);
+    int masters =
+        arguments
+            .value("--masters")
+            .map(text -> count("--masters", text, Math.min(nodes, MOST_MASTERS)))
+            .orElse(nodes < USUAL_MASTERS ? 1 : USUAL_MASTERS);
+    if (masters % 2 == 0) {
+      throw new UsageException(
+          "--masters "
+              + masters
+              + ": they survive no more failures than "
+              + (masters - 1)
+              + ": write 1, 3 or 5");
+    }
+    var request =
+        new Supervision.LocalRequest(
+            session.home(),
+            nodes,
+            machines,
+            masters,
+            MonitorCommand.restart(arguments),
+            UpCommand.pairs(arguments, "--set", "setting"));
+    session
+        .access()
+        .supervision()
+        .local(request, session.terminal(), session::remark, ready -> show(ready, session));
+  }
+
+  private static int count(String what, String text, int most) {
+    if (!text.matches("[1-9][0-9]{0,8}") || Integer.parseInt(text) > most) {
+      throw new UsageException(
+          what + " '" + Text.printable(text) + "': write a number from 1 to " + most);
+    }
+    return Integer.parseInt(text);
+  }
+
+  private static void show(List<LocalNode> nodes, Session session) {
+    if (session.json()) {
+      JsonOut.object(
+          session.out(), Map.of("nodes", nodes.stream().map(LocalCommand::shape).toList()));
+    } else {
+      Table table = new Table("NODE", ">PID", "MACHINE", "ROLES", "URL", "HOME");
+      for (LocalNode node : nodes) {
+        table.row(
+            node.member().id().brief(),
+            node.pid(),
+            node.member().machine(),
+            String.join(",", Role.names(node.member().roles())),
+            node.api(),
+            node.home());
+      }
+      table.print(session.out());
+      firstRunLink(nodes.getFirst(), session).ifPresent(session::remark);
+      session.out().line("ready");
+    }
+    try {
+      session.out().flush();
+    } catch (IOException e) {
+      throw LocalErrors.writing("standard output", e);
+    }
+  }
+
+  /// The nodes print this line too, but into their logs.
+  private static Optional<String> firstRunLink(LocalNode node, Session session) {
+    try {
+      return session
+          .millrace()
+          .call(AccountOperations.SETUP_CODE, Operation.NONE)
+          .code()
+          .map(code -> "make the first administrator at " + node.api() + "/first-run?code=" + code);
+    } catch (MillraceException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static Map<String, Object> shape(LocalNode node) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("id", node.member().id().toString());
+    fields.put("pid", node.pid());
+    fields.put("machine", node.member().machine());
+    fields.put("roles", Role.names(node.member().roles()));
+    fields.put("api", node.api().toString());
+    fields.put("home", node.home().toString());
+    return fields;
+  }
+}

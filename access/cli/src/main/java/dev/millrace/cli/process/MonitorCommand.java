@@ -1,0 +1,51 @@
+package dev.millrace.cli.process;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.SubWords;
+import dev.millrace.cli.command.Supervision;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.model.cluster.ProcessTable;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Keeps the nodes of this machine running.
+public final class MonitorCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    defineShared(syntax)
+        .words(
+            "[HOME…]",
+            0,
+            ProcessTable.MOST_PROCESSES / 2,
+            "The homes of the nodes; without any, this home")
+        .example("millrace monitor")
+        .example("millrace monitor /srv/first /srv/second --set monitor.gateways=1..3");
+  }
+
+  /// The options that `local` has, too.
+  static Syntax defineShared(Syntax syntax) {
+    return syntax
+        .value("WHEN", "Restart processes that exit: always (the default) or never", "--restart")
+        .values("KEY=VALUE", "Override a setting of millrace.toml in each process", "--set");
+  }
+
+  static boolean restart(Arguments arguments) {
+    return SubWords.oneOf(arguments.value("--restart").orElse("always"), "always", "never")
+        .equals("always");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    List<Path> named =
+        arguments.words().stream().map(word -> session.path(word).normalize()).distinct().toList();
+    var request =
+        new Supervision.MonitorRequest(
+            session.home(),
+            named.isEmpty() ? List.of(session.home()) : named,
+            restart(arguments),
+            UpCommand.pairs(arguments, "--set", "setting"));
+    session.access().supervision().monitor(request, session.terminal());
+  }
+}

@@ -1,0 +1,214 @@
+package dev.millrace.cli.process;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.NodeAccess;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Supervision;
+import dev.millrace.cli.command.Supervision.HomeProcess;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.Terminal;
+import dev.millrace.cli.setup.NodeService;
+import dev.millrace.cli.setup.SystemTools;
+import dev.millrace.cli.setup.ThisMachine;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the node of this machine a service. It first starts the node once by itself, so that a
+/// person sees why founding or joining fails. Every step can be repeated.
+public final class SetupCommand implements Command {
+  /// A variable that names a folder in place of `/`, for tests.
+  private static final String ROOT = "MILLRACE_SETUP_ROOT";
+
+  private static final String ALL_ROLES = "master,storage,gateway,balancer,worker";
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  /// The service gets this time to start, and more on a machine on which the first start was slow.
+  private static final Duration LEAST_PATIENCE = Duration.ofMinutes(2);
+
+  private static final int SLOWDOWN = 3;
+
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .flag("Found a cluster, and print the line with which two more PCs join it", "--cluster")
+        .value("TOKEN", "Join a cluster", "--join")
+        .value(
+            "ADDRESS",
+            "Address of this machine at which other nodes reach it (default: found by itself)",
+            "--listen")
+        .value("ROLES", "Take only these of the token's roles, separated by commas", "--roles")
+        .values("KEY=VALUE", "Label of the node (default: machine=HOSTNAME)", "--label")
+        .example("sudo millrace setup --cluster")
+        .example("sudo millrace setup --join mrj1:…")
+        .example("sudo millrace setup --home ~/.millrace");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    NodeAccess.Enlistment asked = UpCommand.enlistment(arguments);
+    NodeService service = service(arguments, session);
+    boolean member = Files.exists(service.home().resolve("gateways"));
+    List<String> up = firstStart(arguments, asked, member);
+    service.prepare();
+    service.stop();
+    Supervision supervision = session.access().supervision();
+    supervision.stop(supervision.processes(service.home()));
+    long beginNanos = Clock.system().nanoTime();
+    Optional<URI> api;
+    Optional<String> token = Optional.empty();
+    try {
+      require(service.millrace(up), "start");
+      api = node(service, session).flatMap(HomeProcess::api);
+      if (asked.found() && !member) {
+        token =
+            Optional.of(
+                require(
+                    service.millrace(List.of("token", "--roles", ALL_ROLES, "--uses", "2")),
+                    "make a token"));
+      }
+    } catch (MillraceException e) {
+      supervision.stop(supervision.processes(service.home()));
+      service.resume();
+      throw e;
+    }
+    supervision.stop(supervision.processes(service.home()));
+    Duration patience =
+        LEAST_PATIENCE.plusNanos(SLOWDOWN * (Clock.system().nanoTime() - beginNanos));
+    service.start();
+    api = await(service, api.isPresent(), patience, session);
+    report(service, api, token, session);
+  }
+
+  private static NodeService service(Arguments arguments, Session session) {
+    Terminal.Surroundings around = session.terminal().surroundings();
+    Path root = Path.of(around.variable(ROOT).orElse("/"));
+    if (!Files.isDirectory(root.resolve("run/systemd/system"))) {
+      throw refused(
+          "this machine does not run systemd", "use 'millrace up --detach' with the same options");
+    }
+    if (!Files.isWritable(root.resolve("etc"))) {
+      throw refused("it installs a service", "run it with sudo");
+    }
+    Path launcher =
+        Path.of(
+            around
+                .variable("MILLRACE_LAUNCHER")
+                .orElseThrow(() ->
+                    refused("MILLRACE_LAUNCHER is not set", "run it with the script 'millrace'")));
+    return new NodeService(
+        root,
+        new SystemTools(
+            session.terminal().err(),
+            session.terminal().surroundings().variable("PATH").orElse("")),
+        launcher,
+        arguments.value("--home").map(_ -> session.home()));
+  }
+
+  /// A member keeps its address and its name, which is its failure domain.
+  private static List<String> firstStart(
+      Arguments arguments, NodeAccess.Enlistment asked, boolean member) {
+    List<String> words = new ArrayList<>(List.of("up", "--detach"));
+    words.addAll(UpCommand.typed(arguments, "--join", "--listen", "--roles", "--label"));
+    if (asked.found()) {
+      words.add("--cluster");
+    }
+    if (member || !(asked.found() || asked.token().isPresent())) {
+      return words;
+    }
+    if (asked.found() && arguments.value("--listen").isEmpty()) {
+      words.add(
+          "--listen="
+              + ThisMachine.address()
+                  .orElseThrow(() ->
+                      refused(
+                          "this machine has no clear address",
+                          "name it with --listen ('ip address' lists them)")));
+    }
+    ThisMachine.name()
+        .filter(
+            name -> name.matches(UpCommand.LABEL_WORD) && !asked.labels().containsKey("machine"))
+        .ifPresent(name -> words.add("--label=machine=" + name));
+    return words;
+  }
+
+  private static String require(SystemTools.Result result, String action) {
+    if (result.status() != 0) {
+      throw refused(
+          "the node could not " + action, "correct what it says above, and run the command again");
+    }
+    return result.output();
+  }
+
+  private static Optional<HomeProcess> node(NodeService service, Session session) {
+    return session.access().supervision().processes(service.home()).stream().findFirst();
+  }
+
+  /// Waits until the service runs, and returns the address of its API.
+  private static Optional<URI> await(
+      NodeService service, boolean gateway, Duration patience, Session session) {
+    for (long left = patience.dividedBy(PAUSE); left > 0; left--) {
+      Optional<HomeProcess> node =
+          node(service, session).filter(one -> !gateway || one.api().isPresent());
+      if (node.isPresent()) {
+        return node.get().api();
+      }
+      session.stop().pause(PAUSE);
+    }
+    throw refused("the service does not start", "see 'journalctl -u " + NodeService.UNIT + "'");
+  }
+
+  private static void report(
+      NodeService service, Optional<URI> api, Optional<String> token, Session session) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "The service "
+            + NodeService.UNIT
+            + " runs as the user '"
+            + service.user()
+            + "' on "
+            + service.home()
+            + ", and starts with this PC.");
+    if (api.isPresent()) {
+      Stream.concat(
+              Stream.of("root"), session.terminal().surroundings().variable("SUDO_USER").stream())
+          .distinct()
+          .forEach(person ->
+              lines.add(
+                  service.admit(person, api.get())
+                      ? "The commands of the user '"
+                          + person
+                          + "' go to it, with the rights of an administrator."
+                      : "The user '"
+                          + person
+                          + "' has another home, which stays as it is: 'millrace login' leads to this node."));
+    }
+    token.ifPresent(text ->
+        lines.add(
+            "Within an hour, run this on two more PCs. Keep it secret:\n\n  sudo millrace setup --join "
+                + text));
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("unit", NodeService.UNIT);
+    fields.put("user", service.user());
+    fields.put("home", service.home().toString());
+    fields.put("api", api.map(URI::toString).orElse(null));
+    fields.put("token", token.orElse(null));
+    session.answer(fields, String.join("\n", lines));
+  }
+
+  private static MillraceException refused(String why, String remedy) {
+    return new MillraceException(ErrorCode.PRECONDITION_FAILED, "setup: " + why + ": " + remedy);
+  }
+}

@@ -1,0 +1,115 @@
+package dev.millrace.cli.process;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ExitStatus;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Supervision.HomeProcess;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.client.login.Login;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Liveness;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Shows what runs on a home, and the state of its cluster. It fails when no node answers, and
+/// never opens the home itself.
+public final class StatusCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {}
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    Path home = session.home();
+    List<HomeProcess> processes = session.access().supervision().processes(home);
+    List<String> lines = new ArrayList<>();
+    processes.forEach(process -> lines.addAll(describe(process)));
+    boolean client = isClient(home);
+    boolean runs = !processes.isEmpty();
+    if (client
+        || processes.stream()
+            .anyMatch(one -> one.api().isPresent() || one.command().equals("local"))) {
+      try {
+        lines.add(
+            session
+                .cluster()
+                .status()
+                .map(StatusCommand::describe)
+                .orElse("it answers, and is not a part of a cluster"));
+        runs = true;
+      } catch (MillraceException e) {
+        session.report(e);
+      }
+    }
+    if (!runs) {
+      session.status(ExitStatus.FAILED);
+    }
+    if (processes.isEmpty()) {
+      lines.addFirst(
+          client
+              ? "the commands of "
+                  + Printable.of(home.toString())
+                  + " go to the node of another home"
+              : nothingRuns(session) + ": 'millrace up --detach' starts a node");
+    }
+    session.answer(
+        Map.of(
+            "home",
+            home.toString(),
+            "running",
+            runs,
+            "processes",
+            processes.stream().map(StatusCommand::shape).toList()),
+        String.join("\n", lines));
+  }
+
+  /// Whether the home has no node of its own, and only names gateways or a server.
+  private static boolean isClient(Path home) {
+    return Files.exists(home.resolve(Login.FILE))
+        || (Files.exists(home.resolve("gateways")) && !Files.exists(home.resolve("home")));
+  }
+
+  static String nothingRuns(Session session) {
+    return "nothing runs on " + Printable.of(session.home().toString());
+  }
+
+  private static List<String> describe(HomeProcess process) {
+    return List.of(
+        (process.command().equals("up") ? "the node" : "'millrace " + process.command() + "'")
+            + " runs as process "
+            + process.pid()
+            + process.unit().map(unit -> " of the service " + unit).orElse("")
+            + process.api().map(api -> " and listens on " + api).orElse(""),
+        "  log: " + Printable.of(process.log().toString()));
+  }
+
+  private static String describe(ClusterStatus status) {
+    long open =
+        status.members().stream().filter(member -> member.liveness() == Liveness.OPEN).count();
+    return "its cluster is "
+        + (status.healthy() ? "healthy" : "not healthy (see 'millrace health')")
+        + ", with "
+        + open
+        + " of "
+        + Printable.count(status.nodes().size(), "node")
+        + " open";
+  }
+
+  private static Map<String, @Nullable Object> shape(HomeProcess process) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("command", process.command());
+    fields.put("pid", process.pid());
+    fields.put("api", process.api().map(URI::toString).orElse(null));
+    fields.put("unit", process.unit().orElse(null));
+    fields.put("log", process.log().toString());
+    return fields;
+  }
+}

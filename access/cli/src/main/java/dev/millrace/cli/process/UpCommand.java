@@ -1,0 +1,130 @@
+package dev.millrace.cli.process;
+
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.NodeAccess;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.model.cluster.Role;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Runs the node until stopped.
+public final class UpCommand implements Command {
+  private static final int LAST_PORT = 65_535;
+
+  /// Labels are parts of failure domains, and stand in tables and in the commands of monitors.
+  static final String LABEL_WORD = "[\\p{L}\\p{N}][\\p{L}\\p{N}._-]{0,62}";
+
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .flag("Leave the node running in the background; 'millrace down' stops it", "--detach")
+        .value("PORT", "Port of the HTTP API; 0 for any free port", "--port")
+        .values("KEY=VALUE", "Override a setting of millrace.toml", "--set")
+        .flag("Make this home the first node of a cluster, with its files", "--cluster")
+        .value("TOKEN", "Join a cluster; 'millrace token' makes the token", "--join")
+        .value("ADDRESS", "Address of this machine at which other nodes reach it", "--listen")
+        .value("ROLES", "Take only these of the token's roles, separated by commas", "--roles")
+        .values(
+            "KEY=VALUE",
+            "Label of the node; zone, rack and machine say what fails together",
+            "--label")
+        .example("millrace up --detach")
+        .example("millrace up --cluster --listen 10.0.0.1 --label machine=alpha");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    Map<String, String> settings = pairs(arguments, "--set", "setting");
+    arguments
+        .value("--port")
+        .ifPresent(text -> settings.put("api.port", Integer.toString(port(text))));
+    arguments.value("--listen").ifPresent(address -> settings.put("cluster.listen", address));
+    var request = new NodeAccess.UpRequest(session.home(), settings, enlistment(arguments));
+    if (arguments.flag("--detach")) {
+      List<String> options =
+          typed(arguments, "--port", "--set", "--join", "--listen", "--roles", "--label", "--wait");
+      if (request.enlistment().found()) {
+        options.add("--cluster");
+      }
+      session.status(
+          session
+              .access()
+              .supervision()
+              .detach(session.home(), options, session.terminal(), session.stop()));
+    } else {
+      session.status(session.access().up(request, session.waiting(), session.terminal()));
+    }
+  }
+
+  /// These options with their values, for another process.
+  static List<String> typed(Arguments arguments, String... options) {
+    List<String> words = new ArrayList<>();
+    for (String option : options) {
+      arguments.values(option).forEach(value -> words.addAll(List.of(option, value)));
+    }
+    return words;
+  }
+
+  static NodeAccess.Enlistment enlistment(Arguments arguments) {
+    boolean found = arguments.flag("--cluster");
+    Optional<String> token = arguments.value("--join");
+    if (found && token.isPresent()) {
+      throw new UsageException(
+          "--cluster and --join exclude each other: use --cluster on the first machine only");
+    }
+    Set<Role> roles = arguments.value("--roles").map(Role::parseAll).orElse(Set.of());
+    return new NodeAccess.Enlistment(found, token, roles, labels(arguments));
+  }
+
+  private static Map<String, String> labels(Arguments arguments) {
+    Map<String, String> labels = pairs(arguments, "--label", "label");
+    labels.forEach((key, value) -> {
+      if (!key.matches(LABEL_WORD) || !value.matches(LABEL_WORD)) {
+        throw new UsageException(
+            "label '"
+                + Text.printable(key + "=" + value)
+                + "': not a plain name and value: write each with 1 to 63 letters, digits, '.', '_'"
+                + " and '-', a letter or a digit first");
+      }
+    });
+    return labels;
+  }
+
+  static Map<String, String> pairs(Arguments arguments, String option, String noun) {
+    Map<String, String> pairs = new LinkedHashMap<>();
+    for (String pair : arguments.values(option)) {
+      int equals = pair.indexOf('=');
+      if (equals < 1) {
+        throw new UsageException(
+            noun + " '" + Text.printable(pair) + "' needs a value: write " + option + " KEY=VALUE");
+      }
+      pairs.put(pair.substring(0, equals), pair.substring(equals + 1));
+    }
+    return pairs;
+  }
+
+  private static int port(String text) {
+    try {
+      int port = Integer.parseInt(text);
+      if (port >= 0 && port <= LAST_PORT) {
+        return port;
+      }
+    } catch (NumberFormatException e) {
+      throw noPort(text);
+    }
+    throw noPort(text);
+  }
+
+  private static UsageException noPort(String text) {
+    return new UsageException(
+        "port '" + Text.printable(text) + "': not a port: write a number from 0 to " + LAST_PORT);
+  }
+}

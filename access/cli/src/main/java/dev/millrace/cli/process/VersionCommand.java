@@ -1,0 +1,34 @@
+package dev.millrace.cli.process;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// Shows the program's version, and the commit that it was built from.
+public final class VersionCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {}
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    String version = version();
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("version", version);
+    fields.put("java", Runtime.version().toString());
+    // The launcher sets it when it knows the commit of the build.
+    String commit = System.getProperty("millrace.commit");
+    fields.put("commit", commit);
+    String origin = commit == null ? "" : ", commit " + commit;
+    session.answer(fields, "millrace " + version + " (Java " + Runtime.version() + origin + ")");
+  }
+
+  /// The version of this program.
+  public static String version() {
+    return Optional.ofNullable(VersionCommand.class.getPackage().getImplementationVersion())
+        .orElse("development");
+  }
+}

@@ -1,0 +1,270 @@
+package dev.millrace.cli.files;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.cli.Shell;
+import dev.millrace.cli.command.ExitStatus;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.testkit.Tool;
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A real mount of a store in memory. Only other processes touch it.
+final class MountTest {
+  @TempDir Path folder;
+  private Shell shell;
+  private CompletableFuture<Shell.Outcome> mount =
+      CompletableFuture.completedFuture(new Shell.Outcome(0, "", ""));
+
+  @BeforeEach
+  void makeStore() {
+    shell = new Shell(folder);
+    shell.millrace.remote = true;
+    shell.store("lab", "d/a.txt", "first\n");
+  }
+
+  @AfterEach
+  void endMount() {
+    unmount();
+  }
+
+  private void mount(String... words) {
+    CompletableFuture<Boolean> ready = new CompletableFuture<>();
+    ByteArrayOutputStream out =
+        new ByteArrayOutputStream() {
+          @Override
+          public void flush() {
+            ready.complete(true);
+          }
+        };
+    List<String> line = new ArrayList<>(List.of("mount", "m n"));
+    line.addAll(1, List.of(words));
+    mount =
+        CompletableFuture.supplyAsync(
+            () -> shell.run(out, line.toArray(String[]::new)), Thread.ofPlatform()::start);
+    CompletableFuture.anyOf(ready, mount).join();
+    assertThat(out.toString(UTF_8)).as(() -> mount.join().err()).startsWith("mounted mr://lab/");
+  }
+
+  private Shell.Outcome unmount() {
+    shell.interrupt();
+    return mount.join();
+  }
+
+  private static List<String> bash(String script) {
+    return List.of("timeout", "-s", "KILL", "60", "bash", "-c", "exec 2>&1; cd 'm n'; " + script);
+  }
+
+  /// What a script prints in the mounted folder.
+  private String sh(String script) throws IOException, InterruptedException {
+    return new String(Tool.run(folder, new byte[0], bash(script)).output(), UTF_8);
+  }
+
+  /// Runs `before`, then `between` here, and then `after` in the same shell.
+  private String sh(String before, Runnable between, String after) throws IOException {
+    Process process =
+        new ProcessBuilder(bash(before + "; echo ready; read -r _; " + after))
+            .directory(folder.toFile())
+            .start();
+    try (BufferedReader out = process.inputReader(UTF_8)) {
+      assertThat(out.readLine()).isEqualTo("ready");
+      between.run();
+      process.getOutputStream().close();
+      return out.readAllAsString();
+    } finally {
+      process.destroy();
+    }
+  }
+
+  private int versions(String key) {
+    return shell.millrace.files().versions(new BucketName("lab"), new ObjectKey(key)).size();
+  }
+
+  @Test
+  void showsKeysAsFilesAndRefusesChanges() throws Exception {
+    for (String key : List.of("d/both", "d/both/in", "d//odd", "d/../up", "d/marked/", "e")) {
+      shell.store("lab", key, "");
+    }
+    for (int i = 0; i < 20; i++) {
+      shell.store("lab", "d/both/far-" + i, "");
+      shell.store("lab", "d/both/far/x", "");
+    }
+    shell.store("lab", "d/long", Shell.LONG);
+    shell.write("long", Shell.LONG);
+    mount("lab/d");
+    assertThat(sh("ls -AF; cat a.txt; ls both/far; ls e"))
+        .isEqualTo(
+            """
+            a.txt
+            both/
+            long
+            marked/
+            first
+            x
+            ls: cannot access 'e': No such file or directory
+            """);
+    assertThat(sh("cmp long ../long && tar -cS long | tar -xO | cmp - ../long && stat -c %b a.txt"))
+        .isEqualTo("1\n");
+    assertThat(sh("touch new; rm a.txt").lines())
+        .hasSize(2)
+        .allMatch(line -> line.endsWith("Read-only file system"));
+    sh("cd ..; fusermount3 -u 'm n'");
+    assertThat(mount.join().status()).isZero();
+    assertThat(sh("ls -A")).isEmpty();
+  }
+
+  @Test
+  void anOpenFileKeepsItsVersion() throws Exception {
+    shell.store("lab", "long", Shell.LONG);
+    mount("lab");
+    Runnable replace =
+        () -> {
+          shell.store("lab", "long", "short");
+          shell.store("lab", "d/a.txt", "second, and longer\n");
+        };
+    assertThat(
+            sh(
+                "exec 3< long; ls -l d > /dev/null",
+                replace,
+                "ls -l > /dev/null; cat d/a.txt - <&3 | tr -s x; wc -c < long"))
+        .isEqualTo("second, and longer\nx" + Shell.LONG.length() + "\n");
+  }
+
+  @Test
+  void eachFileThatIsWrittenAndClosedIsOneVersion() throws Exception {
+    mount("--write", "lab");
+    assertThat(
+            sh(
+                """
+                echo new > n; echo second > d/a.txt; echo more >> d/a.txt
+                printf S | dd of=d/a.txt conv=notrunc status=none
+                echo 12345 > cut; truncate -s 2 cut; : > empty; ln -s n link; cat link
+                chmod 700 n; touch -d @1000 n; stat -c '%a %Y' n
+                """))
+        .isEqualTo("new\n700 1000\n");
+    assertThat(unmount()).extracting("status", "err").containsExactly(0, "");
+    assertThat(shell.stored("lab", "d/a.txt")).isEqualTo("Second\nmore\n");
+    assertThat(versions("d/a.txt")).isEqualTo(4);
+    assertThat(shell.stored("lab", "cut")).isEqualTo("12");
+    assertThat(shell.stored("lab", "empty")).isEmpty();
+    assertThat(shell.stored("lab", "link")).isEqualTo("n");
+  }
+
+  @Test
+  void renamesAndDeletes() throws Exception {
+    shell.store("lab", "gone/deep/x", "x");
+    shell.store("lab", "gone/marked/", "");
+    shell.store("lab", "held", "held\n");
+    mount("--write", "lab");
+    assertThat(
+            sh(
+                """
+                mv d/a.txt d/b.txt; mkdir -p e/hollow; mv d e/d; rm -r gone; rmdir e
+                exec 3< held; rm held; cat <&3
+                exec 4> open; echo one >&4; mv open e/moved; echo two >&4; exec 4>&-
+                exec 5> never; rm never; echo lost >&5; exec 5>&-
+                find . | sort
+                """))
+        .isEqualTo(
+            """
+            rmdir: failed to remove 'e': Directory not empty
+            held
+            .
+            ./e
+            ./e/d
+            ./e/d/b.txt
+            ./e/hollow
+            ./e/moved
+            """);
+    unmount();
+    assertThat(shell.keys("lab")).containsExactly("e/d/b.txt", "e/moved");
+    assertThat(shell.stored("lab", "e/moved")).isEqualTo("one\ntwo\n");
+  }
+
+  @Test
+  void whatTheStoreCannotDoHasItsErrorNumber() throws Exception {
+    mount("--write", "lab");
+    assertThat(
+            sh(
+                """
+                { chown 54321 d/a.txt; touch $'\\xff'; touch $(printf 'x%.0s' {1..256})
+                  python3 -c 'import os; os.setxattr("d/a.txt", "user.a", b"")' 2>&1 | tail -1 | cut -d: -f2
+                } 2>&1 | sed 's/.*: //'
+                """))
+        .isEqualTo(
+            """
+            Operation not permitted
+            Invalid or incomplete multibyte or wide character
+            File name too long
+             [Errno 95] Operation not supported
+            """);
+    assertThat(shell.keys("lab")).containsExactly("d/a.txt");
+  }
+
+  @Test
+  void closeAndFsyncReportThatAFileWasNotStored() throws Exception {
+    mount("--write", "lab");
+    shell.millrace.catalog.beforeCommand(_ -> {
+      throw new MillraceException(ErrorCode.DISK_FULL, "disk: it is full: free space");
+    });
+    assertThat(sh("echo x | dd of=d/a.txt status=none; echo x | dd of=b conv=fsync status=none"))
+        .contains("closing output file 'd/a.txt': No space left on device")
+        .contains("fsync failed for 'b': No space left on device");
+    assertThat(unmount().err()).contains("lab/d/a.txt could not be stored: disk: it is full");
+    assertThat(shell.stored("lab", "d/a.txt")).isEqualTo("first\n");
+  }
+
+  @Test
+  void aSilentStoreGivesAnErrorAndTheMountGoesOnAfterwards() throws Exception {
+    assertThat(shell.run("ls", "lab").status()).isZero();
+    mount("--timeout", "1s", "lab");
+    CountDownLatch back = new CountDownLatch(1);
+    shell.millrace.catalog.beforeQuery(_ -> Waits.uninterrupted(back::await));
+    try {
+      assertThat(sh("cat d/a.txt")).isEqualTo("cat: d/a.txt: Input/output error\n");
+    } finally {
+      back.countDown();
+    }
+    // On a busy machine a good answer can miss the short timeout too.
+    assertThat(sh("until cat d/a.txt 2> /dev/null; do :; done")).isEqualTo("first\n");
+    assertThat(unmount().err()).contains("lab/d: the store has not answered");
+  }
+
+  @Test
+  void namesTheFilesThatAnInterruptLoses() throws Exception {
+    mount("--write", "lab");
+    sh("exec 3> d/a.txt", this::unmount, "true");
+    assertThat(mount.join().status()).isEqualTo(ExitStatus.FAILED);
+    assertThat(mount.join().err()).contains("lab/d/a.txt: it was still open");
+    assertThat(shell.stored("lab", "d/a.txt")).isEqualTo("first\n");
+  }
+
+  @Test
+  void refusesWhatCannotBeMounted() throws Exception {
+    shell.write("full/file", "");
+    assertThat(shell.run("mount", "lab", "full").err()).contains("it has files");
+    assertThat(shell.run("mount", "lab", "full/file").err()).contains("it is not a folder");
+    assertThat(shell.run("mount", "lab/nothing", "m").err()).contains("no object is under it");
+    assertThat(shell.run("mount", "other", "m").err()).contains("bucket 'other'");
+    assertThat(shell.run("mount", "--timeout", "0", "lab", "m").status())
+        .isEqualTo(ExitStatus.WRONG_USAGE);
+    assertThat(folder.resolve("m")).doesNotExist();
+    mount("lab");
+    assertThat(shell.run("mount", "lab", "m n").err()).contains("it is mounted already");
+  }
+}
