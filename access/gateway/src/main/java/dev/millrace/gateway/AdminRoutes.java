@@ -4,13 +4,13 @@ import dev.millrace.client.Admin;
 import dev.millrace.client.api.AdminJson;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.JsonObject;
+import dev.millrace.gateway.schema.AdminSchemas;
 import dev.millrace.http.Exchange;
-import dev.millrace.http.Route;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// What the owner of a home can do.
+/// The routes for the administration of a home.
 final class AdminRoutes {
   private static final String SCRUB = ApiNames.ROOT + "/scrub";
   private static final String DISKS = ApiNames.ROOT + "/disks";
@@ -19,20 +19,32 @@ final class AdminRoutes {
   /// The paths that every node of a cluster answers for itself.
   static final Set<String> OF_ONE_NODE = Set.of(SCRUB, DISKS, DOCTOR);
 
+  static final List<CustomRoute<AdminRoutes>> ROUTES =
+      List.of(
+          RouteSchema.of("list-nodes", "GET /nodes", "Shows the node that answers")
+              .answers(AdminSchemas.Nodes.class)
+              .handledBy(AdminRoutes::nodes),
+          RouteSchema.at("add-disk", "POST", DISKS, "Adds a disk to the node that answers")
+              .takes(AdminSchemas.NewDisk.class)
+              .answers(AdminSchemas.Disk.class)
+              .handledBy(AdminRoutes::addDisk),
+          RouteSchema.of("rotate-key", "POST /keys/rotate", "Makes a new master key")
+              .answers(AdminSchemas.KeyRotation.class)
+              .handledBy(AdminRoutes::rotateKey),
+          RouteSchema.at("scrub", "POST", SCRUB, "Verifies the chunks of the node that answers")
+              .answers(AdminSchemas.Scrub.class)
+              .handledBy(AdminRoutes::scrub),
+          RouteSchema.of("scrub-all", "POST /scrub/all", "Verifies the chunks of all nodes")
+              .answers(AdminSchemas.Scrubs.class)
+              .handledBy(AdminRoutes::scrubAll),
+          RouteSchema.at("doctor", "GET", DOCTOR, "Tests the sandbox of the node that answers")
+              .answers(AdminSchemas.Checkup.class)
+              .handledBy(AdminRoutes::doctor));
+
   private final Admin admin;
 
   AdminRoutes(Admin admin) {
     this.admin = admin;
-  }
-
-  List<Route> routes() {
-    return List.of(
-        Route.of("GET", ApiNames.ROOT + "/nodes", this::nodes),
-        Route.of("POST", DISKS, this::addDisk),
-        Route.of("POST", ApiNames.ROOT + "/keys/rotate", this::rotateKey),
-        Route.of("POST", SCRUB, this::scrub),
-        Route.of("POST", SCRUB + "/all", this::scrubAll),
-        Route.of("GET", DOCTOR, this::doctor));
   }
 
   private void nodes(Exchange exchange, Map<String, String> path) {

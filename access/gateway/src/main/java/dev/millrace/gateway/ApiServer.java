@@ -1,6 +1,7 @@
 package dev.millrace.gateway;
 
 import static dev.millrace.client.access.Permission.ADMINISTRATOR;
+import static dev.millrace.client.access.Permission.ANYONE;
 import static dev.millrace.client.access.Permission.SIGNED_IN;
 
 import dev.millrace.client.Access;
@@ -17,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// A node's API, running.
+/// The running server of a node's API.
 public final class ApiServer implements AutoCloseable {
   private final HttpServer server;
   private final ApiMetrics metrics;
@@ -38,7 +39,7 @@ public final class ApiServer implements AutoCloseable {
     return start(config, new Callers.HomeOnly(backend), List.of(), notReady);
   }
 
-  /// The same for people with accounts.
+  /// Starts a server that also admits people with accounts.
   ///
   /// @param pages further routes. Those that are open must find their callers themselves
   public static ApiServer start(
@@ -47,16 +48,17 @@ public final class ApiServer implements AutoCloseable {
     var callers = new Callers(config.token(), access);
     var table = new RouteTable(callers, access);
     var large = new LargeRequests();
-    table.add(SIGNED_IN, it -> new BucketRoutes(it.files()).routes());
-    table.add(SIGNED_IN, it -> new ObjectRoutes(it.files(), it::plans).routes());
-    table.add(SIGNED_IN, it -> new UploadRoutes(it::uploads).routes());
-    table.add(SIGNED_IN, it -> new PlanRoutes(it::plans).routes());
-    table.add(SIGNED_IN, it -> new JobRoutes(it.jobs(), large).routes());
-    table.add(ADMINISTRATOR, it -> new AdminRoutes(it.admin()).routes());
-    table.add(ADMINISTRATOR, it -> new ClusterRoutes(it.admin().cluster()).routes());
+    table.add(SIGNED_IN, BucketRoutes.ROUTES, it -> new BucketRoutes(it.files()));
+    table.add(SIGNED_IN, ObjectRoutes.ROUTES, it -> new ObjectRoutes(it.files(), it::plans));
+    table.add(SIGNED_IN, UploadRoutes.ROUTES, it -> new UploadRoutes(it::uploads));
+    table.add(SIGNED_IN, PlanRoutes.ROUTES, it -> new PlanRoutes(it::plans));
+    table.add(SIGNED_IN, JobRoutes.ROUTES, it -> new JobRoutes(it.jobs(), large));
+    table.add(ADMINISTRATOR, AdminRoutes.ROUTES, it -> new AdminRoutes(it.admin()));
+    table.add(ADMINISTRATOR, ClusterRoutes.ROUTES, it -> new ClusterRoutes(it.admin().cluster()));
     CompletableFuture<HttpServer> started = new CompletableFuture<>();
     var health = new HealthRoutes(notReady, metrics, () -> started.join().connections());
-    table.add(ADMINISTRATOR, _ -> health.routes());
+    table.add(ANYONE, HealthRoutes.PROBES, _ -> health);
+    table.add(ADMINISTRATOR, HealthRoutes.ROUTES, _ -> health);
     Operations.all().forEach(operation -> table.add(operation));
     table.addDescription();
     List<ApiRoute> routes = table.routes();

@@ -2,12 +2,11 @@ package dev.millrace.gateway;
 
 import dev.millrace.base.Limits;
 import dev.millrace.client.Files;
-import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.ListJson;
+import dev.millrace.gateway.schema.FileSchemas;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
-import dev.millrace.http.Route;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.StoragePolicy;
@@ -16,31 +15,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Buckets and what is in them.
+/// The routes for buckets and their listings.
 final class BucketRoutes {
-  private static final String BUCKET = ApiNames.ROOT + "/buckets/{bucket}";
+  static final List<CustomRoute<BucketRoutes>> ROUTES =
+      List.of(
+          RouteSchema.of("list-buckets", "GET /buckets", "Lists the buckets")
+              .answers(FileSchemas.Buckets.class)
+              .handledBy(BucketRoutes::buckets),
+          RouteSchema.of("create-bucket", "PUT /buckets/{bucket}", "Makes a bucket")
+              .query("policy", String.class, "replicated(n), erasure(k,m) or auto")
+              .answers(FileSchemas.Bucket.class)
+              .handledBy(BucketRoutes::create),
+          RouteSchema.of("delete-bucket", "DELETE /buckets/{bucket}", "Removes an empty bucket")
+              .answersNothing()
+              .handledBy(BucketRoutes::delete),
+          RouteSchema.of("list-objects", "GET /list/{bucket}", "Lists one page of a bucket")
+              .query("prefix", String.class, "Only keys that begin with this")
+              .query("delimiter", String.class, "Groups keys into commonPrefixes")
+              .query("versions", boolean.class, "Includes old versions and delete markers")
+              .query("after", String.class, "The next.key of the page before")
+              .query("afterVersion", String.class, "The next.version of the page before")
+              .query("limit", int.class, "From 1 to " + Limits.PAGE_ENTRIES)
+              .answers(FileSchemas.Listing.class)
+              .handledBy(BucketRoutes::list));
 
   private final Files files;
 
   BucketRoutes(Files files) {
     this.files = files;
-  }
-
-  List<Route> routes() {
-    return List.of(
-        Route.of("GET", ApiNames.ROOT + "/buckets", this::buckets),
-        Route.of("PUT", BUCKET, this::create, "policy"),
-        Route.of("DELETE", BUCKET, this::delete),
-        Route.of(
-            "GET",
-            ApiNames.ROOT + "/list/{bucket}",
-            this::list,
-            "prefix",
-            "delimiter",
-            "versions",
-            "after",
-            "afterVersion",
-            "limit"));
   }
 
   static BucketName bucket(Map<String, String> path) {

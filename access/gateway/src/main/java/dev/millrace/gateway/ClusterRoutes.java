@@ -2,16 +2,19 @@ package dev.millrace.gateway;
 
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.ClusterAdmin.Removal;
-import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.ClientJson;
 import dev.millrace.client.api.ClusterJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.ListJson;
 import dev.millrace.client.api.MonitorJson;
 import dev.millrace.client.api.WorkJson;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.gateway.RouteSchema.Answer;
+import dev.millrace.gateway.RouteSchema.Body;
+import dev.millrace.gateway.schema.ClusterSchemas;
+import dev.millrace.gateway.schema.FileSchemas;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
-import dev.millrace.http.Route;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.cluster.ClientRight;
@@ -20,33 +23,74 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// What the owner of a cluster can do.
+/// The routes for the administration of a cluster.
 final class ClusterRoutes {
-  private static final String ROOT = ApiNames.CLUSTER;
+  static final List<CustomRoute<ClusterRoutes>> ROUTES =
+      List.of(
+          RouteSchema.of(
+                  "get-cluster", "GET /cluster", "Shows the nodes, the masters and the problems")
+              .answers(
+                  Answer.of(
+                      200,
+                      "The state, or {} on a home that is not a part of a cluster",
+                      Body.json(ClusterSchemas.Status.class),
+                      Body.json(Operation.None.class)))
+              .handledBy(ClusterRoutes::status),
+          RouteSchema.of("set-policy", "PUT /cluster/policies/{bucket}", "Sets a bucket's policy")
+              .takes(ClusterSchemas.NewPolicy.class)
+              .answers(FileSchemas.Bucket.class)
+              .handledBy(ClusterRoutes::setPolicy),
+          RouteSchema.of("get-balancers", "GET /cluster/balancers", "Shows the balancers")
+              .answers(ClusterSchemas.Balancers.class)
+              .handledBy(ClusterRoutes::balancers),
+          RouteSchema.of("list-monitors", "GET /cluster/monitors", "Lists the monitors")
+              .answers(ClusterSchemas.Monitors.class)
+              .handledBy(ClusterRoutes::monitors),
+          RouteSchema.of("finish-upgrade", "POST /cluster/upgrade", "Turns the newest format on")
+              .answers(ClusterSchemas.Upgraded.class)
+              .handledBy(ClusterRoutes::finishUpgrade),
+          RouteSchema.of("list-join-tokens", "GET /cluster/tokens", "Lists the tokens for joining")
+              .answers(ClusterSchemas.Tokens.class)
+              .handledBy(ClusterRoutes::tokens),
+          RouteSchema.of("create-join-token", "POST /cluster/tokens", "Makes a token for joining")
+              .takes(ClusterSchemas.NewToken.class)
+              .answers(ClusterSchemas.IssuedToken.class)
+              .handledBy(ClusterRoutes::createToken),
+          RouteSchema.of("revoke-join-token", "DELETE /cluster/tokens", "Ends a token")
+              .requiredQuery("id", "The id of the token")
+              .answersNothing()
+              .handledBy(ClusterRoutes::revokeToken),
+          RouteSchema.of("list-client-keys", "GET /cluster/clients", "Lists the keys for ZeroMQ")
+              .answers(ClusterSchemas.ClientKeys.class)
+              .handledBy(ClusterRoutes::clientKeys),
+          RouteSchema.of("create-client-key", "POST /cluster/clients", "Makes a key for ZeroMQ")
+              .takes(ClusterSchemas.NewClientKey.class)
+              .answers(ClusterSchemas.KeyFile.class)
+              .handledBy(ClusterRoutes::issueClientKey),
+          RouteSchema.of("revoke-client-key", "DELETE /cluster/clients", "Ends a key for ZeroMQ")
+              .requiredQuery("id", "The id of the key")
+              .answersNothing()
+              .handledBy(ClusterRoutes::revokeClientKey),
+          RouteSchema.of("add-masters", "POST /cluster/masters", "Makes nodes masters")
+              .takes(ClusterSchemas.NewMasters.class)
+              .answersNothing()
+              .handledBy(ClusterRoutes::addMasters),
+          RouteSchema.of("remove-master", "DELETE /cluster/masters/{node}", "Removes a master")
+              .answersNothing()
+              .handledBy(ClusterRoutes::removeMaster),
+          RouteSchema.of("drain-node", "POST /cluster/nodes/{node}/drain", "Begins to empty a node")
+              .answersNothing()
+              .handledBy(ClusterRoutes::drain),
+          RouteSchema.of("remove-node", "DELETE /cluster/nodes/{node}", "Removes a node for good")
+              .query("lost", boolean.class, "The node will not come back")
+              .query("force", boolean.class, "Even if it runs, or has a last copy")
+              .answersNothing()
+              .handledBy(ClusterRoutes::remove));
 
   private final ClusterAdmin cluster;
 
   ClusterRoutes(ClusterAdmin cluster) {
     this.cluster = cluster;
-  }
-
-  List<Route> routes() {
-    return List.of(
-        Route.of("GET", ROOT, this::status),
-        Route.of("PUT", ROOT + "/policies/{bucket}", this::setPolicy),
-        Route.of("GET", ROOT + "/balancers", this::balancers),
-        Route.of("GET", ROOT + "/monitors", this::monitors),
-        Route.of("POST", ROOT + "/upgrade", this::finishUpgrade),
-        Route.of("GET", ROOT + "/tokens", this::tokens),
-        Route.of("POST", ROOT + "/tokens", this::createToken),
-        Route.of("DELETE", ROOT + "/tokens", this::revokeToken, "id"),
-        Route.of("GET", ROOT + "/clients", this::clientKeys),
-        Route.of("POST", ROOT + "/clients", this::issueClientKey),
-        Route.of("DELETE", ROOT + "/clients", this::revokeClientKey, "id"),
-        Route.of("POST", ROOT + "/masters", this::addMasters),
-        Route.of("DELETE", ROOT + "/masters/{node}", this::removeMaster),
-        Route.of("POST", ROOT + "/nodes/{node}/drain", this::drain),
-        Route.of("DELETE", ROOT + "/nodes/{node}", this::remove, "lost", "force"));
   }
 
   private void status(Exchange exchange, Map<String, String> path) {

@@ -3,20 +3,41 @@ package dev.millrace.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ErrorCode;
-import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.JsonObject;
+import dev.millrace.gateway.RouteSchema.Answer;
+import dev.millrace.gateway.RouteSchema.Body;
+import dev.millrace.gateway.schema.AdminSchemas;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
-import dev.millrace.http.Route;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/// What supervisors and monitoring ask. Health is open, and tells no more than yes or no.
+/// The routes for supervisors and monitoring. The probes are open, and tell no more than yes or no.
 final class HealthRoutes {
   private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
+
+  /// The routes that need no token.
+  static final List<CustomRoute<HealthRoutes>> PROBES =
+      List.of(
+          RouteSchema.at("live", "GET", "/health/live", "Says that the process answers")
+              .answers(AdminSchemas.Probe.class)
+              .handledBy(HealthRoutes::live),
+          RouteSchema.at(
+                  "ready", "GET", "/health/ready", "Says whether the node can serve requests")
+              .answers(AdminSchemas.Probe.class)
+              .handledBy(HealthRoutes::ready));
+
+  static final List<CustomRoute<HealthRoutes>> ROUTES =
+      List.of(
+          RouteSchema.of("count-sessions", "GET /sessions", "Counts the other connections")
+              .answers(AdminSchemas.Sessions.class)
+              .handledBy(HealthRoutes::sessions),
+          RouteSchema.at("metrics", "GET", "/metrics", "Shows the metrics")
+              .answers(Answer.of(200, "The text format of Prometheus", Body.bytes("text/plain")))
+              .handledBy(HealthRoutes::metrics));
 
   private final Supplier<Optional<String>> notReady;
   private final ApiMetrics metrics;
@@ -26,14 +47,6 @@ final class HealthRoutes {
     this.notReady = notReady;
     this.metrics = metrics;
     this.connections = connections;
-  }
-
-  List<Route> routes() {
-    return List.of(
-        Route.open("GET", "/health/live", this::live),
-        Route.open("GET", "/health/ready", this::ready),
-        Route.of("GET", ApiNames.ROOT + "/sessions", this::sessions),
-        Route.of("GET", "/metrics", this::metrics));
   }
 
   private void live(Exchange exchange, Map<String, String> path) {

@@ -8,6 +8,9 @@ import dev.millrace.client.api.ExplanationJson;
 import dev.millrace.client.api.JobJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.WorkJson;
+import dev.millrace.gateway.RouteSchema.Answer;
+import dev.millrace.gateway.RouteSchema.Body;
+import dev.millrace.gateway.schema.JobSchemas;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Route;
 import dev.millrace.model.InstructionInfo;
@@ -20,9 +23,56 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Jobs.
+/// The routes for jobs.
 final class JobRoutes {
   private static final String JOB = ApiNames.ROOT + "/jobs/{job}";
+
+  static final List<CustomRoute<JobRoutes>> ROUTES =
+      List.of(
+          RouteSchema.of("submit-job", "POST /jobs", "Starts a job")
+              .takes(JobSchemas.NewJob.class)
+              .answers(JobSchemas.Progress.class)
+              .handledBy(JobRoutes::submit),
+          RouteSchema.of("list-jobs", "GET /jobs", "Lists the jobs, newest first")
+              .answers(JobSchemas.JobList.class)
+              .handledBy(JobRoutes::list),
+          RouteSchema.of("get-job", "GET /jobs/{job}", "Shows the progress of a job")
+              .query("revision", long.class, "The revision that the caller knows")
+              .query("wait", long.class, "Milliseconds to wait for a larger revision")
+              .answers(JobSchemas.Progress.class)
+              .handledBy(JobRoutes::progress),
+          RouteSchema.of("get-job-output", "GET /jobs/{job}/output", "Reads the result of a job")
+              .query("offset", long.class, "How many bytes to skip")
+              .query("crc32c", long.class, "The checksum that the skipped bytes must have")
+              .answers(
+                  Answer.of(
+                      200,
+                      "The bytes, streamed while the job produces them",
+                      Body.bytes(RouteSchema.BYTES)))
+              .handledBy(JobRoutes::output),
+          RouteSchema.of("retry-job", "POST /jobs/{job}/retry", "Runs the failed tasks again")
+              .answers(JobSchemas.Progress.class)
+              .handledBy(JobRoutes::retry),
+          RouteSchema.of(
+                  "get-job-provenance", "GET /jobs/{job}/provenance", "Shows how a result was made")
+              .query("inputs", int.class, "How many inputs to name")
+              .answers(JobSchemas.Origin.class)
+              .handledBy(JobRoutes::explain),
+          RouteSchema.of(
+                  "list-job-attempts", "GET /jobs/{job}/pieces", "Lists one page of attempts")
+              .query("from", int.class, "The field next of the page before")
+              .answers(JobSchemas.Attempts.class)
+              .handledBy(JobRoutes::pieces),
+          RouteSchema.of("repeat-job", "POST /jobs/{job}/again", "Starts the same job again")
+              .answers(JobSchemas.Progress.class)
+              .handledBy(JobRoutes::again),
+          RouteSchema.of("cancel-job", "DELETE /jobs/{job}", "Cancels a job")
+              .answers(JobSchemas.Progress.class)
+              .handledBy(JobRoutes::cancel),
+          RouteSchema.of("list-instructions", "GET /instructions", "Lists the instructions")
+              .query("name", String.class, "Only this instruction")
+              .answers(JobSchemas.Instructions.class)
+              .handledBy(JobRoutes::instructions));
 
   private final Jobs jobs;
   private final LargeRequests large;
@@ -32,25 +82,11 @@ final class JobRoutes {
     this.jobs = jobs;
   }
 
-  List<Route> routes() {
-    return List.of(
-        Route.of("POST", ApiNames.ROOT + "/jobs", this::submit),
-        Route.of("GET", ApiNames.ROOT + "/jobs", this::list),
-        Route.of("GET", JOB, this::progress, "revision", "wait"),
-        Route.of("GET", JOB + "/output", this::output, "offset", "crc32c"),
-        Route.of("POST", JOB + "/retry", this::retry),
-        Route.of("GET", JOB + "/provenance", this::explain, "inputs"),
-        Route.of("GET", JOB + "/pieces", this::pieces, "from"),
-        Route.of("POST", JOB + "/again", this::again),
-        Route.of("DELETE", JOB, this::cancel),
-        Route.of("GET", ApiNames.ROOT + "/instructions", this::instructions, "name"));
-  }
-
-  /// The routes at the primary balancer. A gateway chooses the id of a new job, so that it can
-  /// repeat the request.
+  /// Returns the routes at the primary balancer. A gateway chooses the id of a new job, so that it
+  /// can repeat the request.
   static List<Route> ofPrimary(PrimaryJobs primary) {
     JobRoutes usual = new JobRoutes(primary, new LargeRequests());
-    List<Route> routes = new ArrayList<>(usual.routes());
+    List<Route> routes = new ArrayList<>(CustomRoute.boundTo(usual, ROUTES));
     routes.add(
         Route.of(
             "PUT",
@@ -91,7 +127,7 @@ final class JobRoutes {
     Json.respond(exchange, new JsonObject().withObjects("jobs", jobs.list(), JobJson::of));
   }
 
-  /// With `wait` answers once the revision is past `revision`, or that many milliseconds are over.
+  /// With `wait`, it answers when the revision is larger than `revision`, or the time is over.
   private void progress(Exchange exchange, Map<String, String> path) {
     JobId id = job(path);
     Optional<Long> waitMillis = exchange.query().number("wait", 0, ApiNames.POLL_MILLIS);
@@ -104,7 +140,7 @@ final class JobRoutes {
   }
 
   /// Sends the answer while the job still makes it. A failure after the first bytes breaks the
-  /// connection; asked again from there, it is told.
+  /// connection. A caller that asks again from there gets the failure.
   private void output(Exchange exchange, Map<String, String> path) {
     JobId id = job(path);
     long offset = exchange.query().number("offset", 0, Long.MAX_VALUE).orElse(0L);

@@ -10,9 +10,9 @@ import dev.millrace.http.Response;
 import java.util.HashMap;
 import java.util.Map;
 
-/// JSON in and out of exchanges.
+/// Reads the JSON of requests, and sends JSON as answers.
 final class Json {
-  /// Of a request that names a few things.
+  /// The limit for the body of a request that names a few things.
   static final int REQUEST_BYTES = (int) (64 * ByteUnits.KIB);
 
   /// What a request may take of the heap for each byte that it may have.
@@ -35,12 +35,14 @@ final class Json {
     return new Response(status, headers, AdminJson.error(code, message).bytes());
   }
 
-  /// The request's body. None at all reads as an empty object.
+  /// Reads the request's body. A missing body reads as an empty object.
   static JsonObject read(Exchange exchange, int limitBytes) {
     return parse(exchange.body(limitBytes), HEAP_FACTOR * (long) limitBytes);
   }
 
-  /// @param mostHeapBytes that it may take as an object
+  /// Parses a body.
+  ///
+  /// @param mostHeapBytes the memory that the parsed object may take
   static JsonObject parse(byte[] body, long mostHeapBytes) {
     return body.length == 0 ? new JsonObject() : JsonObject.parse(body, mostHeapBytes);
   }

@@ -12,9 +12,11 @@ import dev.millrace.client.api.ObjectHeaders;
 import dev.millrace.client.api.PlanJson;
 import dev.millrace.client.api.VersionJson;
 import dev.millrace.client.serve.VersionResponse;
+import dev.millrace.gateway.RouteSchema.Answer;
+import dev.millrace.gateway.RouteSchema.Body;
+import dev.millrace.gateway.schema.FileSchemas;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
-import dev.millrace.http.Route;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.FileAttributes;
@@ -28,12 +30,100 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/// Objects: their bytes and what is known of them. The key travels as a query parameter, where
-/// nothing on the way normalises it.
+/// The routes for the bytes and the properties of objects. The key travels as a query parameter,
+/// where nothing on the way normalises it.
 final class ObjectRoutes {
-  private static final String OBJECTS = ApiNames.ROOT + "/objects/{bucket}";
   private static final int LENGTH_REQUIRED = 411;
   private static final Pattern POSITIVE = Pattern.compile("[1-9][0-9]{0,17}");
+
+  private static final String KEY = "The key of the object";
+  private static final String VERSION = "The id of a version; the default is the current one";
+
+  private static final List<String> VERSION_HEADERS =
+      List.of(
+          "ETag",
+          "Last-Modified",
+          ApiNames.VERSION,
+          "x-millrace-sequence",
+          "x-millrace-created-millis",
+          "x-millrace-size-bytes",
+          "x-millrace-producer",
+          "x-millrace-shortfall",
+          ApiNames.METADATA,
+          ApiNames.FILE_ATTRIBUTES);
+
+  private static final RouteSchema PUT =
+      PutHeaders.describe(
+              RouteSchema.of("put-object", "PUT /objects/{bucket}", "Stores a new version"))
+          .requiredQuery("key", KEY)
+          .query("plan", boolean.class, "Asks for a write plan; the request then has no bytes")
+          .header(ApiNames.SHARED_FILE, String.class, "Names a file; only on the node's socket")
+          .takes(Body.bytes(RouteSchema.BYTES))
+          .answers(
+              Answer.of(
+                  200,
+                  "The version, a plan, or the progress of a named file",
+                  Body.json(FileSchemas.Version.class),
+                  Body.json(FileSchemas.WritePlan.class),
+                  Body.lines(FileSchemas.TransferLine.class)));
+
+  private static final RouteSchema GET =
+      RouteSchema.of("get-object", "GET /objects/{bucket}", "Reads the bytes of a version")
+          .requiredQuery("key", KEY)
+          .query("version", String.class, VERSION)
+          .query("plan", boolean.class, "Asks for a read plan instead of the bytes")
+          .header("Range", String.class, "One range of bytes")
+          .header("If-Range", String.class, "The ETag for which the range holds")
+          .header("If-Match", String.class, "As in RFC 9110")
+          .header("If-None-Match", String.class, "As in RFC 9110")
+          .header("If-Modified-Since", String.class, "As in RFC 9110")
+          .header("If-Unmodified-Since", String.class, "As in RFC 9110")
+          .header(ApiNames.PLAN_FROM_BYTES, long.class, "Prefers a plan from this length on")
+          .header(ApiNames.SHARED_FILE, String.class, "'later'; only on the node's socket")
+          .answers(
+              Answer.of(
+                      200,
+                      "The bytes, a plan, or the progress of a named file",
+                      Body.bytes(RouteSchema.BYTES),
+                      Body.json(FileSchemas.ReadPlan.class),
+                      Body.lines(FileSchemas.TransferLine.class))
+                  .withHeaders(VERSION_HEADERS))
+          .answers(
+              Answer.of(206, "The bytes of the range", Body.bytes(RouteSchema.BYTES))
+                  .withHeaders(VERSION_HEADERS)
+                  .withHeaders(List.of("Content-Range")))
+          .answers(Answer.of(304, "The caller has this version").withHeaders(VERSION_HEADERS));
+
+  static final List<CustomRoute<ObjectRoutes>> ROUTES =
+      List.of(
+          PUT.handledBy(ObjectRoutes::put),
+          GET.handledBy(ObjectRoutes::get),
+          RouteSchema.of("delete-object", "DELETE /objects/{bucket}", "Deletes a key or a version")
+              .requiredQuery("key", KEY)
+              .query("version", String.class, "Destroys this version")
+              .query("current", String.class, "Deletes only while this version is the current one")
+              .answers(FileSchemas.DeleteMarker.class)
+              .answers(Answer.of(204, "The version is destroyed"))
+              .handledBy(ObjectRoutes::delete),
+          RouteSchema.of("stat-object", "GET /stat/{bucket}", "Shows a version")
+              .requiredQuery("key", KEY)
+              .query("version", String.class, VERSION)
+              .answers(FileSchemas.Version.class)
+              .handledBy(ObjectRoutes::stat),
+          RouteSchema.of("list-versions", "GET /versions/{bucket}", "Lists the versions of a key")
+              .requiredQuery("key", KEY)
+              .answers(FileSchemas.Versions.class)
+              .handledBy(ObjectRoutes::versions),
+          RouteSchema.of("copy-object", "POST /copy", "Copies a version to a key")
+              .takes(FileSchemas.Copy.class)
+              .answers(FileSchemas.Version.class)
+              .handledBy(ObjectRoutes::copy),
+          RouteSchema.of("restore-version", "POST /restore/{bucket}", "Brings an old version back")
+              .requiredQuery("key", KEY)
+              .requiredQuery("version", "The version whose bytes come back")
+              .requiredQuery("current", "The newest version or delete marker of the key")
+              .answers(FileSchemas.Version.class)
+              .handledBy(ObjectRoutes::restore));
 
   private final Files files;
   private final Supplier<Plans> plans;
@@ -41,23 +131,6 @@ final class ObjectRoutes {
   ObjectRoutes(Files files, Supplier<Plans> plans) {
     this.files = files;
     this.plans = plans;
-  }
-
-  List<Route> routes() {
-    return List.of(
-        Route.of("PUT", OBJECTS, this::put, "key", "plan"),
-        Route.of("GET", OBJECTS, this::get, "key", "version", "plan"),
-        Route.of("DELETE", OBJECTS, this::delete, "key", "version", "current"),
-        Route.of("GET", ApiNames.ROOT + "/stat/{bucket}", this::stat, "key", "version"),
-        Route.of("GET", ApiNames.ROOT + "/versions/{bucket}", this::versions, "key"),
-        Route.of("POST", ApiNames.ROOT + "/copy", this::copy),
-        Route.of(
-            "POST",
-            ApiNames.ROOT + "/restore/{bucket}",
-            this::restore,
-            "key",
-            "version",
-            "current"));
   }
 
   private static ObjectRef ref(Exchange exchange, Map<String, String> path) {
@@ -117,7 +190,7 @@ final class ObjectRoutes {
     }
   }
 
-  /// Absent unless the caller prefers a plan, and this node makes plans.
+  /// Returns nothing unless the caller prefers a plan, and this node makes plans.
   private Optional<Plans.Opened> planOrBytes(Exchange exchange, ObjectRef ref, ByteRange range) {
     Optional<String> leastBytes = exchange.header(ApiNames.PLAN_FROM_BYTES);
     if (leastBytes.isEmpty()) {

@@ -4,67 +4,35 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.github.victools.jsonschema.generator.CustomDefinition;
-import com.github.victools.jsonschema.generator.Option;
-import com.github.victools.jsonschema.generator.OptionPreset;
-import com.github.victools.jsonschema.generator.SchemaGenerator;
-import com.github.victools.jsonschema.generator.SchemaGeneratorConfigBuilder;
-import com.github.victools.jsonschema.generator.SchemaVersion;
-import com.github.victools.jsonschema.generator.impl.module.EnumModule;
 import dev.millrace.client.access.Permission;
 import dev.millrace.client.api.ApiNames;
+import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.RecordJson;
+import dev.millrace.gateway.RouteSchema.Answer;
+import dev.millrace.gateway.RouteSchema.Body;
+import dev.millrace.gateway.schema.AdminSchemas;
+import dev.millrace.gateway.schema.JsonSchemas;
 import dev.millrace.http.Route;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /// Describes the routes of the API in OpenAPI 3.1. The schemas of an operation come from its
-/// records. Of the other routes it gives the parameters and the permission; `docs/api.md` has their
-/// bodies.
+/// records, and those of another route from its [RouteSchema].
 final class OpenApi {
   private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
 
-  /// The body of a failure.
-  record Failure(int code, String name, String message) {}
+  private final JsonSchemas ofOperations = JsonSchemas.forOperations();
+  private final JsonSchemas ofCodecs = JsonSchemas.forCodecs();
 
-  private final SchemaGenerator schemas;
-
-  private OpenApi() {
-    var config =
-        new SchemaGeneratorConfigBuilder(SchemaVersion.DRAFT_2020_12, OptionPreset.PLAIN_JSON)
-            .with(Option.INLINE_ALL_SCHEMAS, Option.MAP_VALUES_AS_ADDITIONAL_PROPERTIES)
-            .without(
-                Option.SCHEMA_VERSION_INDICATOR,
-                Option.FLATTENED_ENUMS,
-                Option.PUBLIC_STATIC_FIELDS)
-            .with(new EnumModule(value -> value.name().toLowerCase(Locale.ROOT)));
-    config
-        .forFields()
-        .withRequiredCheck(field -> !mayBeLeftOut(field.getDeclaredType().getErasedType()));
-    config
-        .forTypesInGeneral()
-        .withCustomDefinitionProvider((type, _) ->
-            RecordJson.STRING_TYPES.contains(type.getErasedType())
-                ? new CustomDefinition(string())
-                : null);
-    this.schemas = new SchemaGenerator(config.build());
-  }
+  private OpenApi() {}
 
   static byte[] describe(List<ApiRoute> routes) {
     return RecordJson.bytes(new OpenApi().document(routes));
   }
 
-  private static boolean mayBeLeftOut(Class<?> type) {
-    return type.isPrimitive()
-        || List.of(Optional.class, List.class, Set.class, Map.class).contains(type);
-  }
-
   private ObjectNode document(List<ApiRoute> routes) {
-    ObjectNode root = JsonNodeFactory.instance.objectNode().put("openapi", "3.1.0");
+    ObjectNode root = object().put("openapi", "3.1.0");
     root.putObject("info").put("title", "Millrace").put("version", "1");
     root.putArray("security").addObject().putArray("bearer");
     ObjectNode components = root.putObject("components");
@@ -73,72 +41,146 @@ final class OpenApi {
         .putObject("bearer")
         .put("type", "http")
         .put("scheme", "bearer");
-    content(
+    addJson(
         components.putObject("responses").putObject("failure").put("description", "A failure"),
-        schemas.generateSchema(Failure.class));
+        ofCodecs.of(AdminSchemas.Failure.class));
     ObjectNode paths = root.putObject("paths");
     for (ApiRoute route : routes) {
       paths
           .withObjectProperty(route.route().template())
-          .set(route.route().method().toLowerCase(Locale.ROOT), describe(route));
+          .set(lowerCase(route.route().method()), describe(route));
     }
     return root;
   }
 
   private ObjectNode describe(ApiRoute entry) {
-    Route route = entry.route();
-    ObjectNode item = JsonNodeFactory.instance.objectNode();
-    item.put("x-permission", entry.permission().name().toLowerCase(Locale.ROOT));
+    ObjectNode item =
+        switch (entry) {
+          case ApiRoute.OfOperation it -> describe(it.route(), it.declared());
+          case ApiRoute.Custom it -> describe(it.schema());
+        };
+    item.put("x-permission", lowerCase(entry.permission().name()));
     if (entry.permission() == Permission.ANYONE) {
       item.putArray("security");
     }
-    ObjectNode request =
-        entry
-            .operation()
-            .map(it -> schemas.generateSchema(it.request()))
-            .orElseGet(JsonNodeFactory.instance::objectNode);
-    ArrayNode parameters = item.putArray("parameters");
-    VARIABLE
-        .matcher(route.template())
-        .results()
-        .forEach(found -> parameters.add(parameter(found.group(1), "path", request)));
-    route.parameters().stream()
-        .sorted()
-        .forEach(name -> parameters.add(parameter(name, "query", request)));
-    ObjectNode responses = item.putObject("responses");
-    ObjectNode success =
-        responses
-            .putObject(entry.operation().isPresent() ? "200" : "2XX")
-            .put("description", "Done");
-    responses.putObject("default").put("$ref", "#/components/responses/failure");
-    entry
-        .operation()
-        .ifPresent(operation -> {
-          item.put("operationId", operation.name()).put("summary", operation.summary());
-          content(success, schemas.generateSchema(operation.answer()));
-          if (operation.hasBody()) {
-            content(item.putObject("requestBody"), request);
-          }
-        });
+    item.withObjectProperty("responses")
+        .putObject("default")
+        .put("$ref", "#/components/responses/failure");
     return item;
   }
 
+  private ObjectNode describe(Route route, Operation<?, ?> operation) {
+    ObjectNode item =
+        object().put("operationId", operation.name()).put("summary", operation.summary());
+    ObjectNode request = ofOperations.of(operation.request());
+    ArrayNode parameters = item.putArray("parameters");
+    variables(route.template()).forEach(name -> parameters.add(take(name, "path", request)));
+    route.parameters().stream()
+        .sorted()
+        .forEach(name -> parameters.add(take(name, "query", request)));
+    if (operation.hasBody()) {
+      addJson(item.putObject("requestBody"), request);
+    }
+    addJson(
+        item.putObject("responses").putObject("200").put("description", "Done"),
+        ofOperations.of(operation.answer()));
+    return item;
+  }
+
+  private ObjectNode describe(RouteSchema route) {
+    ObjectNode item = object().put("operationId", route.name()).put("summary", route.summary());
+    ArrayNode parameters = item.putArray("parameters");
+    variables(route.template())
+        .forEach(name -> parameters.add(parameter(name, "path", true, string())));
+    for (RouteSchema.Parameter it : route.parameters()) {
+      parameters.add(
+          parameter(it.name(), lowerCase(it.place().name()), it.required(), ofCodecs.of(it.type()))
+              .put("description", it.meaning()));
+    }
+    if (!route.requests().isEmpty()) {
+      boolean required = route.requests().stream().allMatch(body -> body.json().isPresent());
+      addBodies(item.putObject("requestBody").put("required", required), route.requests());
+    }
+    ObjectNode responses = item.putObject("responses");
+    for (Answer answer : route.answers()) {
+      ObjectNode response =
+          responses
+              .putObject(Integer.toString(answer.status()))
+              .put("description", answer.meaning());
+      for (String name : answer.headers()) {
+        response.withObjectProperty("headers").putObject(name).set("schema", string());
+      }
+      addBodies(response, answer.bodies());
+    }
+    return item;
+  }
+
+  /// Adds the content of a request or an answer. Bodies of one media type are alternatives.
+  private void addBodies(ObjectNode owner, List<Body> bodies) {
+    for (String mediaType : bodies.stream().map(Body::mediaType).distinct().toList()) {
+      List<ObjectNode> choices =
+          bodies.stream().filter(it -> it.mediaType().equals(mediaType)).map(this::schema).toList();
+      ObjectNode schema = object();
+      if (choices.size() == 1) {
+        schema.setAll(choices.getFirst());
+      } else {
+        schema.putArray("anyOf").addAll(choices);
+      }
+      owner.withObjectProperty("content").putObject(mediaType).set("schema", schema);
+    }
+  }
+
+  /// OpenAPI 3.1 has no form for JSON lines, so they are described as the items of an array.
+  private ObjectNode schema(Body body) {
+    if (body.json().isEmpty()) {
+      return body.mediaType().startsWith("text/") ? string() : string().put("format", "binary");
+    }
+    ObjectNode schema = ofCodecs.of(body.json().get());
+    if (!body.mediaType().equals(ApiNames.LINES)) {
+      return schema;
+    }
+    return object()
+        .put("type", "array")
+        .put("description", "A stream with one item on each line")
+        .set("items", schema);
+  }
+
+  private static List<String> variables(String template) {
+    return VARIABLE.matcher(template).results().map(found -> found.group(1)).toList();
+  }
+
   /// Takes a field out of the schema of a request, and describes it as a parameter.
-  private static ObjectNode parameter(String name, String place, ObjectNode request) {
+  private static ObjectNode take(String name, String place, ObjectNode request) {
     JsonNode schema = request.withObjectProperty("properties").remove(name);
     ArrayNode required = request.withArrayProperty("required");
     boolean needed = required.valueStream().anyMatch(it -> it.asText().equals(name));
     required.removeIf(it -> it.asText().equals(name));
-    ObjectNode parameter = JsonNodeFactory.instance.objectNode();
-    parameter.put("name", name).put("in", place).put("required", needed || place.equals("path"));
-    return parameter.set("schema", schema == null ? string() : schema);
+    return parameter(
+        name, place, needed || place.equals("path"), schema == null ? string() : schema);
   }
 
-  private static void content(ObjectNode owner, JsonNode schema) {
+  private static ObjectNode parameter(
+      String name, String place, boolean required, JsonNode schema) {
+    return object()
+        .put("name", name)
+        .put("in", place)
+        .put("required", required)
+        .set("schema", schema);
+  }
+
+  private static void addJson(ObjectNode owner, JsonNode schema) {
     owner.putObject("content").putObject(ApiNames.JSON).set("schema", schema);
   }
 
   private static ObjectNode string() {
-    return JsonNodeFactory.instance.objectNode().put("type", "string");
+    return object().put("type", "string");
+  }
+
+  private static ObjectNode object() {
+    return JsonNodeFactory.instance.objectNode();
+  }
+
+  private static String lowerCase(String name) {
+    return name.toLowerCase(Locale.ROOT);
   }
 }

@@ -32,13 +32,14 @@ public final class PeerApi implements HttpHandler {
   /// @param own administers this node alone
   public PeerApi(Admin own) {
     this.own = own;
-    this.ownRoutes = router(new AdminRoutes(own).routes());
+    this.ownRoutes = router(CustomRoute.boundTo(new AdminRoutes(own), AdminRoutes.ROUTES));
   }
 
   /// Answers as the leading master, until [#follow].
   public void lead(ClusterAdmin cluster) {
-    List<Route> routes = new ArrayList<>(new ClusterRoutes(cluster).routes());
-    routes.addAll(new AdminRoutes(own).routes());
+    List<Route> routes =
+        new ArrayList<>(CustomRoute.boundTo(new ClusterRoutes(cluster), ClusterRoutes.ROUTES));
+    routes.addAll(CustomRoute.boundTo(new AdminRoutes(own), AdminRoutes.ROUTES));
     leading = router(routes);
   }
 

@@ -2,41 +2,51 @@ package dev.millrace.gateway;
 
 import dev.millrace.base.Id128;
 import dev.millrace.client.Plans;
-import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.api.PlanJson;
 import dev.millrace.client.api.VersionJson;
-import dev.millrace.http.Route;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.gateway.schema.FileSchemas;
 import java.util.List;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /// The steps of a write plan. [ObjectRoutes] makes the plans.
 final class PlanRoutes {
+  static final List<CustomRoute<PlanRoutes>> ROUTES =
+      List.of(
+          RouteSchema.of("place-chunk", "POST /plans/{plan}/place", "Finds a place for a chunk")
+              .takes(FileSchemas.PlaceChunk.class)
+              .answers(FileSchemas.PlacedChunk.class)
+              .handledBy(step(PlanRoutes::place)),
+          RouteSchema.of("fail-chunk", "POST /plans/{plan}/failed", "Gives a place up")
+              .takes(FileSchemas.FailedChunk.class)
+              .answers(Operation.None.class)
+              .handledBy(step(PlanRoutes::failed)),
+          RouteSchema.of(
+                  "commit-plan", "POST /plans/{plan}/commit", "Makes a version of the chunks")
+              .takes(FileSchemas.Commit.class)
+              .answers(FileSchemas.Version.class)
+              .handledBy(step(PlanRoutes::commit)),
+          RouteSchema.of(
+                  "abort-plan", "POST /plans/{plan}/abort", "Ends a plan, and frees its chunks")
+              .answers(Operation.None.class)
+              .handledBy(step((routes, plan, _) -> routes.abort(plan))));
+
+  private interface Step {
+    JsonObject run(PlanRoutes routes, Id128 plan, JsonObject body);
+  }
+
   private final Supplier<Plans> plans;
 
   PlanRoutes(Supplier<Plans> plans) {
     this.plans = plans;
   }
 
-  List<Route> routes() {
-    return List.of(
-        step("place", this::place),
-        step("failed", this::failed),
-        step("commit", this::commit),
-        step("abort", (plan, _) -> abort(plan)));
-  }
-
-  private static Route step(String name, BiFunction<Id128, JsonObject, JsonObject> action) {
-    return Route.of(
-        "POST",
-        ApiNames.ROOT + "/plans/{plan}/" + name,
-        (exchange, path) ->
-            Json.respond(
-                exchange,
-                action.apply(
-                    Id128.parse(path.getOrDefault("plan", "")),
-                    Json.read(exchange, Json.REQUEST_BYTES))));
+  private static CustomRoute.Handler<PlanRoutes> step(Step step) {
+    return (routes, exchange, path) -> {
+      Id128 plan = Id128.parse(path.getOrDefault("plan", ""));
+      Json.respond(exchange, step.run(routes, plan, Json.read(exchange, Json.REQUEST_BYTES)));
+    };
   }
 
   private JsonObject place(Id128 plan, JsonObject body) {

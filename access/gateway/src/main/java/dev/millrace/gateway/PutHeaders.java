@@ -21,11 +21,25 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// What the header fields of an upload say of it.
+/// Reads the header fields of an upload.
 final class PutHeaders {
   private static final int MD5_BYTES = 16;
 
   private PutHeaders() {}
+
+  /// Adds the header fields that [#read] reads to the declaration of a route.
+  static RouteSchema describe(RouteSchema route) {
+    return route
+        .header("If-None-Match", String.class, "* stores only when the key does not exist")
+        .header("If-Match", String.class, "Stores only when this ETag is the current one")
+        .header("Content-MD5", String.class, "The digest of the bytes, in base 64")
+        .header(ApiNames.METADATA, String.class, "A JSON object of strings, in base 64")
+        .header(ApiNames.FILE_ATTRIBUTES, String.class, "The file attributes as JSON, in base 64")
+        .header(ApiNames.S3_ATTRIBUTES, String.class, "The headers and tags of S3, in base 64")
+        .header(ApiNames.VERSION, String.class, "The id of the new version")
+        .header(ApiNames.EXPECTED_BYTES, long.class, "The length of a body in chunks")
+        .header(ApiNames.REQUIRE_FULL, boolean.class, "Fails rather than store fewer copies");
+  }
 
   static PutRequest read(Exchange exchange, ObjectRef ref) {
     return new PutRequest(
@@ -114,8 +128,8 @@ final class PutHeaders {
     return etag;
   }
 
-  /// Said beside a body in chunks, or instead of its `Content-Length`, when another length is to be
-  /// judged as incomplete.
+  /// Returns the length that the body must have. The header field takes precedence over
+  /// `Content-Length`, and also works for a body in chunks.
   private static Optional<Long> expectedBytes(Exchange exchange) {
     Optional<String> expected = exchange.header(ApiNames.EXPECTED_BYTES);
     if (expected.isEmpty()) {

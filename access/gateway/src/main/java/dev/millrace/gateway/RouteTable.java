@@ -10,6 +10,7 @@ import dev.millrace.client.access.Permission;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.RecordJson;
+import dev.millrace.gateway.schema.AdminSchemas;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
 import dev.millrace.http.Route;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -42,33 +42,17 @@ final class RouteTable {
     return List.copyOf(routes);
   }
 
-  /// Adds routes. Those that are open need no permission.
+  /// Adds routes that are not operations.
   ///
-  /// @param group makes the same list of routes for the Millrace of any caller. It is called for
-  ///   each request, so state that requests share must be made outside of it
-  void add(Permission permission, Function<Millrace, List<Route>> group) {
-    List<Route> declared = group.apply(access.as(Caller.HOME));
-    for (int i = 0; i < declared.size(); i++) {
-      int index = i;
-      Route route = declared.get(i);
-      Permission needed = route.open() ? Permission.ANYONE : permission;
-      Route.Action action =
-          (exchange, path) ->
-              group
-                  .apply(as(exchange, needed, route.template()))
-                  .get(index)
-                  .action()
-                  .handle(exchange, path);
-      routes.add(
-          new ApiRoute(
-              new Route(
-                  route.method(),
-                  route.template(),
-                  route.open(),
-                  route.parameters(),
-                  route.open() ? route.action() : action),
-              needed,
-              Optional.empty()));
+  /// @param group makes the object that handles one request, from the Millrace of its caller
+  <G> void add(Permission permission, List<CustomRoute<G>> declared, Function<Millrace, G> group) {
+    for (CustomRoute<G> custom : declared) {
+      String template = custom.schema().template();
+      Route route =
+          custom.served(
+              permission == Permission.ANYONE,
+              exchange -> group.apply(as(exchange, permission, template)));
+      routes.add(new ApiRoute.Custom(route, permission, custom.schema()));
     }
   }
 
@@ -102,19 +86,18 @@ final class RouteTable {
         };
     boolean open = operation.permission() == Permission.ANYONE;
     routes.add(
-        new ApiRoute(
-            new Route(operation.method(), template, open, parameters, action),
-            operation.permission(),
-            Optional.of(operation)));
+        new ApiRoute.OfOperation(
+            new Route(operation.method(), template, open, parameters, action), operation));
   }
 
   /// Adds the route that describes all routes. It is the last one.
   void addDescription() {
-    Route.Action action =
-        (exchange, _) -> exchange.respond(Response.of(200, ApiNames.JSON, description()));
-    add(
-        Permission.ANYONE,
-        _ -> List.of(Route.open("GET", ApiNames.ROOT + "/openapi.json", action)));
+    CustomRoute<RouteTable> route =
+        RouteSchema.of("describe-api", "GET /openapi.json", "Describes the API in OpenAPI 3.1")
+            .answers(AdminSchemas.Description.class)
+            .handledBy((table, exchange, _) ->
+                exchange.respond(Response.of(200, ApiNames.JSON, table.description())));
+    add(Permission.ANYONE, List.of(route), _ -> this);
   }
 
   private synchronized byte[] description() {

@@ -8,21 +8,20 @@ import dev.millrace.client.Uploads.NewUpload;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.operation.UploadOperations.Upload;
 import dev.millrace.client.serve.HttpDate;
+import dev.millrace.gateway.RouteSchema.Answer;
+import dev.millrace.gateway.RouteSchema.Body;
 import dev.millrace.http.ErrorStatus;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
-import dev.millrace.http.Route;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/// Resumable uploads by the tus protocol, version 1.0.0 (tus.io).
+/// The routes for resumable uploads by the tus protocol, version 1.0.0 (tus.io).
 final class UploadRoutes {
   private static final String UPLOADS = ApiNames.ROOT + "/uploads";
-  private static final String UPLOAD = UPLOADS + "/{id}";
   private static final String VERSION = "1.0.0";
   private static final String BYTES_TYPE = "application/offset+octet-stream";
   private static final int CREATED = 201;
@@ -39,40 +38,81 @@ final class UploadRoutes {
           "Tus-Max-Size",
           Long.toString(Uploads.MAX_BYTES));
 
+  private static final List<String> PROGRESS_HEADERS =
+      List.of("Upload-Offset", "Upload-Expires", ApiNames.VERSION);
+  private static final String OFFSET = "The position of the first byte of the body";
+
+  private static final Answer STATE =
+      Answer.of(200, "The header has the state of the upload")
+          .withHeaders(PROGRESS_HEADERS)
+          .withHeaders(List.of("Upload-Length", "Upload-Metadata"));
+
+  static final List<CustomRoute<UploadRoutes>> ROUTES =
+      List.of(
+          RouteSchema.of(
+                  "upload-options", "OPTIONS /uploads", "Shows what the server supports of tus")
+              .answers(
+                  Answer.of(NO_CONTENT, "Done")
+                      .withHeaders(OFFER.keySet().stream().sorted().toList()))
+              .handledBy((_, exchange, _) -> respond(exchange, empty(NO_CONTENT, OFFER))),
+          tus("create-upload", "POST /uploads", "Begins a resumable upload")
+              .requiredHeader("Upload-Length", long.class, "The size of the file")
+              .requiredHeader(
+                  "Upload-Metadata", String.class, "bucket, key and mtime, as tus encodes them")
+              .takes(Body.bytes(BYTES_TYPE))
+              .answers(
+                  Answer.of(CREATED, "Done")
+                      .withHeaders(PROGRESS_HEADERS)
+                      .withHeaders(List.of("Location")))
+              .handledBy(checked((routes, exchange, _) -> routes.create(exchange))),
+          tus("get-upload", "GET /uploads/{id}", "Shows where an upload continues")
+              .answers(STATE)
+              .handledBy(checked((routes, _, id) -> routes.status(id))),
+          tus("append-upload", "PATCH /uploads/{id}", "Stores the next bytes of an upload")
+              .requiredHeader("Upload-Offset", long.class, OFFSET)
+              .takes(Body.bytes(BYTES_TYPE))
+              .answers(Answer.of(NO_CONTENT, "Done").withHeaders(PROGRESS_HEADERS))
+              .handledBy(checked(UploadRoutes::append)),
+          tus("cancel-upload", "DELETE /uploads/{id}", "Ends an upload, and frees its bytes")
+              .answersNothing()
+              .handledBy(checked((routes, _, id) -> routes.cancel(id))),
+          tus("override-upload-method", "POST /uploads/{id}", "Stands for PATCH, DELETE or HEAD")
+              .requiredHeader("X-HTTP-Method-Override", String.class, "PATCH, DELETE or HEAD")
+              .header("Upload-Offset", long.class, OFFSET)
+              .takes(Body.bytes(BYTES_TYPE))
+              .answers(STATE)
+              .answers(Answer.of(NO_CONTENT, "Done").withHeaders(PROGRESS_HEADERS))
+              .handledBy(checked(UploadRoutes::overridden)));
+
+  private interface Action {
+    Response run(UploadRoutes routes, Exchange exchange, String id);
+  }
+
   private final Supplier<Uploads> uploads;
 
   UploadRoutes(Supplier<Uploads> uploads) {
     this.uploads = uploads;
   }
 
-  List<Route> routes() {
-    return List.of(
-        Route.of("OPTIONS", UPLOADS, (exchange, _) -> respond(exchange, empty(NO_CONTENT, OFFER))),
-        route("POST", UPLOADS, (exchange, _) -> create(exchange)),
-        route("GET", UPLOAD, (_, id) -> status(id)),
-        route("PATCH", UPLOAD, this::append),
-        route("DELETE", UPLOAD, (_, id) -> cancel(id)),
-        route("POST", UPLOAD, this::overridden));
+  private static RouteSchema tus(String name, String route, String summary) {
+    return RouteSchema.of(name, route, summary)
+        .requiredHeader("Tus-Resumable", String.class, VERSION);
   }
 
   /// Checks the version of the protocol. Failures get its header fields too.
-  private static Route route(
-      String method, String template, BiFunction<Exchange, String, Response> action) {
-    return Route.of(
-        method,
-        template,
-        (exchange, path) -> {
-          Response response;
-          try {
-            response =
-                exchange.header("Tus-Resumable").equals(Optional.of(VERSION))
-                    ? action.apply(exchange, path.getOrDefault("id", ""))
-                    : otherVersion();
-          } catch (MillraceException e) {
-            response = failure(e);
-          }
-          respond(exchange, response);
-        });
+  private static CustomRoute.Handler<UploadRoutes> checked(Action action) {
+    return (routes, exchange, path) -> {
+      Response response;
+      try {
+        response =
+            exchange.header("Tus-Resumable").equals(Optional.of(VERSION))
+                ? action.run(routes, exchange, path.getOrDefault("id", ""))
+                : otherVersion();
+      } catch (MillraceException e) {
+        response = failure(e);
+      }
+      respond(exchange, response);
+    };
   }
 
   private Response create(Exchange exchange) {
@@ -128,7 +168,7 @@ final class UploadRoutes {
     return empty(NO_CONTENT, Map.of());
   }
 
-  /// For clients that can't send `PATCH` or `DELETE`.
+  /// Serves clients that can't send `PATCH` or `DELETE`.
   private Response overridden(Exchange exchange, String id) {
     String method = exchange.header("X-HTTP-Method-Override").orElse("");
     return switch (method) {

@@ -1,0 +1,117 @@
+package dev.millrace.gateway.schema;
+
+import dev.millrace.model.cluster.ClientRight;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.MonitorStatus;
+import dev.millrace.model.cluster.ProcessTable;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.Standing;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Describes the JSON of a cluster, its tokens and its client keys.
+public final class ClusterSchemas {
+  public record Status(
+      List<Node> nodes, List<Master> masters, Redundancy redundancy, List<Problem> problems) {}
+
+  record Node(
+      String id,
+      String publicKey,
+      List<Role> roles,
+      Map<String, String> labels,
+      String host,
+      int controlPort,
+      int dataPort,
+      int raftPort,
+      int apiPort,
+      int generation,
+      Standing standing,
+      Liveness liveness,
+      long pid,
+      String version,
+      int format,
+      long silentMillis,
+      boolean byPulse,
+      long roundTripNanos,
+      int busy,
+      List<AdminSchemas.Disk> disks,
+      int slots,
+      long volumes,
+      long chunks,
+      long storedBytes,
+      long damagedChunks,
+      ClientUsage clients,
+      Equipment equipment) {}
+
+  record ClientUsage(List<ForeignWorker> workers, long refusals) {}
+
+  record ForeignWorker(String id, String program, int version, boolean busy) {}
+
+  record Equipment(
+      int cores, long memoryBytes, Map<String, String> programs, List<SandboxProperty> sandbox) {}
+
+  record SandboxProperty(String name, boolean holds) {}
+
+  record Master(
+      String id, String raft, String data, boolean leads, boolean answers, long missingEntries) {}
+
+  record Redundancy(
+      long versions,
+      long lost,
+      long atRisk,
+      long belowTarget,
+      boolean counting,
+      long countedMillis,
+      Repairing repairing) {}
+
+  record Repairing(int active, int volumes, long bytes, long etaMillis) {}
+
+  record Problem(String what, String remedy, boolean reminder) {}
+
+  public record NewPolicy(String policy, boolean fullWrites) {}
+
+  public record Balancers(
+      Optional<Balancer> primary,
+      Optional<Balancer> auxiliary,
+      long refusedCommands,
+      long refusedReports) {}
+
+  record Balancer(String node, long pid, long epoch, long sinceMillis) {}
+
+  public record Monitors(List<Monitor> monitors) {}
+
+  record Monitor(
+      String machine,
+      String host,
+      MonitorStatus.State state,
+      long pid,
+      List<MonitoredNode> nodes) {}
+
+  record MonitoredNode(
+      String home, ProcessTable.State state, long pid, int restarts, String note) {}
+
+  public record Upgraded(int format) {}
+
+  public record Tokens(List<Token> tokens) {}
+
+  record Token(String id, List<Role> roles, int usesLeft, long expiresMillis) {}
+
+  public record NewToken(List<Role> roles, int uses, long lifeMillis) {}
+
+  public record IssuedToken(String token) {}
+
+  public record ClientKeys(List<ClientKey> clients) {}
+
+  record ClientKey(String id, String name, List<ClientRight> rights, String publicKey) {}
+
+  public record NewClientKey(String name, List<ClientRight> rights) {}
+
+  public record KeyFile(String id, String publicKey, String secretKey, List<Gateway> gateways) {}
+
+  record Gateway(String address, String publicKey) {}
+
+  public record NewMasters(List<String> nodes) {}
+
+  private ClusterSchemas() {}
+}

@@ -1,0 +1,222 @@
+package dev.millrace.gateway.schema;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.millrace.client.Jobs.JobRequest.Reuse;
+import dev.millrace.gateway.schema.FileSchemas.Reference;
+import dev.millrace.model.FailureKind;
+import dev.millrace.model.JobState;
+import dev.millrace.model.Priority;
+import dev.millrace.model.Program;
+import dev.millrace.model.VolunteerUse;
+import dev.millrace.model.task.TaskAttempt;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Describes the JSON of jobs, their programs and their attempts.
+public final class JobSchemas {
+  public record NewJob(
+      Either<Instruction, Command> program,
+      List<Reference> inputs,
+      List<String> labels,
+      Optional<List<Prefix>> prefixes,
+      Optional<String> outputBucket,
+      Optional<String> outputKey,
+      Optional<Options> options,
+      Optional<Reuse> reuse,
+      Optional<Owner> owner,
+      @JsonProperty("needsRelease0.2") Optional<Boolean> needsRelease) {}
+
+  record Instruction(
+      String instruction,
+      List<String> arguments,
+      Optional<Boolean> each,
+      Optional<Boolean> unpack) {}
+
+  record Command(
+      String command,
+      Optional<Cut> cut,
+      Optional<String> reduce,
+      Optional<Boolean> files,
+      Optional<List<Shipped>> shipped,
+      Optional<Boolean> each,
+      Optional<Boolean> unpack,
+      Optional<Boolean> keepHeader,
+      Optional<Boolean> asFile,
+      Optional<List<WithFiles>> with,
+      Optional<Map<String, String>> environment,
+      Optional<List<Integer>> okStatuses) {}
+
+  /// It has `unit`, `format` or both.
+  record Cut(
+      Optional<Program.Cut.Unit> unit,
+      Optional<Program.Cut.Unit> format,
+      Optional<Integer> headerLines,
+      Optional<String> recordStart,
+      Optional<String> recordEnd,
+      Optional<Integer> recordLines) {}
+
+  record Shipped(String name, Reference content) {}
+
+  record WithFiles(String bucket, String path, Optional<List<Reference>> versions) {}
+
+  record Prefix(
+      int before, String bucket, String prefix, String labelHead, Optional<Selection> only) {}
+
+  record Selection(String name, boolean wildcards, List<String> include, List<String> exclude) {}
+
+  record Options(
+      Optional<Limits> limits,
+      Optional<VolunteerUse> volunteers,
+      Optional<Boolean> unsandboxed,
+      Optional<Priority> priority) {}
+
+  record Limits(
+      Optional<Long> memoryBytes,
+      Optional<Integer> processes,
+      Optional<Integer> milliCores,
+      Optional<Long> scratchBytes,
+      Optional<Long> outputBytes,
+      Optional<Long> timeMillis) {}
+
+  record Owner(String id, String name) {}
+
+  public record Progress(
+      Job job,
+      long revision,
+      int stage,
+      long inputBytesDone,
+      long inputBytesTotal,
+      int piecesDone,
+      int piecesFailed,
+      int piecesTotal,
+      long bytesPerSecond,
+      Optional<Long> remainingMillis,
+      Optional<Long> remainingLeastMillis,
+      Optional<Long> remainingMostMillis,
+      Optional<String> stall,
+      long outputBytes,
+      Optional<Spread> spread,
+      Optional<List<String>> notes) {}
+
+  public record JobList(List<Progress> jobs) {}
+
+  record Job(
+      String id,
+      Optional<Owner> owner,
+      JobState state,
+      Either<Instruction, Command> program,
+      String outputBucket,
+      String outputKey,
+      Options options,
+      long createdMillis,
+      long endedMillis,
+      Optional<String> output,
+      Optional<String> failure,
+      List<TaskFailure> failures,
+      Optional<Provenance> provenance,
+      Optional<PublishedFiles> files) {}
+
+  record TaskFailure(
+      int stage,
+      int task,
+      int attempt,
+      String node,
+      long inputOffset,
+      long inputBytes,
+      FailureKind kind,
+      String message,
+      String log) {}
+
+  record Provenance(
+      String programDigest,
+      Optional<String> result,
+      Optional<String> reusedFrom,
+      Optional<String> tookFrom,
+      List<String> nodes,
+      List<String> notLimited,
+      Optional<Integer> volunteerPieces,
+      Optional<Integer> uncheckedPieces) {}
+
+  record PublishedFiles(int count, long sizeBytes) {}
+
+  record Spread(
+      List<NodeWork> nodes, int slots, Optional<String> waiting, Optional<String> restriction) {}
+
+  record NodeWork(
+      String node,
+      int attempts,
+      int running,
+      int finished,
+      long inputBytes,
+      long localBytes,
+      long busyMillis) {}
+
+  public record Attempts(List<Attempt> attempts, List<NodeWork> nodes, Optional<Integer> next) {}
+
+  record Attempt(
+      int index,
+      long epoch,
+      long number,
+      String task,
+      long inputOffset,
+      long inputBytes,
+      String node,
+      int slot,
+      boolean local,
+      long startedMillis,
+      long elapsedMillis,
+      TaskAttempt.Cause cause,
+      TaskAttempt.Outcome outcome,
+      String detail) {}
+
+  public record Origin(
+      Job job, Job computed, int inputCount, List<Input> inputs, List<Ancestor> ancestors) {}
+
+  record Input(
+      String bucket,
+      String key,
+      Optional<String> version,
+      String label,
+      Optional<Long> sizeBytes) {}
+
+  record Ancestor(String job, boolean whole) {}
+
+  public record Instructions(List<InstructionInfo> instructions) {}
+
+  record InstructionInfo(
+      String name,
+      String usage,
+      String description,
+      boolean files,
+      String example,
+      List<InstructionOption> options) {}
+
+  record InstructionOption(
+      String name,
+      String letter,
+      String called,
+      OptionUse use,
+      @JsonProperty("default") String defaultValue,
+      String description,
+      OptionType type,
+      Optional<Integer> least,
+      Optional<Integer> most,
+      Optional<List<String>> choices) {}
+
+  enum OptionUse {
+    OPTIONAL,
+    REQUIRED,
+    REPEATED,
+    WORD
+  }
+
+  enum OptionType {
+    FLAG,
+    NUMBER,
+    CHOICE,
+    TEXT
+  }
+
+  private JobSchemas() {}
+}

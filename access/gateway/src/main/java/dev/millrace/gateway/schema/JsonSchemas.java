@@ -1,0 +1,103 @@
+package dev.millrace.gateway.schema;
+
+import com.fasterxml.classmate.ResolvedType;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.victools.jsonschema.generator.CustomDefinition;
+import com.github.victools.jsonschema.generator.FieldScope;
+import com.github.victools.jsonschema.generator.Option;
+import com.github.victools.jsonschema.generator.OptionPreset;
+import com.github.victools.jsonschema.generator.SchemaGenerationContext;
+import com.github.victools.jsonschema.generator.SchemaGenerator;
+import com.github.victools.jsonschema.generator.SchemaGeneratorConfigBuilder;
+import com.github.victools.jsonschema.generator.SchemaVersion;
+import com.github.victools.jsonschema.generator.impl.module.EnumModule;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.operation.RecordJson;
+import dev.millrace.model.JobState;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Standing;
+import dev.millrace.model.task.TaskAttempt;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Derives JSON schemas (draft 2020-12) from records. Not thread-safe.
+public final class JsonSchemas {
+  /// The enums that the codecs write in capitals. They write all others in lower case.
+  private static final Set<Class<?>> IN_CAPITALS =
+      Set.of(
+          JobState.class,
+          Jobs.JobRequest.Reuse.class,
+          TaskAttempt.Cause.class,
+          TaskAttempt.Outcome.class,
+          Standing.class,
+          Liveness.class);
+
+  private static final Set<Class<?>> MAY_BE_EMPTY =
+      Set.of(Optional.class, List.class, Set.class, Map.class);
+
+  private final SchemaGenerator generator;
+
+  /// @param optional whether a field of this type may be left out
+  private JsonSchemas(Predicate<Class<?>> optional, Set<Class<?>> inCapitals) {
+    var config =
+        new SchemaGeneratorConfigBuilder(SchemaVersion.DRAFT_2020_12, OptionPreset.PLAIN_JSON)
+            .with(Option.INLINE_ALL_SCHEMAS, Option.MAP_VALUES_AS_ADDITIONAL_PROPERTIES)
+            .without(
+                Option.SCHEMA_VERSION_INDICATOR,
+                Option.FLATTENED_ENUMS,
+                Option.PUBLIC_STATIC_FIELDS)
+            .with(
+                new EnumModule(value ->
+                    inCapitals.contains(value.getDeclaringClass())
+                        ? value.name()
+                        : value.name().toLowerCase(Locale.ROOT)));
+    config
+        .forFields()
+        .withRequiredCheck(field -> !optional.test(field.getDeclaredType().getErasedType()))
+        .withPropertyNameOverrideResolver(JsonSchemas::declaredName);
+    config.forTypesInGeneral().withCustomDefinitionProvider(JsonSchemas::definition);
+    this.generator = new SchemaGenerator(config.build());
+  }
+
+  /// Returns a generator for the records of operations, which [RecordJson] reads and writes.
+  public static JsonSchemas forOperations() {
+    return new JsonSchemas(type -> type.isPrimitive() || MAY_BE_EMPTY.contains(type), Set.of());
+  }
+
+  /// Returns a generator for the records of this package.
+  public static JsonSchemas forCodecs() {
+    return new JsonSchemas(Optional.class::equals, IN_CAPITALS);
+  }
+
+  /// Returns a new schema that refers to no other one.
+  public ObjectNode of(Class<?> type) {
+    return generator.generateSchema(type);
+  }
+
+  private static @Nullable String declaredName(FieldScope field) {
+    JsonProperty property = field.getAnnotation(JsonProperty.class);
+    return property == null ? null : property.value();
+  }
+
+  private static @Nullable CustomDefinition definition(
+      ResolvedType type, SchemaGenerationContext context) {
+    ObjectNode schema = JsonNodeFactory.instance.objectNode();
+    if (RecordJson.STRING_TYPES.contains(type.getErasedType())) {
+      return new CustomDefinition(schema.put("type", "string"));
+    }
+    if (type.getErasedType() == Either.class) {
+      ArrayNode choices = schema.putArray("anyOf");
+      type.getTypeParameters().forEach(it -> choices.add(context.createDefinitionReference(it)));
+      return new CustomDefinition(schema);
+    }
+    return null;
+  }
+}
