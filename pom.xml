@@ -26,6 +26,7 @@
     <module>store/mount</module>
     <module>store/content</module>
     <module>store/storage</module>
+    <module>store/recovery</module>
     <module>jobs/program</module>
     <module>jobs/sandbox</module>
     <module>jobs/worker</module>
@@ -39,6 +40,8 @@
     <module>access/s3</module>
     <module>access/console</module>
     <module>access/cli</module>
+    <module>access/home</module>
+    <module>access/monitor</module>
     <module>node</module>
     <module>testing/bench</module>
     <module>testing/system-tests</module>
@@ -144,6 +147,7 @@
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-mount</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-content</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-storage</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-recovery</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-program</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-sandbox</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-worker</artifactId><version>${project.version}</version></dependency>
@@ -156,6 +160,8 @@
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-s3</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-home</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-monitor</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-system-tests</artifactId><version>${project.version}</version></dependency>

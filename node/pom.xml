@@ -63,12 +63,16 @@
       <artifactId>millrace-cli</artifactId>
     </dependency>
     <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
+      <groupId>dev.millrace</groupId>
+      <artifactId>millrace-home</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-toml</artifactId>
+      <groupId>dev.millrace</groupId>
+      <artifactId>millrace-monitor</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.millrace</groupId>
+      <artifactId>millrace-recovery</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.millrace</groupId>

@@ -1,20 +1,20 @@
 package dev.millrace.node;
 
 import dev.millrace.base.Clock;
+import dev.millrace.base.FolderTree;
 import dev.millrace.base.IdSource;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.raft.CatalogFolder;
 import dev.millrace.catalog.raft.RaftCatalog;
 import dev.millrace.cli.command.NodeAccess.CatalogReport;
+import dev.millrace.home.Home;
+import dev.millrace.home.config.ConfigReader;
 import dev.millrace.net.member.StandIn;
 import dev.millrace.net.peer.Procedures;
-import dev.millrace.node.config.ConfigReader;
-import dev.millrace.node.home.Home;
-import dev.millrace.node.recovery.CatalogRecovery;
-import dev.millrace.node.recovery.ClusterCopies;
-import dev.millrace.node.recovery.FolderArchive;
-import dev.millrace.node.recovery.RecoveryParts;
-import dev.millrace.node.recovery.RestoreSource;
+import dev.millrace.recovery.CatalogRecovery;
+import dev.millrace.recovery.ClusterCopies;
+import dev.millrace.recovery.RecoveryParts;
+import dev.millrace.recovery.RestoreSource;
 import dev.millrace.volumes.Disks;
 import dev.millrace.wire.seal.MasterKeys;
 import dev.millrace.wire.seal.RecoveryCodec;
@@ -42,7 +42,7 @@ final class ClusterRestore {
   /// Restores the catalog, and makes this master its only voter in a new lineage.
   CatalogReport run(Optional<Instant> upTo, boolean forced) {
     Path scratch = home.folder().resolve("catalog.collected");
-    FolderArchive.remove(scratch);
+    FolderTree.remove(scratch);
     try (Closing closing = new Closing()) {
       StandIn master =
           closing.add(
@@ -57,7 +57,7 @@ final class ClusterRestore {
       ClusterCopies copies =
           new ClusterCopies(master.map(), master.answering(own), new RecoveryCodec(keys), forced);
 
-      closing.add(() -> FolderArchive.remove(scratch));
+      closing.add(() -> FolderTree.remove(scratch));
       Disks collected = closing.add(disks.scratch(scratch));
       copies.collect(collected);
       RecoveryParts parts = RecoverySession.parts(home, collected, keys, clock, closing);

@@ -2,8 +2,8 @@ package dev.millrace.node;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
-import dev.millrace.node.home.Home;
-import dev.millrace.node.home.HomeFiles;
+import dev.millrace.home.Home;
+import dev.millrace.home.HomeFiles;
 import dev.millrace.wire.seal.MasterKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;

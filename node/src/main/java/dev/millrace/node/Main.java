@@ -1,7 +1,7 @@
 package dev.millrace.node;
 
 import dev.millrace.cli.CommandLine;
-import dev.millrace.node.monitor.Lifeline;
+import dev.millrace.monitor.Lifeline;
 
 /// The main class of Millrace.
 public final class Main {

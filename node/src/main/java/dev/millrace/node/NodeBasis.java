@@ -3,9 +3,9 @@ package dev.millrace.node;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.catalog.CatalogConfig;
+import dev.millrace.home.Home;
+import dev.millrace.home.config.NodeConfig;
 import dev.millrace.node.cluster.Listeners;
-import dev.millrace.node.config.NodeConfig;
-import dev.millrace.node.home.Home;
 import java.security.SecureRandom;
 
 /// What all roles of a cluster's node are made from.

@@ -5,9 +5,9 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin;
 import dev.millrace.client.remote.MemberApis;
+import dev.millrace.home.Home;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.net.member.StandIn;
-import dev.millrace.node.home.Home;
 import java.nio.file.Path;
 import java.util.function.Function;
 

@@ -2,20 +2,24 @@ package dev.millrace.node;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
+import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.raft.CatalogFolder;
 import dev.millrace.cli.command.NodeAccess.CatalogReport;
 import dev.millrace.cli.command.NodeAccess.Figure;
 import dev.millrace.cluster.OpenVolumes;
 import dev.millrace.content.SealedContentStore;
+import dev.millrace.home.Home;
+import dev.millrace.home.HomeTime;
+import dev.millrace.home.config.ConfigReader;
+import dev.millrace.net.Catalog;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeService;
-import dev.millrace.node.config.ConfigReader;
-import dev.millrace.node.home.Home;
-import dev.millrace.node.home.HomeTime;
-import dev.millrace.node.recovery.CatalogFromChunks;
-import dev.millrace.node.recovery.CatalogRecovery;
-import dev.millrace.node.recovery.CatalogReturn;
-import dev.millrace.node.recovery.RecoveryParts;
+import dev.millrace.recovery.CatalogFromChunks;
+import dev.millrace.recovery.CatalogRecovery;
+import dev.millrace.recovery.CatalogReturn;
+import dev.millrace.recovery.RecoveryParts;
+import dev.millrace.service.StoredKinds;
+import dev.millrace.service.accounts.RestoredAccess;
 import dev.millrace.storage.LocalStorageNodes;
 import dev.millrace.storage.StorageNode;
 import dev.millrace.storage.StorageVolumes;
@@ -68,16 +72,19 @@ final class RecoverySession implements AutoCloseable {
     StorageNodes nodes = new LocalStorageNodes(new StorageNode(home.node(), disks));
     VolumeService volumes = new StorageVolumes(home.node(), disks, nodes);
     return new RecoveryParts(
-        home.node(),
         disks,
         new RecoveryCodec(keys),
         catalog ->
             closing.add(
                 new SealedContentStore(
                     catalog, nodes, new OpenVolumes(catalog, List.of(volumes), random), keys, ids)),
-        home.catalog(),
-        clock,
-        ids);
+        CatalogConfig.embedded(home.catalog(), home.node(), clock, ids),
+        RecoverySession::keepRevocations);
+  }
+
+  private static Optional<String> keepRevocations(Catalog next, Optional<Catalog> newest) {
+    var access = new RestoredAccess(next, StoredKinds.all());
+    return newest.isPresent() ? access.takeFrom(newest.get()) : access.suspend();
   }
 
   /// Uses an open home, and closes it at the end.

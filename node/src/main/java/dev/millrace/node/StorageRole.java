@@ -1,6 +1,7 @@
 package dev.millrace.node;
 
 import dev.millrace.content.SealedContentStore;
+import dev.millrace.home.Home;
 import dev.millrace.model.cluster.NodeUsage;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.ChunkService;
@@ -9,8 +10,7 @@ import dev.millrace.net.storage.ChunkRoutes;
 import dev.millrace.net.storage.ClusterStorageNodes;
 import dev.millrace.net.storage.DiskShares;
 import dev.millrace.net.storage.OwnChunks;
-import dev.millrace.node.home.Home;
-import dev.millrace.node.recovery.RestoreSource;
+import dev.millrace.recovery.RestoreSource;
 import dev.millrace.storage.StorageDuty;
 import dev.millrace.storage.StorageNode;
 import dev.millrace.storage.cache.CacheDuty;

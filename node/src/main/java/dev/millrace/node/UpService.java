@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.cli.command.Terminal;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.foreign.volunteer.VolunteerDesk;
-import dev.millrace.node.config.NodeConfig;
-import dev.millrace.node.home.Home;
-import dev.millrace.node.home.RunningNode;
-import dev.millrace.node.log.LogSetup;
-import dev.millrace.node.monitor.Detached;
+import dev.millrace.home.Home;
+import dev.millrace.home.RunningNode;
+import dev.millrace.home.config.NodeConfig;
+import dev.millrace.home.log.LogSetup;
+import dev.millrace.monitor.Detached;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
@@ -27,7 +27,7 @@ final class UpService {
   private UpService() {}
 
   static void run(EmbeddedNode node, Terminal terminal) {
-    LogSetup.toTerminal(terminal.surroundings());
+    LogSetup.toTerminal(terminal.surroundings()::variable);
     NodeConfig config = node.config();
     BearerToken token = BearerToken.readOrCreate(RunningNode.tokenFile(node.home().folder()));
     var place =

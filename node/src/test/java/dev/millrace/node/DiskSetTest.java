@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
+import dev.millrace.home.Home;
+import dev.millrace.home.config.ConfigReader;
 import dev.millrace.model.DiskId;
-import dev.millrace.node.config.ConfigReader;
-import dev.millrace.node.home.Home;
 import dev.millrace.volumes.DiskStore;
 import dev.millrace.volumes.Disks;
 import java.io.IOException;

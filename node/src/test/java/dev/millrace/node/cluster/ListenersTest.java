@@ -3,9 +3,9 @@ package dev.millrace.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.home.config.ClusterConfig.Listen;
 import dev.millrace.model.Endpoint;
 import dev.millrace.model.cluster.Addresses;
-import dev.millrace.node.config.ClusterConfig.Listen;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -3,7 +3,7 @@ package dev.millrace.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Waits;
-import dev.millrace.node.home.GatewayList;
+import dev.millrace.home.GatewayList;
 import dev.millrace.system.process.Cli;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package dev.millrace.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Clock;
+import dev.millrace.home.GatewayList;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.Liveness;
-import dev.millrace.node.home.GatewayList;
 import dev.millrace.system.process.Cli;
 import java.nio.file.Files;
 import java.nio.file.Path;

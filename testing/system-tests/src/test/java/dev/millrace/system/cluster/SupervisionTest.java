@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.remote.Gateway;
+import dev.millrace.home.RunningNode;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.ProcessTable;
 import dev.millrace.model.cluster.Role;
-import dev.millrace.node.home.RunningNode;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.LoopDisk;
 import java.io.IOException;

@@ -44,7 +44,11 @@ final class BannedCalls {
   static final List<Ban> BANS =
       List.of(
           Ban.of("System\\.(?:out|err)", MAIN, FRONT, "log by SLF4J, or return what is to be said"),
-          Ban.of("System\\.exit|Runtime\\..*\\.(?:exit|halt)", MAIN, FRONT, "throw; Main decides"),
+          Ban.of(
+              "System\\.exit|Runtime\\..*\\.(?:exit|halt)",
+              MAIN,
+              Set.of("cli", "monitor", "node", "bench"),
+              "throw; Main decides"),
           Ban.of(
               "System\\.(?:currentTimeMillis|nanoTime)"
                   + "|(?:Instant|LocalDate|LocalTime|LocalDateTime|OffsetDateTime|ZonedDateTime"

@@ -24,6 +24,7 @@ final class Modules {
           Map.entry("client", Set.of("model", "http")),
           Map.entry("content", Set.of("net", "client")),
           Map.entry("storage", Set.of("volumes", "net")),
+          Map.entry("recovery", Set.of("catalog", "storage", "content")),
           Map.entry("program", Set.of("model")),
           Map.entry("instructions", Set.of("program")),
           Map.entry("analysis", Set.of("program", "client")),
@@ -37,12 +38,15 @@ final class Modules {
           Map.entry("console", Set.of("client", "http", "analysis")),
           Map.entry("mount", Set.of("client")),
           Map.entry("cli", Set.of("client", "analysis", "mount", "s3")),
+          Map.entry("home", Set.of("gateway", "cluster")),
+          Map.entry("monitor", Set.of("home", "cli")),
           Map.entry(
               "node",
               Set.of(
                   "catalog",
                   "cluster",
                   "storage",
+                  "recovery",
                   "instructions",
                   "worker",
                   "balancer",
@@ -51,7 +55,9 @@ final class Modules {
                   "gateway",
                   "s3",
                   "console",
-                  "cli")),
+                  "cli",
+                  "home",
+                  "monitor")),
           Map.entry("testkit", Set.of("net")),
           Map.entry("bench", Set.of("node")));
 

@@ -3,7 +3,7 @@ package dev.millrace.system.releases;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import dev.millrace.node.home.RunningNode;
+import dev.millrace.home.RunningNode;
 import dev.millrace.system.cluster.Await;
 import dev.millrace.system.process.Cli;
 import java.io.IOException;

@@ -1,0 +1,285 @@
+package dev.millrace.home;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.NodeId;
+import dev.millrace.wire.FeatureFormat;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/// A node's own folder (`MILLRACE_HOME`), opened by one process at a time.
+///
+/// ```
+/// millrace.toml   configuration, optional
+/// home            this home's format and node id
+/// lock            held while a process has the home open
+/// node            address of the running node, while one runs
+/// socket          the API for commands on this machine, while a node runs
+/// token           the API's bearer token, mode 0600
+/// keys/master     master keys, mode 0600
+/// cluster/        in a cluster: this node's identity, addresses and last map
+/// gateways        in a cluster: the addresses of the API, one in each line
+/// machines        in a cluster: the name of each node's machine, for messages
+/// authority.pem   in a cluster: what commands verify other gateways against
+/// tls/            the self-signed certificate for HTTPS, and its key
+/// login           after `millrace login`: the server and the session's token, mode 0600
+/// known-servers   the fingerprints that `millrace login` has accepted
+/// catalog/        Raft log, snapshots, RocksDB
+/// disk/           the first disk: volumes
+/// plugins/        jars of instructions, optional
+/// plugin-jobs     what the next start must know about unfinished jobs
+/// programs/       copies of files that were shipped with programs
+/// sandbox/        while sandboxed programs run
+/// local/          the homes of `millrace local`
+/// monitor/        the lock, the log and the further gateways of `millrace monitor`
+/// logs/           millrace.log and older ones
+/// tidied          see HomeTime
+/// ```
+public final class Home implements AutoCloseable {
+  /// The format of a home that is not a part of a cluster.
+  private static final int ALONE = 1;
+
+  /// The format of a home in a cluster. Earlier versions refuse it, as this one refuses later ones.
+  private static final int IN_CLUSTER = 2;
+
+  /// From this number on the format of a home is the feature format of its catalog, and a third
+  /// line says that it is in a cluster. So each version refuses a newer home before it opens
+  /// anything in it.
+  private static final int FIRST_FEATURE_FORMAT = 8;
+
+  private static final String CLUSTER_LINE = "cluster\n";
+
+  private final Path folder;
+  private final NodeId node;
+  private final HomeLock lock;
+
+  // Written under this object's lock, together with the file.
+  private volatile boolean inCluster;
+  private volatile int format;
+
+  private Home(Path folder, NodeId node, int format, boolean inCluster, HomeLock lock) {
+    this.format = format;
+    this.inCluster = inCluster;
+    this.folder = folder;
+    this.node = node;
+    this.lock = lock;
+  }
+
+  /// Opens the home. Creates it when the folder is empty or missing.
+  ///
+  /// @return empty when another process has it open
+  /// @throws MillraceException HOME_VERSION, ACCESS_DENIED, READ_ONLY, IO_ERROR
+  public static Optional<Home> open(Path folder, IdSource ids) {
+    HomeFiles.makePrivateFolder(folder);
+    return HomeLock.acquire(lockFile(folder)).map(lock -> locked(folder, lock, ids));
+  }
+
+  /// Waits until no other process has the home open, and opens it.
+  ///
+  /// @param goOn asked again and again whether to continue waiting
+  /// @return empty when `goOn` said to stop waiting
+  /// @throws MillraceException INTERRUPTED and the failures of [#open]
+  public static Optional<Home> await(Path folder, IdSource ids, BooleanSupplier goOn) {
+    return HomeLock.await(lockFile(folder), goOn).map(lock -> locked(folder, lock, ids));
+  }
+
+  /// The process that has the home open, if the system tells it.
+  public static Optional<LockHolder> holder(Path folder) {
+    return holders(folder).stream().findFirst();
+  }
+
+  /// The same, together with processes that have locked a file of the same number on another disk.
+  public static List<LockHolder> holders(Path folder) {
+    return LockHolder.of(lockFile(folder));
+  }
+
+  private static Path lockFile(Path folder) {
+    return folder.resolve("lock");
+  }
+
+  private static Home locked(Path folder, HomeLock lock, IdSource ids) {
+    try {
+      HomeRights.check(folder);
+      Home home = read(folder, lock, ids);
+      RunningNode.forgetDead(folder);
+      return home;
+    } catch (RuntimeException e) {
+      lock.close();
+      throw e;
+    }
+  }
+
+  private static Home read(Path folder, HomeLock lock, IdSource ids) {
+    Path file = folder.resolve("home");
+    try {
+      String text = Files.readString(file);
+      int format = format(file, text);
+      boolean inCluster = format == IN_CLUSTER || text.endsWith("\n" + CLUSTER_LINE);
+      return new Home(folder, node(file, text), format, inCluster, lock);
+    } catch (NoSuchFileException e) {
+      if (Files.exists(folder.resolve("catalog"))) {
+        throw new MillraceException(
+            ErrorCode.HOME_VERSION,
+            "home " + folder + ": it has a catalog but no file 'home': restore that file",
+            e);
+      }
+      Home home = new Home(folder, new NodeId(ids.timeOrdered()), ALONE, false, lock);
+      home.write(ALONE, false);
+      return home;
+    } catch (IOException e) {
+      throw HomeFiles.failure("read", file, e);
+    }
+  }
+
+  private synchronized void write(int nextFormat, boolean ofCluster) {
+    String last = ofCluster && nextFormat != IN_CLUSTER ? CLUSTER_LINE : "";
+    HomeFiles.writeAtomically(
+        folder.resolve("home"), "millrace home " + nextFormat + "\nnode " + node + "\n" + last);
+    format = nextFormat;
+    inCluster = ofCluster;
+  }
+
+  private static int format(Path file, String text) {
+    String[] lines = text.split("\n", -1);
+    String[] format = lines[0].split(" ", -1);
+    if (format.length != 3 || !lines[0].startsWith("millrace home ")) {
+      throw new MillraceException(
+          ErrorCode.HOME_VERSION,
+          "home file " + file + ": not a Millrace home: choose another MILLRACE_HOME");
+    }
+    int number = format[2].matches("[1-9]\\d{0,8}") ? Integer.parseInt(format[2]) : 0;
+    boolean knownFeature = number >= FIRST_FEATURE_FORMAT && number <= FeatureFormat.newest();
+    if (number != ALONE && number != IN_CLUSTER && !knownFeature) {
+      throw new MillraceException(
+          ErrorCode.HOME_VERSION,
+          "home "
+              + file.getParent()
+              + ": it is newer than this Millrace, which does not know its format "
+              + Text.printable(format[2])
+              + ": nothing was changed; use the version of Millrace that wrote it, or a later one");
+    }
+    return number;
+  }
+
+  private static NodeId node(Path file, String text) {
+    String[] lines = text.split("\n", -1);
+    if (lines.length < 2 || !lines[1].startsWith("node ")) {
+      throw new MillraceException(
+          ErrorCode.HOME_VERSION,
+          "home file " + file + ": its second line has no node id: restore the file");
+    }
+    try {
+      return NodeId.parse(lines[1].substring("node ".length()));
+    } catch (MillraceException e) {
+      throw new MillraceException(
+          ErrorCode.HOME_VERSION,
+          "home file " + file + ": its second line has no node id: restore the file",
+          e);
+    }
+  }
+
+  public Path folder() {
+    return folder;
+  }
+
+  public NodeId node() {
+    return node;
+  }
+
+  /// Whether the home is a part of a cluster.
+  public boolean inCluster() {
+    return inCluster;
+  }
+
+  /// Makes the home a part of a cluster, durably and for good.
+  public synchronized void enterCluster() {
+    write(Math.max(format, IN_CLUSTER), true);
+  }
+
+  /// Notes that the catalog has this feature format, so that older versions refuse the home. On a
+  /// full disk that is left to a later call: deletes must work there.
+  public synchronized void raiseFormat(int featureFormat) {
+    try {
+      if (featureFormat >= FIRST_FEATURE_FORMAT && featureFormat > format) {
+        write(featureFormat, inCluster);
+      }
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.DISK_FULL) {
+        throw e;
+      }
+    }
+  }
+
+  /// Refuses to use a cluster's home by itself. That would delete its record of voters, and the
+  /// chunks of other nodes' writers. Also refuses to make a store in a home that has tried to join,
+  /// because it could not join any more.
+  ///
+  /// @throws MillraceException HOME_VERSION
+  public void requireAlone() {
+    if (inCluster) {
+      throw new MillraceException(
+          ErrorCode.HOME_VERSION,
+          "home "
+              + folder
+              + ": it is a part of a cluster, and can't be opened by itself:"
+              + " start its node with 'millrace up'");
+    }
+    if (Files.exists(cluster()) && !Files.exists(catalog()) && !Files.exists(firstDisk())) {
+      throw new MillraceException(
+          ErrorCode.HOME_VERSION,
+          "home "
+              + folder
+              + ": it began to enter a cluster: repeat 'millrace up' with --join or --cluster,"
+              + " or remove its folder 'cluster' to use it by itself");
+    }
+  }
+
+  /// The folder of what the node knows of its cluster.
+  public Path cluster() {
+    return cluster(folder);
+  }
+
+  /// The same for a home that is not open.
+  public static Path cluster(Path home) {
+    return home.resolve("cluster");
+  }
+
+  public Path catalog() {
+    return folder.resolve("catalog");
+  }
+
+  public Path masterKeys() {
+    return folder.resolve("keys").resolve("master");
+  }
+
+  public Path plugins() {
+    return plugins(folder);
+  }
+
+  /// The folder of a home's plug-ins.
+  public static Path plugins(Path home) {
+    return home.resolve("plugins");
+  }
+
+  public Path firstDisk() {
+    return folder.resolve("disk");
+  }
+
+  /// The folder for the sandbox's own files.
+  public Path sandbox() {
+    return folder.resolve("sandbox");
+  }
+
+  /// Releases the home, so that another process can open it.
+  @Override
+  public void close() {
+    lock.close();
+  }
+}

@@ -1,0 +1,164 @@
+package dev.millrace.home;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.ProcessUser;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Set;
+
+/// Checks whether this process may read and write all files of a home. When another user has opened
+/// the home once (root, by `sudo`), it has files of that user. Without this check, later failures
+/// because of them would look like damage.
+public final class HomeRights {
+  /// Folders in a home that are not checked, because their files cause no such failures.
+  private static final Set<String> LEFT_OUT = Set.of("sandbox", "programs", "plugins");
+
+  /// Files that a node only reads.
+  private static final Set<String> ONLY_READ = Set.of("millrace.toml", "keys/master");
+
+  private static final String REPLACED = "catalog.replaced-";
+
+  private HomeRights() {}
+
+  /// Checks every file of a home or of a disk. Does nothing for the superuser, who may do
+  /// everything, and on systems without such permissions.
+  ///
+  /// @throws MillraceException ACCESS_DENIED for the first file without the necessary permissions
+  public static void check(Path folder) {
+    if (ProcessUser.isRoot() || ProcessUser.id().isEmpty()) {
+      return;
+    }
+    try {
+      Files.walkFileTree(folder, new Visitor(folder));
+    } catch (IOException e) {
+      throw HomeFiles.failure("read", folder, e);
+    }
+  }
+
+  private static final class Visitor extends SimpleFileVisitor<Path> {
+    private final Path folder;
+
+    Visitor(Path folder) {
+      this.folder = folder;
+    }
+
+    @Override
+    public FileVisitResult preVisitDirectory(Path visited, BasicFileAttributes attributes)
+        throws IOException {
+      String name = folder.relativize(visited).toString();
+      if (LEFT_OUT.contains(name) || name.startsWith(REPLACED)) {
+        return FileVisitResult.SKIP_SUBTREE;
+      }
+      require(visited, AccessMode.READ, AccessMode.WRITE, AccessMode.EXECUTE);
+      return FileVisitResult.CONTINUE;
+    }
+
+    @Override
+    public FileVisitResult visitFile(Path visited, BasicFileAttributes attributes)
+        throws IOException {
+      if (!attributes.isRegularFile()) {
+        return FileVisitResult.CONTINUE;
+      }
+      if (ONLY_READ.contains(folder.relativize(visited).toString())) {
+        require(visited, AccessMode.READ);
+      } else {
+        require(visited, AccessMode.READ, AccessMode.WRITE);
+      }
+      return FileVisitResult.CONTINUE;
+    }
+
+    @Override
+    public FileVisitResult visitFileFailed(Path visited, IOException failure) throws IOException {
+      if (failure instanceof AccessDeniedException) {
+        throw denied(folder, visited, failure);
+      }
+      // The file was deleted after it was listed, or opening it will give a better message.
+      return FileVisitResult.CONTINUE;
+    }
+
+    private void require(Path visited, AccessMode... modes) throws IOException {
+      try {
+        visited.getFileSystem().provider().checkAccess(visited, modes);
+      } catch (AccessDeniedException e) {
+        throw denied(folder, visited, e);
+      } catch (NoSuchFileException e) {
+        // The file was deleted after it was listed.
+      } catch (IOException e) {
+        // The file system is read-only. The first write will report it.
+      }
+    }
+  }
+
+  /// The failure for a file of a home or disk without the necessary permissions.
+  ///
+  /// @param folder the home or disk, which belongs to this user
+  private static MillraceException denied(Path folder, Path file, IOException cause) {
+    String user = user();
+    String owner = owner(file);
+    String why =
+        owner.equals(user)
+            ? "its mode does not let its owner, "
+                + user
+                + ", use it: run 'chmod -R u+rwX "
+                + folder
+                + "'"
+            : "it belongs to "
+                + owner
+                + ", and this is "
+                + user
+                + ": run 'sudo chown -R "
+                + user
+                + " "
+                + folder
+                + "', or this command as "
+                + owner;
+    return new MillraceException(
+        ErrorCode.ACCESS_DENIED, "file " + file + ": permission denied: " + why, cause);
+  }
+
+  /// The same failure when the owner of the home is unknown.
+  static MillraceException denied(Path file, IOException cause) {
+    String user = user();
+    String owner = owner(file);
+    String why =
+        owner.equals(user)
+            ? "its mode does not let its owner, "
+                + user
+                + ", use it: run 'chmod -R u+rwX' on the home"
+            : "it belongs to "
+                + owner
+                + ", and this is "
+                + user
+                + ": if the home is "
+                + user
+                + "'s, give it back with 'sudo chown -R "
+                + user
+                + "' and the home; otherwise set MILLRACE_HOME to a folder of your own";
+    return new MillraceException(
+        ErrorCode.ACCESS_DENIED, "file " + file + ": permission denied: " + why, cause);
+  }
+
+  // Java knows no name where the system has none for this user, as in containers; the owner of a
+  // file
+  // is a number then.
+  private static String user() {
+    String name = System.getProperty("user.name");
+    return name.equals("?") ? owner(Path.of("/proc/self")) : name;
+  }
+
+  private static String owner(Path file) {
+    try {
+      return Files.getOwner(file).getName();
+    } catch (IOException | UnsupportedOperationException e) {
+      return "another user";
+    }
+  }
+}

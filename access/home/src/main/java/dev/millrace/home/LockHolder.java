@@ -1,0 +1,81 @@
+package dev.millrace.home;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/// The process that holds the lock on a file. Linux provides this, so the holder need not write it
+/// down. Only waiting processes ask for it.
+///
+/// @param pid the process id
+/// @param command the command line, if the system shows it
+public record LockHolder(long pid, String command) {
+  private static final Path LOCKS = Path.of("/proc/locks");
+  private static final String MAIN = "dev.millrace.node.Main";
+  private static final int SHOWN_CHARS = 60;
+
+  /// The possible holders of the lock on `file`. Empty when the system doesn't tell it.
+  static List<LockHolder> of(Path file) {
+    try {
+      Object inode = Files.getAttribute(file, "unix:ino");
+      return Files.readAllLines(LOCKS).stream()
+          .flatMap(
+              line -> pidOf(line, String.valueOf(inode)).flatMap(LockHolder::ofProcess).stream())
+          .toList();
+    } catch (IOException | UnsupportedOperationException | IllegalArgumentException e) {
+      // not Linux, or a system that hides the processes of other users
+      return List.of();
+    }
+  }
+
+  /// The process id in a line such as `2: POSIX ADVISORY WRITE 24674 fe:00:2150398 0 EOF`. A
+  /// process that waits for a lock has `->` after the first number. The device before the inode is
+  /// not always the device of the file, so the process is checked as well.
+  static Optional<Long> pidOf(String line, String inode) {
+    String[] words = line.trim().split("\\s+", -1);
+    if (words.length < 6 || !words[1].equals("POSIX") || !words[5].endsWith(":" + inode)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(Long.parseLong(words[4]));
+    } catch (NumberFormatException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<LockHolder> ofProcess(long pid) {
+    try {
+      byte[] words = Files.readAllBytes(Path.of("/proc", Long.toString(pid), "cmdline"));
+      return command(new String(words, StandardCharsets.UTF_8))
+          .map(command -> new LockHolder(pid, command));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /// The command that a person typed, from a process's command line, in which a zero follows each
+  /// word. Empty when the process is not Millrace.
+  static Optional<String> command(String commandLine) {
+    List<String> words = new ArrayList<>(Arrays.asList(commandLine.split("\0", -1)));
+    int main = words.indexOf(MAIN);
+    if (main < 0) {
+      return words.stream().anyMatch(word -> word.contains("millrace"))
+          ? Optional.of("")
+          : Optional.empty();
+    }
+    String typed = ("millrace " + String.join(" ", words.subList(main + 1, words.size()))).strip();
+    return Optional.of(
+        typed.length() <= SHOWN_CHARS ? typed : typed.substring(0, SHOWN_CHARS - 1) + "…");
+  }
+
+  /// For example `process 17 (millrace run count big.log)`.
+  @Override
+  public String toString() {
+    return "process " + pid + (command.isEmpty() ? "" : " (" + command + ")");
+  }
+}

@@ -1,0 +1,100 @@
+package dev.millrace.home;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.api.BearerToken;
+import dev.millrace.client.remote.AuthorityTrust;
+import dev.millrace.client.remote.Gateway;
+import dev.millrace.http.client.TlsChoice;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// The address of the node that runs on a home. The home's file `node` has its process id and
+/// address.
+///
+/// @param pid its process id
+/// @param address of its API; with `https` only when plain HTTP is off
+public record RunningNode(long pid, URI address) {
+  /// The file with the API's token.
+  public static Path tokenFile(Path folder) {
+    return folder.resolve("token");
+  }
+
+  /// The socket of the API for commands on this machine.
+  public static Path socket(Path folder) {
+    return folder.resolve("socket");
+  }
+
+  /// How commands call this node, which runs on the home in `folder`.
+  ///
+  /// @param own whether that is the caller's home
+  public Gateway gateway(Path folder, boolean own) {
+    BearerToken token = BearerToken.read(tokenFile(folder));
+    TlsChoice tls =
+        "https".equals(address.getScheme()) ? AuthorityTrust.provenBy(token) : TlsChoice.PLAIN;
+    return new Gateway(address, Optional.of(socket(folder)), token, own, tls);
+  }
+
+  /// Writes the file, so that other commands find the node.
+  public void publish(Home home) {
+    HomeFiles.writeAtomically(home.folder().resolve("node"), pid + " " + address + "\n");
+  }
+
+  /// Deletes the file of a killed node, so that no command looks for that node. Only the process
+  /// that has the home open may call this. A file with other contents is not deleted.
+  static void forgetDead(Path folder) {
+    try {
+      if (find(folder).isEmpty()) {
+        return;
+      }
+    } catch (MillraceException e) {
+      return;
+    }
+    retract(folder);
+  }
+
+  /// Deletes the file.
+  public static void retract(Path folder) {
+    HomeFiles.remove(folder.resolve("node"));
+  }
+
+  /// The node in the file of the home in `folder`. The node may have died. The next process that
+  /// opens the home then deletes the file.
+  public static Optional<RunningNode> find(Path folder) {
+    Path file = folder.resolve("node");
+    Optional<String> line = read(file);
+    if (line.isEmpty()) {
+      return Optional.empty();
+    }
+    String[] words = line.get().strip().split(" ", -1);
+    try {
+      return Optional.of(new RunningNode(Long.parseLong(words[0]), URI.create(words[1])));
+    } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
+      throw new MillraceException(
+          ErrorCode.CONFIGURATION,
+          "file " + file + ": not a process id and an address: remove it when no node runs",
+          e);
+    }
+  }
+
+  /// Whether its process exists, as far as this process can see.
+  public boolean alive() {
+    // On Linux this is faster than asking the JDK.
+    return Files.exists(Path.of("/proc", Long.toString(pid)))
+        || ProcessHandle.of(pid).map(ProcessHandle::isAlive).orElse(false);
+  }
+
+  private static Optional<String> read(Path file) {
+    try {
+      return Optional.of(Files.readString(file));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (IOException e) {
+      throw HomeFiles.failure("read", file, e);
+    }
+  }
+}

@@ -1,0 +1,366 @@
+package dev.millrace.home.config;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.LongNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.dataformat.toml.TomlMapper;
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cluster.alert.AlertChannel;
+import dev.millrace.cluster.alert.Mail;
+import dev.millrace.cluster.alert.Webhook;
+import dev.millrace.gateway.Site;
+import dev.millrace.http.Proxies;
+import dev.millrace.http.tls.KeyFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Reads `millrace.toml`. An unknown key, a wrong type or a value out of range is a failure, so the
+/// node does not start. The message names the key and its expected value.
+public final class ConfigReader {
+  private static final int MOST_BYTES = (int) ByteUnits.MIB;
+
+  private final Path file;
+  private final Map<ConfigKey, JsonNode> values = new EnumMap<>(ConfigKey.class);
+
+  private ConfigReader(Path file) {
+    this.file = file;
+  }
+
+  /// The settings in `file`, or the defaults when the file is missing.
+  ///
+  /// @throws MillraceException CONFIGURATION
+  public static NodeConfig read(Path file) {
+    return read(file, Map.of());
+  }
+
+  /// The same, with other values for some keys, for example `9101` for `api.port`. The entries of a
+  /// list are separated by commas.
+  public static NodeConfig read(Path file, Map<String, String> settings) {
+    return of(file, settings).config();
+  }
+
+  /// The settings of a monitor, from the same sources.
+  public static MonitorConfig readMonitor(Path file, Map<String, String> settings) {
+    return of(file, settings).monitor();
+  }
+
+  private static ConfigReader of(Path file, Map<String, String> settings) {
+    ConfigReader reader = new ConfigReader(file);
+    if (Files.exists(file)) {
+      reader.load();
+    }
+    settings.forEach(reader::set);
+    return reader;
+  }
+
+  private void set(String path, String text) {
+    ConfigKey key = known(path);
+    values.put(
+        key,
+        switch (key.unit()) {
+          case TEXT, BYTES -> TextNode.valueOf(text);
+          case COUNT, DAYS, SECONDS, MILLISECONDS -> number(text);
+          case PATHS, TEXTS -> {
+            ArrayNode entries = JsonNodeFactory.instance.arrayNode();
+            Arrays.stream(text.split(",", -1)).map(String::strip).forEach(entries::add);
+            yield entries;
+          }
+        });
+  }
+
+  /// The number in a text, or the text itself when it is not a number. The check of its key then
+  /// reports it.
+  private static JsonNode number(String text) {
+    try {
+      return LongNode.valueOf(Long.parseLong(text));
+    } catch (NumberFormatException e) {
+      return TextNode.valueOf(text);
+    }
+  }
+
+  private ConfigKey known(String path) {
+    return ConfigKey.ofPath(path)
+        .orElseThrow(() ->
+            wrong(
+                "unknown key '" + Text.printable(path) + "'",
+                "remove it; docs/configuration.md lists the keys"));
+  }
+
+  private void load() {
+    JsonNode toml;
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(MOST_BYTES + 1);
+      if (bytes.length > MOST_BYTES) {
+        throw wrong("it is larger than 1 MiB", "keep only settings in it");
+      }
+      toml = new TomlMapper().readTree(new ConfigText(this::wrong).of(bytes));
+    } catch (JsonProcessingException e) {
+      String line = e.getLocation() == null ? "" : ", line " + e.getLocation().getLineNr();
+      throw wrong("not TOML" + line + ": " + e.getOriginalMessage(), "correct that line");
+    } catch (IOException e) {
+      String why = e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
+      throw new MillraceException(
+          ErrorCode.CONFIGURATION,
+          "configuration " + file + ": can't be read: " + why + ": make it readable",
+          e);
+    }
+    take("", toml);
+  }
+
+  /// Descends into tables, and reads each value by its dotted path.
+  private void take(String path, JsonNode node) {
+    if (!node.isObject()) {
+      values.put(known(path), node);
+      return;
+    }
+    for (Map.Entry<String, JsonNode> field : node.properties()) {
+      take(path.isEmpty() ? field.getKey() : path + "." + field.getKey(), field.getValue());
+    }
+  }
+
+  private NodeConfig config() {
+    return new NodeConfig(
+        text(ConfigKey.API_HOST),
+        (int) number(ConfigKey.API_PORT),
+        paths(ConfigKey.DISKS),
+        number(ConfigKey.HEAD_ROOM),
+        number(ConfigKey.VOLUME_SIZE),
+        (int) number(ConfigKey.SLOTS),
+        paths(ConfigKey.SANDBOX_FOLDERS),
+        Duration.ofDays(number(ConfigKey.SCRUB_EVERY)),
+        number(ConfigKey.SCRUB_RATE),
+        Duration.ofDays(number(ConfigKey.KEEP_RESULTS)),
+        Duration.ofSeconds(number(ConfigKey.BACKUP_EVERY)),
+        cluster(),
+        site(),
+        alerts());
+  }
+
+  private List<AlertChannel> alerts() {
+    List<AlertChannel> channels = new ArrayList<>();
+    String url = text(ConfigKey.ALERTS_WEBHOOK);
+    if (!url.equals("none")) {
+      channels.add(new Webhook(webhook(url)));
+    }
+    String address = text(ConfigKey.ALERTS_EMAIL);
+    if (!address.equals("none")) {
+      if (!address.matches("\\w[\\w.+-]*(@[\\w.-]+)?")) {
+        throw wrong("alerts.email is not one address", "write one such as \"admin@example.org\"");
+      }
+      channels.add(new Mail(address, Mail.SENDMAIL));
+    }
+    return channels;
+  }
+
+  private URI webhook(String text) {
+    try {
+      URI url = URI.create(text);
+      if (text.matches("https?://.+") && url.getHost() != null && url.getUserInfo() == null) {
+        return url;
+      }
+    } catch (IllegalArgumentException _) {
+      // refused below
+    }
+    throw wrong(
+        "alerts.webhook is not a URL without a user",
+        "write one such as \"https://example.org/hook\"");
+  }
+
+  private SiteConfig site() {
+    List<String> names = texts(ConfigKey.API_NAMES);
+    for (String name : names) {
+      if (!SiteConfig.isHost(name)) {
+        throw wrong(
+            "api.names has '" + Text.printable(name) + "', which is not a host name",
+            "write one such as \"files.example.org\", without a port");
+      }
+    }
+    String plain = text(ConfigKey.API_PLAIN_HTTP);
+    if (!plain.equals("on") && !plain.equals("off")) {
+      throw wrong("api.plain-http has an unknown value", "write on or off");
+    }
+    Optional<URI> url = url(ConfigKey.API_URL);
+    Optional<Path> certificate = unlessAuto(ConfigKey.API_CERTIFICATE).map(file::resolveSibling);
+    Optional<Path> key = unlessAuto(ConfigKey.API_KEY).map(file::resolveSibling);
+    if (key.isPresent() && certificate.isEmpty()) {
+      throw wrong("api.key is set without api.certificate", "set both, or neither");
+    }
+    Proxies proxies = Proxies.parse(texts(ConfigKey.API_PROXIES));
+    return new SiteConfig(
+        new Site(names, url, proxies, plain.equals("on")),
+        certificate.map(chain -> new KeyFiles(chain, key.orElse(chain))),
+        s3());
+  }
+
+  private S3Config s3() {
+    OptionalInt port = portIfSet(ConfigKey.S3_PORT);
+    boolean anyPort = port.isEmpty() && number(ConfigKey.API_PORT) == 0;
+    return new S3Config(anyPort ? OptionalInt.of(0) : port, url(ConfigKey.S3_URL));
+  }
+
+  private Optional<URI> url(ConfigKey key) {
+    return unlessAuto(key)
+        .map(text ->
+            SiteConfig.origin(text)
+                .orElseThrow(() ->
+                    wrong(
+                        key.path() + " is not an address without a path",
+                        "write one such as \"https://files.example.org\"")));
+  }
+
+  private Optional<String> unlessAuto(ConfigKey key) {
+    return textIfSet(key).filter(text -> !text.equals("auto"));
+  }
+
+  private List<String> texts(ConfigKey key) {
+    JsonNode value = values.get(key);
+    if (value == null) {
+      return List.of();
+    }
+    if (!value.isArray() || !value.valueStream().allMatch(JsonNode::isTextual)) {
+      throw wrong(key.path() + " is not a list of texts", "write [\"first\", \"second\"]");
+    }
+    return value.valueStream().map(JsonNode::textValue).toList();
+  }
+
+  private ClusterConfig cluster() {
+    return new ClusterConfig(
+        new ClusterConfig.Listen(
+            textIfSet(ConfigKey.LISTEN),
+            textIfSet(ConfigKey.ADVERTISE),
+            textIfSet(ConfigKey.API_HOST),
+            portIfSet(ConfigKey.CONTROL_PORT),
+            portIfSet(ConfigKey.DATA_PORT),
+            portIfSet(ConfigKey.RAFT_PORT),
+            portIfSet(ConfigKey.API_PORT)),
+        Duration.ofMillis(number(ConfigKey.ELECTION_TIMEOUT)),
+        Duration.ofSeconds(number(ConfigKey.LOST_AFTER)),
+        Duration.ofSeconds(number(ConfigKey.REPAIR_AFTER)),
+        number(ConfigKey.REPAIR_RATE),
+        (int) number(ConfigKey.CACHE_PERCENT),
+        switch (text(ConfigKey.DATA_TLS)) {
+          case "on" -> Optional.of(true);
+          case "off" -> Optional.of(false);
+          case "auto" -> Optional.empty();
+          default ->
+              throw wrong(
+                  ConfigKey.DATA_TLS.path() + " has an unknown value", "write on, off or auto");
+        });
+  }
+
+  private MonitorConfig monitor() {
+    Matcher range = Pattern.compile("(\\d{1,2})\\.\\.(\\d{1,2})").matcher(text(ConfigKey.GATEWAYS));
+    if (range.matches()) {
+      int fewest = Integer.parseInt(range.group(1));
+      int most = Integer.parseInt(range.group(2));
+      if (fewest <= most && most <= MonitorConfig.MOST_GATEWAYS) {
+        return new MonitorConfig(
+            textIfSet(ConfigKey.RESTART_COMMAND).filter(command -> !command.equals("none")),
+            fewest,
+            most);
+      }
+    }
+    throw wrong(
+        ConfigKey.GATEWAYS.path() + " is not a range within 0.." + MonitorConfig.MOST_GATEWAYS,
+        "write one such as \"1..3\"");
+  }
+
+  private Optional<String> textIfSet(ConfigKey key) {
+    return values.containsKey(key) ? Optional.of(text(key)) : Optional.empty();
+  }
+
+  private OptionalInt portIfSet(ConfigKey key) {
+    return values.containsKey(key) ? OptionalInt.of((int) number(key)) : OptionalInt.empty();
+  }
+
+  private String text(ConfigKey key) {
+    JsonNode value = values.get(key);
+    if (value == null) {
+      return key.defaultText();
+    }
+    if (!value.isTextual() || value.textValue().isBlank()) {
+      throw wrong(key.path() + " is not text", "write it in quotes");
+    }
+    return value.textValue();
+  }
+
+  private long number(ConfigKey key) {
+    JsonNode value = values.get(key);
+    boolean bytes = key.unit() == ConfigKey.Unit.BYTES;
+    long number;
+    if (value == null) {
+      number = bytes ? ByteUnits.parse(key.defaultText()) : Long.parseLong(key.defaultText());
+    } else if (value.canConvertToLong() && value.isIntegralNumber()) {
+      number = value.longValue();
+    } else if (value.isTextual() && bytes) {
+      number = size(key, value.textValue());
+    } else {
+      throw wrong(key.path() + " is not a number", "write " + key.unit().number());
+    }
+    if (number < key.least() || number > key.most()) {
+      throw wrong(
+          key.path() + " = " + number + " is out of range",
+          "write a number from " + key.least() + " to " + key.most() + key.unit().of());
+    }
+    return number;
+  }
+
+  private long size(ConfigKey key, String text) {
+    try {
+      return ByteUnits.parse(text.replaceAll("\\h", " "));
+    } catch (MillraceException _) {
+      throw wrong(
+          key.path() + " = '" + Text.printable(text) + "' is not a size",
+          "write " + key.unit().number());
+    }
+  }
+
+  private List<Path> paths(ConfigKey key) {
+    JsonNode value = values.get(key);
+    if (value == null) {
+      return List.of();
+    }
+    if (!value.isArray()) {
+      throw wrong(key.path() + " is not a list", "write [\"/first/folder\", \"/second/folder\"]");
+    }
+    List<Path> paths = new ArrayList<>();
+    for (JsonNode entry : value) {
+      if (!entry.isTextual() || !isAbsolutePath(entry.textValue())) {
+        throw wrong(
+            key.path() + " has an entry that is not an absolute path",
+            "write an absolute path such as \"/first/folder\"");
+      }
+      paths.add(Path.of(entry.textValue()));
+    }
+    return paths;
+  }
+
+  private static boolean isAbsolutePath(String text) {
+    return text.indexOf('\0') < 0 && Path.of(text).isAbsolute();
+  }
+
+  private MillraceException wrong(String why, String remedy) {
+    return new MillraceException(
+        ErrorCode.CONFIGURATION, "configuration " + file + ": " + why + ": " + remedy);
+  }
+}

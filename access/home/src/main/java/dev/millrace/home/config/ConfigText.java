@@ -1,0 +1,98 @@
+package dev.millrace.home.config;
+
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_32BE;
+import static java.nio.charset.StandardCharsets.UTF_32LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.MillraceException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Turns a file, as editors save it and as people paste it, into the text that TOML allows. Strings
+/// keep their characters, and lines keep their numbers.
+final class ConfigText {
+  /// A string or a comment, or else a character that TOML allows only inside of these.
+  private static final Pattern TOKEN =
+      Pattern.compile(
+          "(?s)\"{3}(?:[^\"\\\\]++|\\\\.|\"(?!\"\"))*+\"{3,5}|'{3}.*?'{3,5}"
+              + "|\"(?:[^\"\\\\\\n]++|\\\\.)*+\"|'[^'\\n]*+'|#[^\\n]*+|(?<foreign>[^\\t\\n -~])");
+
+  private final BiFunction<String, String, MillraceException> wrong;
+
+  /// @param wrong makes the failure from a reason and a remedy
+  ConfigText(BiFunction<String, String, MillraceException> wrong) {
+    this.wrong = wrong;
+  }
+
+  /// @throws MillraceException for bytes or characters whose meaning is not clear
+  String of(byte[] bytes) {
+    String text = decode(bytes).replace("\r\n", "\n").replace('\r', '\n');
+    return TOKEN.matcher(text).replaceAll(token -> Matcher.quoteReplacement(plain(text, token)));
+  }
+
+  private String decode(byte[] bytes) {
+    Charset charset = charset(bytes);
+    CharBuffer text = CharBuffer.allocate(bytes.length);
+    boolean failed = charset.newDecoder().decode(ByteBuffer.wrap(bytes), text, true).isError();
+    text.flip();
+    if (failed) {
+      throw wrong.apply(
+          "line " + line(text, text.length()) + " is not " + charset.name() + " text",
+          "save the file as UTF-8");
+    }
+    return text.toString();
+  }
+
+  /// The first character is a byte-order mark or ASCII, so its bytes show the encoding.
+  private static Charset charset(byte[] bytes) {
+    String start = HexFormat.of().formatHex(bytes, 0, Math.min(4, bytes.length));
+    if (start.matches("....0000")) {
+      return UTF_32LE;
+    }
+    if (start.startsWith("0000")) {
+      return UTF_32BE;
+    }
+    if (start.matches("(fffe|..00).*")) {
+      return UTF_16LE;
+    }
+    return start.matches("(feff|00).*") ? UTF_16BE : UTF_8;
+  }
+
+  /// Every kind of space becomes a plain one. Invisible marks, such as that of the byte order, go.
+  private String plain(String text, MatchResult token) {
+    if (token.group("foreign") == null) {
+      return token.group();
+    }
+    int character = token.group().codePointAt(0);
+    return switch (Character.getType(character)) {
+      case Character.SPACE_SEPARATOR -> " ";
+      case Character.FORMAT -> "";
+      case Character.INITIAL_QUOTE_PUNCTUATION, Character.FINAL_QUOTE_PUNCTUATION ->
+          throw foreign(text, token, "write straight quotes (\")");
+      default -> throw foreign(text, token, "type that line again, with text in quotes (\")");
+    };
+  }
+
+  private MillraceException foreign(String text, MatchResult token, String remedy) {
+    int character = token.group().codePointAt(0);
+    String name = Objects.requireNonNullElse(Character.getName(character), "unassigned");
+    return wrong.apply(
+        "not TOML, line %d has the character U+%04X (%s)"
+            .formatted(line(text, token.start()), character, name.toLowerCase(Locale.ROOT)),
+        remedy);
+  }
+
+  private static long line(CharSequence text, int index) {
+    return 1 + text.chars().limit(index).filter(c -> c == '\n').count();
+  }
+}

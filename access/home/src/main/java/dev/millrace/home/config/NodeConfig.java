@@ -1,0 +1,54 @@
+package dev.millrace.home.config;
+
+import dev.millrace.cluster.alert.AlertChannel;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/// The settings of a node, as [ConfigKey] lists them.
+///
+/// @param apiHost the address that `up` binds to
+/// @param apiPort 0 for any free port
+/// @param disks further folders for volumes, in addition to the home's own
+/// @param headRoomBytes kept free on every disk; 0 for the default share of the disk
+/// @param volumeBytes a volume is sealed at this size
+/// @param slots tasks that run at the same time; 0 for as many as suit the machine
+/// @param sandboxFolders folders that commands can read
+/// @param scrubEvery every chunk is verified once in this time
+/// @param scrubBytesPerSecond the rate of scrubbing
+/// @param keepResults how long objects in `.results` and `.inputs` are kept
+/// @param backupEvery the interval at which the catalog's log is copied into volumes while it
+///   changes
+public record NodeConfig(
+    String apiHost,
+    int apiPort,
+    List<Path> disks,
+    long headRoomBytes,
+    long volumeBytes,
+    int slots,
+    List<Path> sandboxFolders,
+    Duration scrubEvery,
+    long scrubBytesPerSecond,
+    Duration keepResults,
+    Duration backupEvery,
+    ClusterConfig cluster,
+    SiteConfig web,
+    List<AlertChannel> alerts) {
+  public NodeConfig {
+    disks = List.copyOf(disks);
+    alerts = List.copyOf(alerts);
+    sandboxFolders = List.copyOf(sandboxFolders);
+  }
+
+  /// The address that people should use once `millrace up` runs with these settings on one machine.
+  public URI publicUrl() {
+    return web.site().publicUrl(apiHost, apiPort);
+  }
+
+  /// The same for the S3 endpoint. A free port is not known before, so it has the usual one.
+  public URI s3Url() {
+    int port = web.s3().port().orElse(0);
+    return web.s3Url(apiHost, port == 0 ? S3Config.USUAL_PORT : port);
+  }
+}

@@ -1,0 +1,40 @@
+package dev.millrace.home.config;
+
+import dev.millrace.gateway.Site;
+import dev.millrace.http.Hosts;
+import dev.millrace.http.tls.KeyFiles;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Locale;
+import java.util.Optional;
+
+/// The settings for how people reach a gateway.
+///
+/// @param certificate absent for the node's self-signed one
+public record SiteConfig(Site site, Optional<KeyFiles> certificate, S3Config s3) {
+  /// The URL of the S3 endpoint that listens at this host and port.
+  public URI s3Url(String host, int port) {
+    return new Site(site.names(), s3.url(), site.proxies(), site.plainHttp()).publicUrl(host, port);
+  }
+
+  static boolean isHost(String name) {
+    return name.matches("[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?")
+        || (!name.startsWith("[") && Hosts.literal(name).isPresent());
+  }
+
+  /// A URL as browsers write it in the header `Origin`. Absent when the text has more than a
+  /// scheme, a host and a port.
+  static Optional<URI> origin(String text) {
+    String bare =
+        text.toLowerCase(Locale.ROOT)
+            .replaceFirst("/$", "")
+            .replaceFirst("^(https://.*):443$", "$1")
+            .replaceFirst("^(http://.*):80$", "$1");
+    try {
+      return Optional.of(new URI(bare))
+          .filter(url -> bare.matches("https?://[^/?#@]+") && url.getHost() != null);
+    } catch (URISyntaxException _) {
+      return Optional.empty();
+    }
+  }
+}

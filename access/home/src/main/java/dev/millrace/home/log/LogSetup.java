@@ -1,0 +1,128 @@
+package dev.millrace.home.log;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.filter.ThresholdFilter;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.OutputStreamAppender;
+import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
+import ch.qos.logback.core.rolling.RollingFileAppender;
+import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
+import ch.qos.logback.core.spi.ContextAwareBase;
+import ch.qos.logback.core.util.FileSize;
+import dev.millrace.base.ByteUnits;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.logging.LogManager;
+import org.slf4j.LoggerFactory;
+
+/// Configures Logback in code, so that no XML is parsed at the start. Nothing is written until a
+/// home is open. Then lines go to its `logs/millrace.log`, and four older files are kept. `up` also
+/// shows errors on standard error.
+///
+/// Ratis logs hundreds of lines about every start and election, so only its errors are kept. HTTP
+/// requests are logged only when the variable `MILLRACE_ACCESS_LOG` is set.
+public final class LogSetup extends ContextAwareBase implements Configurator {
+  /// The variable with which a node writes its log to standard error, too.
+  public static final String TO_STANDARD_ERROR = "MILLRACE_LOG_STDERR";
+
+  private static final String PATTERN =
+      "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} %msg%n%ex";
+  private static final long FILE_BYTES = 8 * ByteUnits.MIB;
+  private static final int OLD_FILES = 4;
+
+  /// Called by Logback at its first use.
+  @Override
+  public ExecutionStatus configure(LoggerContext context) {
+    context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
+    context.getLogger("dev.millrace").setLevel(Level.INFO);
+    context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
+    if (System.getenv("MILLRACE_ACCESS_LOG") != null) {
+      context.getLogger("millrace.access").setLevel(Level.INFO);
+    }
+    return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+  }
+
+  /// Writes lines to the log file of this home, and no longer to that of another one.
+  public static void toFile(Path home) {
+    LoggerContext context = context();
+    RollingFileAppender<ILoggingEvent> file = new RollingFileAppender<>();
+    Path log = file(home);
+    file.setFile(log.toString());
+    FixedWindowRollingPolicy rolling = new FixedWindowRollingPolicy();
+    rolling.setContext(context);
+    rolling.setParent(file);
+    rolling.setFileNamePattern(log + ".%i");
+    rolling.setMinIndex(1);
+    rolling.setMaxIndex(OLD_FILES);
+    rolling.start();
+    SizeBasedTriggeringPolicy<ILoggingEvent> size = new SizeBasedTriggeringPolicy<>();
+    size.setContext(context);
+    size.setMaxFileSize(new FileSize(FILE_BYTES));
+    size.start();
+    file.setRollingPolicy(rolling);
+    file.setTriggeringPolicy(size);
+    attach(context, "file", file);
+  }
+
+  /// The log file of a home.
+  public static Path file(Path home) {
+    return home.resolve("logs").resolve("millrace.log");
+  }
+
+  /// Silences `java.util.logging`, by which gRPC writes to standard error. Ratis reports its
+  /// failures.
+  public static void silenceJdkLogging() {
+    LogManager.getLogManager().reset();
+  }
+
+  /// Shows errors on standard error, or all lines when the variable [#TO_STANDARD_ERROR] is set.
+  public static void toTerminal(Function<String, Optional<String>> variables) {
+    toStandardError(variables.apply(TO_STANDARD_ERROR).isPresent() ? Level.TRACE : Level.ERROR);
+  }
+
+  /// Also writes lines to standard error.
+  public static void toStandardError() {
+    toStandardError(Level.TRACE);
+  }
+
+  private static void toStandardError(Level least) {
+    ThresholdFilter filter = new ThresholdFilter();
+    filter.setLevel(least.toString());
+    filter.start();
+    ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
+    console.setTarget("System.err");
+    console.addFilter(filter);
+    attach(context(), "console", console);
+  }
+
+  /// Attaches an appender, and replaces an earlier one with the same name.
+  private static void attach(
+      LoggerContext context, String name, OutputStreamAppender<ILoggingEvent> appender) {
+    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+    encoder.setContext(context);
+    encoder.setPattern(PATTERN);
+    encoder.start();
+    appender.setName(name);
+    appender.setContext(context);
+    appender.setEncoder(encoder);
+    appender.start();
+    Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+    Appender<ILoggingEvent> earlier = root.getAppender(name);
+    root.addAppender(appender);
+    if (earlier != null) {
+      root.detachAppender(earlier);
+      earlier.stop();
+    }
+  }
+
+  private static LoggerContext context() {
+    return (LoggerContext) LoggerFactory.getILoggerFactory();
+  }
+}

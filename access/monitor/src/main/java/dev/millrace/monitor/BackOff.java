@@ -1,0 +1,59 @@
+package dev.millrace.monitor;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/// Decides when a process that has ended is started again: after 1, 2, 4 … 60 seconds. A process
+/// that runs for a minute begins with one second again. Times are monotonic nanoseconds. Not
+/// thread-safe.
+final class BackOff {
+  static final Duration STABLE = Duration.ofSeconds(60);
+  private static final long LONGEST_SECONDS = 60;
+
+  /// This many ends in a row are a crash loop.
+  private static final int LOOP_ENDS = 6;
+
+  /// The shortest period for which the ends of a loop are reported.
+  private static final long LOOP_MINUTES = 2;
+
+  private int ends;
+  private long pauseSeconds;
+  private long firstEndNanos;
+  private long lastEndNanos;
+  private long startNanos;
+
+  void started(long now) {
+    startNanos = now;
+  }
+
+  void running(long now) {
+    if (now - startNanos >= STABLE.toNanos()) {
+      ends = 0;
+    }
+  }
+
+  /// Returns the pause before the next start.
+  Duration ended(long now) {
+    if (ends++ == 0) {
+      firstEndNanos = now;
+      pauseSeconds = 1;
+    } else {
+      pauseSeconds = Math.min(2 * pauseSeconds, LONGEST_SECONDS);
+    }
+    lastEndNanos = now;
+    return Duration.ofSeconds(pauseSeconds);
+  }
+
+  boolean due(long now) {
+    return ends == 0 || now - lastEndNanos >= TimeUnit.SECONDS.toNanos(pauseSeconds);
+  }
+
+  /// For example `crash loop: 6 in 2 min`; absent when the process is not in one.
+  Optional<String> loop() {
+    long minutes = Math.ceilDiv(lastEndNanos - firstEndNanos, TimeUnit.MINUTES.toNanos(1));
+    return ends < LOOP_ENDS
+        ? Optional.empty()
+        : Optional.of("crash loop: " + ends + " in " + Math.max(LOOP_MINUTES, minutes) + " min");
+  }
+}

@@ -1,0 +1,92 @@
+package dev.millrace.monitor;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Terminal;
+import dev.millrace.cli.local.Stop;
+import dev.millrace.home.HomeFiles;
+import dev.millrace.home.log.LogSetup;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// Starts the node of a home so that it outlives the terminal. It writes to `logs/output.log`, and
+/// what it writes there during its start is shown.
+public final class Detached {
+  /// The beginning of the last line that a node prints when it has started.
+  public static final String LAST_LINE = "Its log is ";
+
+  /// The beginning of the line with which it says that it can't finish its start alone.
+  public static final String WAITING_LINE = "waiting for a majority of the masters at ";
+
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  private final Path home;
+  private final Terminal terminal;
+  private final Output output;
+  private long shownBytes;
+
+  Detached(Path home, Terminal terminal) {
+    this.home = home;
+    this.terminal = terminal;
+    this.output = new Output(home);
+  }
+
+  /// Returns 0 when the node runs, or is a member that waits for its cluster, and else its exit
+  /// status
+  int start(List<String> options, Stop stop) {
+    List<String> command = new ArrayList<>(List.of("setsid"));
+    command.addAll(Launcher.of(terminal.surroundings(), Map.of()).command("up", home, options));
+    // A node that founds or joins a cluster has its masters, even if it is slow enough to say that
+    // it waits for them.
+    boolean member = Files.exists(home.resolve("gateways"));
+    output.bound();
+    shownBytes = output.file().toFile().length();
+    Process node = output.start(command, Map.of(LogSetup.TO_STANDARD_ERROR, ""));
+    try {
+      while (true) {
+        boolean alive = node.isAlive();
+        if (showNewLines()
+                .anyMatch(
+                    line -> line.startsWith(LAST_LINE) || (member && line.startsWith(WAITING_LINE)))
+            && alive) {
+          return 0;
+        }
+        if (!alive) {
+          return Math.max(1, node.exitValue());
+        }
+        stop.pause(PAUSE);
+      }
+    } catch (IOException e) {
+      node.destroy();
+      throw HomeFiles.failure("read", output.file(), e);
+    } catch (MillraceException e) {
+      node.destroy(); // Ctrl-C does not reach another session.
+      throw e;
+    }
+  }
+
+  /// Shows the lines that are complete, and returns them.
+  private Stream<String> showNewLines() throws IOException {
+    byte[] bytes;
+    try (InputStream in = Files.newInputStream(output.file())) {
+      in.skipNBytes(Math.min(shownBytes, Files.size(output.file())));
+      bytes = in.readAllBytes();
+    }
+    int end = bytes.length;
+    while (end > 0 && bytes[end - 1] != '\n') {
+      end--;
+    }
+    shownBytes += end;
+    terminal.err().write(bytes, 0, end);
+    terminal.err().flush();
+    return new String(bytes, 0, end, UTF_8).lines();
+  }
+}

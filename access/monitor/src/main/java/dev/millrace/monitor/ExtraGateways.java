@@ -1,0 +1,151 @@
+package dev.millrace.monitor;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.FolderTree;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.ClusterAdmin;
+import dev.millrace.client.ClusterAdmin.Removal;
+import dev.millrace.client.NoCluster;
+import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.home.Home;
+import dev.millrace.home.config.MonitorConfig;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.monitor.GatewayDemand.Change;
+import dev.millrace.net.member.Enrollment;
+import dev.millrace.net.member.StandIn;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Starts and stops gateways as [GatewayDemand] decides. Each is a node with only that role, and
+/// with the home `gateway-N` in the monitor's folder. It joins when it is needed and is removed
+/// afterwards, so that the cluster does not miss it. Not thread-safe.
+final class ExtraGateways {
+  private static final Duration TOKEN_LIFE = Duration.ofMinutes(10);
+  private static final Duration STOP = Duration.ofSeconds(5);
+  private static final Logger LOG = LoggerFactory.getLogger(ExtraGateways.class);
+
+  private final List<WatchedNode> nodes;
+  private final List<Path> given;
+  private final List<Path> places;
+  private final Launcher launcher;
+  private final MonitorConfig config;
+  private final GatewayDemand demand;
+  private final Clock clock;
+  private boolean complained;
+
+  /// Takes over the gateways of an earlier monitor.
+  ///
+  /// @param nodes the thread-safe list of the monitor's nodes, to which gateways are added
+  ExtraGateways(
+      Path folder, List<WatchedNode> nodes, Launcher launcher, MonitorConfig config, Clock clock) {
+    this.nodes = nodes;
+    this.given = homes();
+    this.places =
+        IntStream.rangeClosed(1, MonitorConfig.MOST_GATEWAYS)
+            .mapToObj(number -> folder.resolve("gateway-" + number))
+            .toList();
+    this.launcher = launcher.with(Launcher.FREE_PORTS);
+    this.config = config;
+    this.demand = new GatewayDemand(config.fewestGateways(), config.mostGateways());
+    this.clock = clock;
+    places.stream()
+        .filter(home -> Enrollment.isMember(Home.cluster(home)))
+        .forEach(home -> watch(home, List.of()));
+  }
+
+  void step() {
+    if (config.mostGateways() == 0 && homes().equals(given)) {
+      return;
+    }
+    try {
+      switch (demand.step(clock.nanoTime(), gateways())) {
+        case Change.None _ -> {}
+        case Change.Add _ -> add();
+        case Change.Retire(Path home) -> retire(home);
+      }
+      complained = false;
+    } catch (MillraceException e) {
+      if (!complained) {
+        LOG.warn("event=gateways-unchanged reason=\"{}\"", e.getMessage());
+      }
+      complained = true;
+    }
+  }
+
+  private List<Path> homes() {
+    return nodes.stream().map(WatchedNode::home).toList();
+  }
+
+  private List<GatewayDemand.Gateway> gateways() {
+    return homes().stream()
+        .filter(home ->
+            places.contains(home)
+                || member(home).filter(member -> member.has(Role.GATEWAY)).isPresent())
+        .map(home -> new GatewayDemand.Gateway(home, places.contains(home), sessions(home)))
+        .toList();
+  }
+
+  private Optional<Member> member(Path home) {
+    if (!Enrollment.isMember(Home.cluster(home))) {
+      return Optional.empty();
+    }
+    try (StandIn node = new StandIn(Home.cluster(home), clock)) {
+      return node.map().member(node.self());
+    }
+  }
+
+  private static int sessions(Path home) {
+    try (RemoteMillrace gateway = HomeApi.connect(List.of(home))) {
+      return gateway.sessions();
+    } catch (MillraceException e) {
+      return 0;
+    }
+  }
+
+  private void add() {
+    Path home = places.stream().filter(place -> !homes().contains(place)).findFirst().orElseThrow();
+    List<String> options = new ArrayList<>();
+    try (RemoteMillrace millrace = HomeApi.connect(given)) {
+      options.add(
+          "--join=" + millrace.admin().cluster().createToken(Set.of(Role.GATEWAY), 1, TOKEN_LIFE));
+    }
+    given.stream()
+        .flatMap(node -> member(node).stream())
+        .findFirst()
+        .ifPresent(member ->
+            member.labels().forEach((key, value) -> options.add("--label=" + key + "=" + value)));
+    watch(home, options);
+    LOG.info("event=gateway-added home={}", home);
+  }
+
+  private void watch(Path home, List<String> options) {
+    nodes.add(new WatchedNode(home, () -> launcher.up(home, options), true));
+  }
+
+  /// The cluster is told first: that step can fail, and is then tried again.
+  private void retire(Path home) {
+    Optional<NodeId> id = member(home).map(Member::id);
+    try (RemoteMillrace millrace = HomeApi.connect(given)) {
+      ClusterAdmin cluster = millrace.admin().cluster();
+      cluster.status().orElseThrow(NoCluster::refusal).members().stream()
+          .map(Member::id)
+          .filter(member -> id.equals(Optional.of(member)))
+          .forEach(member -> cluster.remove(member, Removal.DRAINED));
+    }
+    WatchedNode node = nodes.remove(homes().indexOf(home));
+    List<ProcessHandle> process = node.release().stream().toList();
+    Processes.stop(process, STOP);
+    Processes.kill(process, STOP);
+    FolderTree.remove(home);
+    LOG.info("event=gateway-retired home={}", home);
+  }
+}

@@ -1,0 +1,62 @@
+package dev.millrace.monitor;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Decides when a machine gets a further gateway, and when one of those stops. Not thread-safe.
+final class GatewayDemand {
+  /// More sessions than this for each gateway call for another one.
+  static final int SESSIONS = 64;
+
+  /// A further gateway stops after this time without a session.
+  static final Duration IDLE = Duration.ofSeconds(60);
+
+  /// One gateway of the machine.
+  ///
+  /// @param extra whether the monitor made it, and so may stop it
+  /// @param sessions 0 when it does not answer
+  record Gateway(Path home, boolean extra, int sessions) {}
+
+  /// What to do.
+  sealed interface Change {
+    record None() implements Change {}
+
+    record Add() implements Change {}
+
+    record Retire(Path home) implements Change {}
+  }
+
+  private final int fewest;
+  private final int most;
+  private final Map<Path, Long> idleSinceNanos = new LinkedHashMap<>();
+
+  GatewayDemand(int fewest, int most) {
+    this.fewest = fewest;
+    this.most = most;
+  }
+
+  Change step(long nowNanos, List<Gateway> gateways) {
+    List<Path> idle =
+        gateways.stream()
+            .filter(gateway -> gateway.extra() && gateway.sessions() == 0)
+            .map(Gateway::home)
+            .toList();
+    idleSinceNanos.keySet().retainAll(idle);
+    idle.forEach(home -> idleSinceNanos.putIfAbsent(home, nowNanos));
+
+    int sessions = gateways.stream().mapToInt(Gateway::sessions).sum();
+    int wanted = Math.clamp(Math.ceilDiv(sessions, SESSIONS), fewest, most);
+    if (gateways.size() < wanted) {
+      return new Change.Add();
+    }
+    for (Map.Entry<Path, Long> since : idleSinceNanos.entrySet()) {
+      if (gateways.size() > wanted && nowNanos - since.getValue() >= IDLE.toNanos()) {
+        return new Change.Retire(since.getKey());
+      }
+    }
+    return new Change.None();
+  }
+}

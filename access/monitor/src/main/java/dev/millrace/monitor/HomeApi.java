@@ -1,0 +1,33 @@
+package dev.millrace.monitor;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.home.RunningNode;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Optional;
+
+/// The API of the gateway that runs on a home.
+final class HomeApi {
+  private HomeApi() {}
+
+  /// Absent while no gateway runs on the home.
+  static Optional<URI> address(Path home) {
+    return RunningNode.find(home).filter(RunningNode::alive).map(RunningNode::address);
+  }
+
+  /// Connects to the first of these homes on which a gateway runs.
+  ///
+  /// @throws MillraceException UNAVAILABLE
+  static RemoteMillrace connect(Collection<Path> homes) {
+    for (Path home : homes) {
+      Optional<RunningNode> node = RunningNode.find(home).filter(RunningNode::alive);
+      if (node.isPresent()) {
+        return RemoteMillrace.of(node.get().gateway(home, false));
+      }
+    }
+    throw new MillraceException(ErrorCode.UNAVAILABLE, "no gateway runs on this machine yet");
+  }
+}

@@ -1,0 +1,62 @@
+package dev.millrace.monitor;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Terminal;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// Starts other processes of Millrace, by the script that started this one.
+///
+/// @param variables added to their environment
+/// @param settings given to each of them
+record Launcher(String script, Map<String, String> variables, Map<String, String> settings) {
+  /// The settings of a node that shares its machine with others.
+  static final Map<String, String> FREE_PORTS =
+      Map.of(
+          "api.port",
+          "0",
+          "s3.port",
+          "0",
+          "cluster.control-port",
+          "0",
+          "cluster.data-port",
+          "0",
+          "cluster.raft-port",
+          "0");
+
+  /// @throws MillraceException CONFIGURATION when no script started this process
+  static Launcher of(Terminal.Surroundings surroundings, Map<String, String> variables) {
+    String script =
+        surroundings
+            .variable("MILLRACE_LAUNCHER")
+            .orElseThrow(() ->
+                new MillraceException(
+                    ErrorCode.CONFIGURATION,
+                    "nodes can't be started: MILLRACE_LAUNCHER is not set: run this command with the script 'millrace'"));
+    return new Launcher(script, variables, Map.of());
+  }
+
+  /// With more settings, which replace those of the same keys.
+  Launcher with(Map<String, String> more) {
+    Map<String, String> all = new TreeMap<>(settings);
+    all.putAll(more);
+    return new Launcher(script, variables, all);
+  }
+
+  /// The words of a command on a home.
+  List<String> command(String name, Path home, List<String> arguments) {
+    List<String> words = new ArrayList<>(List.of(script, name, "--home", home.toString()));
+    settings.forEach((key, value) -> words.addAll(List.of("--set", key + "=" + value)));
+    words.addAll(arguments);
+    return words;
+  }
+
+  /// Starts the node of a home. Fails as [Output#start].
+  ProcessHandle up(Path home, List<String> options) {
+    return new Output(home).start(command("up", home, options), variables).toHandle();
+  }
+}

@@ -1,0 +1,217 @@
+package dev.millrace.monitor;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Supervision.LocalNode;
+import dev.millrace.cli.command.Supervision.LocalRequest;
+import dev.millrace.client.ClusterAdmin;
+import dev.millrace.client.remote.RemoteMillrace;
+import dev.millrace.home.Home;
+import dev.millrace.home.HomeFiles;
+import dev.millrace.home.config.ConfigReader;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.member.Enrollment;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Brings a cluster on this machine up. It starts the homes that are members, or founds the
+/// cluster. Then the other homes join. When all are open, monitors adopt them. Not thread-safe.
+final class LocalCluster {
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  /// What is missing is told once in this many polls.
+  private static final int POLLS_BETWEEN_REMARKS = 50;
+
+  private static final Duration TOKEN_LIFE = Duration.ofMinutes(10);
+
+  private final LocalRequest request;
+  private final LocalProcesses processes;
+  private final Ending ending;
+  private final Consumer<String> told;
+  private final Map<Path, ProcessHandle> nodes = new LinkedHashMap<>();
+
+  /// The homes that were members before this start.
+  private final List<Path> members;
+
+  LocalCluster(
+      LocalRequest request, LocalProcesses processes, Ending ending, Consumer<String> told) {
+    this.request = request;
+    this.processes = processes;
+    this.ending = ending;
+    this.told = told;
+    this.members =
+        processes.homes().stream().filter(home -> Enrollment.isMember(Home.cluster(home))).toList();
+  }
+
+  /// Refuses wrong settings before any process starts.
+  static void check(LocalRequest request) {
+    Path file = request.home().resolve(LocalProcesses.NAME).resolve("1").resolve("millrace.toml");
+    ConfigReader.read(file, request.settings());
+    ConfigReader.readMonitor(file, request.settings());
+  }
+
+  /// Runs until the end is asked for. Other commands wait while the file `starting` names a living
+  /// process. They need no monitors.
+  void run(Consumer<List<LocalNode>> ready) {
+    Path starting = request.home().resolve(LocalProcesses.NAME).resolve("starting");
+    HomeFiles.writeAtomically(starting, ProcessHandle.current().pid() + "\n");
+    List<LocalNode> open;
+    try {
+      startMembers();
+      joinOthers();
+      open = await(this::openNodes);
+    } finally {
+      HomeFiles.remove(starting);
+    }
+    told.accept("the cluster answers at " + open.getFirst().api() + "; its monitors are starting");
+    startMonitors(open);
+    ready.accept(open);
+    ending.await();
+  }
+
+  private void startMembers() {
+    Path first = processes.homes().getFirst();
+    if (members.stream().allMatch(first::equals)) {
+      nodes.put(first, processes.startNode(first, "--cluster"));
+    } else {
+      members.forEach(home -> nodes.put(home, processes.startNode(home)));
+    }
+  }
+
+  private void joinOthers() {
+    List<Path> others =
+        processes.homes().stream().filter(home -> !nodes.containsKey(home)).toList();
+    long masters =
+        await(cluster -> cluster.status().orElseThrow()).members().stream()
+            .filter(member -> member.has(Role.MASTER))
+            .count();
+    for (Path home : others) {
+      Set<Role> roles = EnumSet.of(Role.STORAGE, Role.GATEWAY, Role.BALANCER, Role.WORKER);
+      if (masters++ < request.masters()) {
+        roles.add(Role.MASTER);
+      }
+      String token = await(cluster -> cluster.createToken(roles, 1, TOKEN_LIFE));
+      nodes.put(home, processes.startNode(home, "--join", token));
+    }
+  }
+
+  private List<LocalNode> openNodes(ClusterAdmin cluster) {
+    ClusterStatus status = cluster.status().orElseThrow();
+    return processes.homes().stream()
+        .filter(nodes::containsKey)
+        .map(home -> openNode(home, status))
+        .toList();
+  }
+
+  private LocalNode openNode(Path home, ClusterStatus status) {
+    long pid = Objects.requireNonNull(nodes.get(home)).pid();
+    Member member =
+        status.nodes().stream()
+            .filter(node -> node.pid() == pid && node.member().liveness() == Liveness.OPEN)
+            .map(NodeStatus::member)
+            .findFirst()
+            .orElseThrow(() -> notYet("node " + home + " is not open"));
+    if (member.has(Role.MASTER) && status.seat(member.id()).isEmpty()) {
+      throw notYet("node " + home + " has no seat among the masters");
+    }
+    return new LocalNode(
+        member,
+        pid,
+        HomeApi.address(home).orElseThrow(() -> notYet("node " + home + " does not serve its API")),
+        home);
+  }
+
+  private void startMonitors(List<LocalNode> open) {
+    Map<String, ProcessHandle> started = new TreeMap<>();
+    open.forEach(
+        node -> started.computeIfAbsent(processes.machine(node.home()), processes::startMonitor));
+    started.forEach((machine, process) ->
+        await(cluster -> {
+          // A sibling may have started the monitor first.
+          ProcessHandle monitor = processes.monitor(machine).orElse(process);
+          if (!Processes.runs(monitor)) {
+            throw ended(processes.monitorFolder(machine));
+          }
+          return cluster.monitors().stream()
+              .filter(heard -> heard.table().pid() == monitor.pid())
+              .findFirst()
+              .orElseThrow(() -> notYet("the monitor of " + machine + " has not reported"));
+        }));
+  }
+
+  /// Asks until there is an answer, or a failure that does not pass by itself.
+  private <T> T await(Function<ClusterAdmin, T> question) {
+    for (int polls = 1; ; polls++) {
+      dropEnded();
+      try (RemoteMillrace millrace = HomeApi.connect(nodes.keySet())) {
+        return question.apply(millrace.admin().cluster());
+      } catch (MillraceException e) {
+        if (e.code().kind() != ErrorCode.Kind.RETRYABLE) {
+          throw e;
+        }
+        if (polls % POLLS_BETWEEN_REMARKS == 0) {
+          told.accept("waiting: " + whyNoMasterRuns().orElse(e.getMessage()));
+        }
+      }
+      if (ending.within(POLL)) {
+        throw new MillraceException(
+            ErrorCode.CANCELLED,
+            "interrupted: the cluster was not ready yet: run the command again to continue");
+      }
+    }
+  }
+
+  /// What the first master says, when most of them could not open its catalog.
+  private Optional<String> whyNoMasterRuns() {
+    List<String> reasons =
+        nodes.keySet().stream()
+            .flatMap(home -> new Output(home).lastReason("master-down").stream())
+            .toList();
+    return 2 * reasons.size() > request.masters()
+        ? Optional.of(reasons.getFirst())
+        : Optional.empty();
+  }
+
+  /// The cluster starts without an old member that fails, for example one that was removed.
+  private void dropEnded() {
+    Map.copyOf(nodes)
+        .forEach((home, process) -> {
+          if (!Processes.runs(process)) {
+            nodes.remove(home);
+            if (nodes.isEmpty() || !members.contains(home)) {
+              throw ended(home);
+            }
+            told.accept("going on without " + ended(home).getMessage());
+          }
+        });
+  }
+
+  private static MillraceException ended(Path folder) {
+    Output output = new Output(folder);
+    return new MillraceException(
+        ErrorCode.CONFIGURATION,
+        folder
+            + ": its process has ended with \""
+            + output.lastLine()
+            + "\": see "
+            + output.file());
+  }
+
+  private static MillraceException notYet(String what) {
+    return new MillraceException(ErrorCode.UNAVAILABLE, what);
+  }
+}

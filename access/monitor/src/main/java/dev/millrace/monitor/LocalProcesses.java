@@ -1,0 +1,131 @@
+package dev.millrace.monitor;
+
+import dev.millrace.cli.command.Supervision.LocalRequest;
+import dev.millrace.cli.command.Terminal;
+import dev.millrace.home.HomeFiles;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// The folders and processes of a cluster on one machine. Closing ends all of them. Thread-safe.
+///
+/// ```
+/// local/1 … N       the homes of the nodes
+/// local/m1 … mM     the homes of the monitors, each with its script `start`
+/// local/restarts    a line for each restart of a monitor by a sibling
+/// ```
+final class LocalProcesses implements AutoCloseable {
+  /// Of the command, and of its folder in the home.
+  static final String NAME = "local";
+
+  private static final String JAVA_OPTIONS = "MILLRACE_JAVA_OPTS";
+
+  /// Together less than the time that a command has to end.
+  private static final Duration STOP = Duration.ofMillis(1100);
+
+  private static final Duration KILL = Duration.ofMillis(300);
+
+  private final LocalRequest request;
+  private final Path folder;
+  private final Launcher launcher;
+
+  LocalProcesses(LocalRequest request, Terminal.Surroundings surroundings) {
+    this.request = request;
+    this.folder = request.home().resolve(NAME);
+    Map<String, String> variables =
+        Map.of(
+            Lifeline.OWNER,
+            Long.toString(ProcessHandle.current().pid()),
+            JAVA_OPTIONS,
+            share(request.nodes()) + " " + surroundings.variable(JAVA_OPTIONS).orElse(""));
+    this.launcher =
+        Launcher.of(surroundings, variables).with(Launcher.FREE_PORTS).with(request.settings());
+  }
+
+  /// The JVM's options that give a node its share of the machine.
+  private static String share(int nodes) {
+    int processors = Runtime.getRuntime().availableProcessors() / nodes;
+    return processors <= 2
+        ? "-Xmx192m"
+        : "-XX:ActiveProcessorCount=" + processors + " -XX:MaxRAMPercentage=" + 50.0 / nodes;
+  }
+
+  List<Path> homes() {
+    return IntStream.rangeClosed(1, request.nodes())
+        .mapToObj(number -> folder.resolve(Integer.toString(number)))
+        .toList();
+  }
+
+  List<String> machines() {
+    return homes().stream().map(this::machine).distinct().toList();
+  }
+
+  /// Nodes are dealt out in turn, so that the masters, which come first, lie on different machines.
+  String machine(Path home) {
+    return "m" + (homes().indexOf(home) % request.machines() + 1);
+  }
+
+  ProcessHandle startNode(Path home, String... options) {
+    return launcher.up(
+        home,
+        Stream.concat(Stream.of("--label", "machine=" + machine(home)), Stream.of(options))
+            .toList());
+  }
+
+  /// Starts a monitor by its script, as a sibling does later.
+  ProcessHandle startMonitor(String machine) {
+    Path home = folder.resolve(machine);
+    Output output = new Output(monitorFolder(machine));
+    List<String> arguments =
+        new ArrayList<>(List.of("--restart", request.restart() ? "always" : "never"));
+    homes().stream()
+        .filter(node -> machine(node).equals(machine))
+        .forEach(node -> arguments.add(node.toString()));
+    String restart =
+        "echo \"$MILLRACE_MACHINE by $MILLRACE_RESTARTER, lease $MILLRACE_LEASE\" >> %1$s/restarts; sh %1$s/\"$MILLRACE_MACHINE\"/start &"
+            .formatted(quoted(folder));
+    String command =
+        launcher
+            .with(Map.of("monitor.restart-command", restart))
+            .with(request.settings())
+            .command(Monitor.NAME, home, arguments)
+            .stream()
+            .map(LocalProcesses::quoted)
+            .collect(Collectors.joining(" "));
+    HomeFiles.makePrivateFolder(home);
+    Path script = home.resolve("start");
+    HomeFiles.writeAtomically(
+        script, "exec " + command + " >> " + quoted(output.file()) + " 2>&1\n");
+    return output.start(List.of("/bin/sh", script.toString()), launcher.variables()).toHandle();
+  }
+
+  Path monitorFolder(String machine) {
+    return folder.resolve(machine).resolve(Monitor.NAME);
+  }
+
+  Optional<ProcessHandle> monitor(String machine) {
+    return Processes.holding(monitorFolder(machine), Monitor.NAME);
+  }
+
+  private static String quoted(Object word) {
+    return "'" + word.toString().replace("'", "'\\''") + "'";
+  }
+
+  /// What was restarted is no child of this process, and is found by its lock. A process that has
+  /// no lock yet ends by its [Lifeline].
+  @Override
+  public void close() {
+    List<ProcessHandle> all = new ArrayList<>();
+    machines().forEach(machine -> monitor(machine).ifPresent(all::add));
+    homes().forEach(home -> Processes.holding(home, "up").ifPresent(all::add));
+    ProcessHandle.current().children().forEach(all::add);
+    Processes.stop(all, STOP);
+    Processes.kill(all, KILL);
+  }
+}

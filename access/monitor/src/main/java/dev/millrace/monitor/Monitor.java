@@ -1,0 +1,147 @@
+package dev.millrace.monitor;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.cli.command.Supervision.MonitorRequest;
+import dev.millrace.cli.command.Terminal;
+import dev.millrace.home.config.ConfigReader;
+import dev.millrace.home.config.MonitorConfig;
+import dev.millrace.home.log.LogSetup;
+import dev.millrace.model.cluster.ProcessTable;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The loops of a monitor. Its own nodes, its siblings and its further gateways each have a thread,
+/// so that nodes are restarted on time while the cluster does not answer.
+final class Monitor {
+  /// Of the command, and of its folder in the home.
+  static final String NAME = "monitor";
+
+  private static final Duration NODES_EVERY = Duration.ofMillis(250);
+  private static final Duration CALLS_EVERY = Duration.ofSeconds(1);
+
+  /// The wait for the leader at the end, and then for the nodes. A command has less than two
+  /// seconds to end. A node that takes longer ends by itself.
+  private static final Duration FAREWELL = Duration.ofMillis(700);
+
+  private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
+
+  private final MonitorRequest request;
+  private final MonitorConfig config;
+  private final Launcher launcher;
+  private final Path folder;
+  private final long startedUnder;
+  private final Clock clock;
+  private final List<WatchedNode> nodes = new CopyOnWriteArrayList<>();
+  private volatile @Nullable RuntimeException failure;
+
+  /// @throws MillraceException CONFIGURATION, NO_SUCH_FILE
+  Monitor(MonitorRequest request, Terminal.Surroundings surroundings, Clock clock) {
+    this.request = request;
+    this.config =
+        ConfigReader.readMonitor(request.home().resolve("millrace.toml"), request.settings());
+    this.launcher = Launcher.of(surroundings, Map.of()).with(request.settings());
+    this.folder = request.home().resolve(NAME);
+    this.startedUnder =
+        surroundings
+            .variable(RestartCommand.LEASE)
+            .filter(text -> text.matches("[0-9]{1,18}"))
+            .map(Long::parseLong)
+            .orElse(0L);
+    this.clock = clock;
+  }
+
+  /// Runs until the end is asked for. After a failure the nodes go on, for the next monitor.
+  void run(Ending ending) {
+    LogSetup.toFile(folder);
+    LogSetup.toStandardError();
+    LOG.info("event=monitor-started nodes={} lease={}", request.nodes().size(), startedUnder);
+    request
+        .nodes()
+        .forEach(home -> nodes.add(new WatchedNode(home, () -> start(home), request.restart())));
+    step();
+    Thread reporter = beside("siblings", () -> report(ending));
+    if (request.restart()) {
+      beside(
+          "gateways",
+          () ->
+              repeat(
+                  ending,
+                  CALLS_EVERY,
+                  new ExtraGateways(folder, nodes, launcher, config, clock)::step));
+    }
+    repeat(ending, NODES_EVERY, this::step);
+    // The leading master may be one of these nodes, so it is told first.
+    Waits.uninterrupted(() -> reporter.join(FAREWELL));
+    Processes.stop(nodes.stream().flatMap(node -> node.release().stream()).toList(), FAREWELL);
+    LOG.info("event=monitor-stopped nodes={}", nodes.size());
+  }
+
+  /// In an empty folder, `up` would make a new store that is not a part of the cluster.
+  private ProcessHandle start(Path home) {
+    if (!Files.exists(home.resolve("home"))) {
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_FILE,
+          "folder " + home + ": not a home: mount its disk, or run 'millrace up' on it once");
+    }
+    return launcher.up(home, List.of());
+  }
+
+  private void step() {
+    RuntimeException failed = failure;
+    if (failed != null) {
+      throw failed;
+    }
+    nodes.forEach(node -> node.step(clock.nanoTime()));
+    new Output(folder).bound();
+  }
+
+  private void report(Ending ending) {
+    Optional<Siblings.Restart> restart =
+        config
+            .restartCommand()
+            .filter(_ -> request.restart())
+            .map(command -> new RestartCommand(command, new Output(folder)));
+    try (LeaderLink leader = new LeaderLink(request.nodes(), clock)) {
+      Siblings siblings = new Siblings(leader, restart, startedUnder, clock);
+      long pid = ProcessHandle.current().pid();
+      repeat(
+          ending,
+          CALLS_EVERY,
+          () ->
+              siblings.step(
+                  new ProcessTable(pid, nodes.stream().map(WatchedNode::entry).toList())));
+      if (failure == null) {
+        siblings.leave();
+      }
+    }
+  }
+
+  private Thread beside(String name, Runnable loop) {
+    return Thread.ofVirtual()
+        .name("millrace-" + name)
+        .start(() -> {
+          try {
+            loop.run();
+          } catch (RuntimeException e) {
+            failure = e;
+          }
+        });
+  }
+
+  private static void repeat(Ending ending, Duration pause, Runnable step) {
+    do {
+      step.run();
+    } while (!ending.within(pause));
+  }
+}

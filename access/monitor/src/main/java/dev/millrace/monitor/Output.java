@@ -1,0 +1,88 @@
+package dev.millrace.monitor;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Text;
+import dev.millrace.home.HomeFiles;
+import dev.millrace.home.log.LogSetup;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// The file `logs/output.log` of a folder, to which a process writes. With a pipe, the process
+/// would lose its output when the monitor dies.
+record Output(Path folder) {
+  /// A longer file is emptied. The lines of a node's log are in `millrace.log`, too.
+  static final long MOST_BYTES = ByteUnits.MIB;
+
+  private static final int TAIL_BYTES = 4096;
+  private static final int LINE_CHARS = 400;
+
+  Path file() {
+    return folder.resolve("logs").resolve("output.log");
+  }
+
+  /// Starts a process that appends to the file and has no input.
+  ///
+  /// @param variables added to the environment of this process
+  /// @throws MillraceException IO_ERROR, ACCESS_DENIED, READ_ONLY, DISK_FULL
+  Process start(List<String> command, Map<String, String> variables) {
+    HomeFiles.makePrivateFolder(folder);
+    HomeFiles.makePrivateFolder(folder.resolve("logs"));
+    ProcessBuilder builder =
+        new ProcessBuilder(command)
+            .redirectInput(Path.of("/dev/null").toFile())
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(file().toFile()))
+            .redirectErrorStream(true);
+    builder.environment().put(LogSetup.TO_STANDARD_ERROR, "1");
+    builder.environment().putAll(variables);
+    try {
+      return builder.start();
+    } catch (IOException e) {
+      throw HomeFiles.failure("start", Path.of(command.getFirst()), e);
+    }
+  }
+
+  /// Empties the file when it is too long.
+  void bound() {
+    try {
+      if (Files.size(file()) > MOST_BYTES) {
+        Files.write(file(), new byte[0]);
+      }
+    } catch (IOException e) {
+      // A node that was started by hand has no such file.
+    }
+  }
+
+  /// The last line that is not blank; `(none)` without one.
+  String lastLine() {
+    String tail = tail();
+    return tail.isEmpty()
+        ? "(none)"
+        : Text.printable(tail.substring(tail.lastIndexOf('\n') + 1), LINE_CHARS);
+  }
+
+  /// The reason in the last line of the log with this event.
+  Optional<String> lastReason(String event) {
+    return Pattern.compile("event=" + event + " reason=\"(.*)\"")
+        .matcher(tail())
+        .results()
+        .map(found -> Text.printable(found.group(1), LINE_CHARS))
+        .reduce((_, later) -> later);
+  }
+
+  private String tail() {
+    try (InputStream in = Files.newInputStream(file())) {
+      in.skipNBytes(Math.max(0, Files.size(file()) - TAIL_BYTES));
+      return new String(in.readNBytes(TAIL_BYTES), UTF_8).strip();
+    } catch (IOException _) {
+      return "";
+    }
+  }
+}

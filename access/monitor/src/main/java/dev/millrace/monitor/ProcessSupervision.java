@@ -1,0 +1,129 @@
+package dev.millrace.monitor;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.ProcessLock;
+import dev.millrace.cli.command.Supervision;
+import dev.millrace.cli.command.Supervision.LocalNode;
+import dev.millrace.cli.command.Supervision.LocalRequest;
+import dev.millrace.cli.command.Supervision.MonitorRequest;
+import dev.millrace.cli.command.Terminal;
+import dev.millrace.cli.local.Stop;
+import dev.millrace.client.login.Login;
+import dev.millrace.home.HomeFiles;
+import dev.millrace.home.RunningNode;
+import dev.millrace.home.log.LogSetup;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Runs `millrace monitor` and `millrace local`, and starts and stops the processes of a home.
+public final class ProcessSupervision implements Supervision {
+  private static final Duration STOP_WAIT = Duration.ofSeconds(30);
+
+  private final Clock clock;
+
+  public ProcessSupervision(Clock clock) {
+    this.clock = clock;
+  }
+
+  @Override
+  public void monitor(MonitorRequest request, Terminal terminal) {
+    Monitor monitor = new Monitor(request, terminal.surroundings(), clock);
+    alone(request.home(), Monitor.NAME, terminal, monitor::run);
+  }
+
+  @Override
+  public void local(
+      LocalRequest request,
+      Terminal terminal,
+      Consumer<String> told,
+      Consumer<List<LocalNode>> ready) {
+    LocalCluster.check(request);
+    alone(
+        request.home(),
+        LocalProcesses.NAME,
+        terminal,
+        ending -> {
+          try (LocalProcesses processes = new LocalProcesses(request, terminal.surroundings())) {
+            new LocalCluster(request, processes, ending, told).run(ready);
+          }
+        });
+  }
+
+  @Override
+  public int detach(Path home, List<String> options, Terminal terminal, Stop stop) {
+    Login.requireNone(home);
+    return new Detached(home, terminal).start(options, stop);
+  }
+
+  @Override
+  public List<HomeProcess> processes(Path home) {
+    return Stream.of(
+            process(home.resolve(LocalProcesses.NAME), LocalProcesses.NAME),
+            process(home.resolve(Monitor.NAME), Monitor.NAME),
+            process(home, "up"))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Optional<HomeProcess> process(Path folder, String command) {
+    return Processes.holding(folder, command)
+        .map(found ->
+            new HomeProcess(
+                command,
+                found.pid(),
+                RunningNode.find(folder)
+                    .filter(node -> node.pid() == found.pid())
+                    .map(RunningNode::address),
+                Processes.unit(found),
+                LogSetup.file(command.equals(LocalProcesses.NAME) ? folder.resolve("1") : folder)));
+  }
+
+  @Override
+  public void stop(List<HomeProcess> processes) {
+    for (HomeProcess process : processes) {
+      List<ProcessHandle> one = ProcessHandle.of(process.pid()).stream().toList();
+      Processes.stop(one, STOP_WAIT);
+      if (one.stream().anyMatch(Processes::runs)) {
+        throw new MillraceException(
+            ErrorCode.TIMEOUT,
+            "process "
+                + process.pid()
+                + ": it has not ended after "
+                + STOP_WAIT.toSeconds()
+                + " s: see "
+                + process.log()
+                + ", or end it with 'kill -9', which loses no stored file");
+      }
+    }
+  }
+
+  /// Runs a command with the lock of its folder in the home.
+  private static void alone(Path home, String command, Terminal terminal, Consumer<Ending> action) {
+    Login.requireNone(home);
+    HomeFiles.makePrivateFolder(home);
+    HomeFiles.makePrivateFolder(home.resolve(command));
+    Path file = home.resolve(command).resolve("lock");
+    try (ProcessLock _ =
+            ProcessLock.take(file)
+                .orElseThrow(() ->
+                    new MillraceException(
+                        ErrorCode.HOME_IN_USE,
+                        "home "
+                            + home
+                            + ": 'millrace "
+                            + command
+                            + "' runs on it already: stop that first, or choose another home"));
+        Ending ending = new Ending(terminal.interrupts())) {
+      action.accept(ending);
+    } catch (IOException e) {
+      throw HomeFiles.failure("lock", file, e);
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package dev.millrace.monitor;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.base.Waits;
+import dev.millrace.model.cluster.Lease;
+import dev.millrace.model.cluster.MonitorStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Restarts a sibling by the shell command of `monitor.restart-command`.
+record RestartCommand(String command, Output output) implements Siblings.Restart {
+  /// The variable with the lease's epoch, which the started monitor presents.
+  static final String LEASE = "MILLRACE_LEASE";
+
+  /// Another machine chooses its name and address. They must not mean anything to a shell, or look
+  /// like an option.
+  private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}:_][\\p{L}\\p{N}:_.%-]*");
+
+  private static final Logger LOG = LoggerFactory.getLogger(RestartCommand.class);
+
+  @Override
+  public void begin(MonitorStatus sibling, Lease lease, Duration atMost) {
+    String restarter = lease.holder().orElseThrow();
+    if (!Stream.of(sibling.machine(), sibling.host()).allMatch(PLAIN.asMatchPredicate())) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "machine '"
+              + Text.printable(sibling.machine())
+              + "': its name or address is not safe in a command: use letters, digits, dots and hyphens");
+    }
+    Process shell =
+        output.start(
+            List.of("/bin/sh", "-c", command),
+            Map.of(
+                "MILLRACE_MACHINE",
+                sibling.machine(),
+                "MILLRACE_HOST",
+                sibling.host(),
+                "MILLRACE_RESTARTER",
+                restarter,
+                LEASE,
+                Long.toString(lease.epoch())));
+    Thread.ofVirtual()
+        .name("millrace-restart")
+        .start(() -> Waits.uninterrupted(() -> await(shell, sibling.machine(), atMost)));
+  }
+
+  private void await(Process shell, String machine, Duration atMost) throws InterruptedException {
+    if (!shell.waitFor(atMost)) {
+      Processes.kill(
+          Stream.concat(Stream.of(shell.toHandle()), shell.descendants()).toList(), Duration.ZERO);
+      LOG.error("event=restart-command-killed machine={} seconds={}", machine, atMost.toSeconds());
+    } else if (shell.exitValue() != 0) {
+      LOG.error(
+          "event=restart-command-failed machine={} status={} reason=\"{}\"",
+          machine,
+          shell.exitValue(),
+          output.lastLine());
+    }
+  }
+}

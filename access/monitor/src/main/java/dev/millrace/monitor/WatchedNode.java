@@ -1,0 +1,126 @@
+package dev.millrace.monitor;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.cluster.ProcessTable;
+import dev.millrace.model.cluster.ProcessTable.State;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The process of one home. A node that runs already is adopted, so nodes go on while their monitor
+/// is replaced. Thread-safe.
+final class WatchedNode {
+  private static final Logger LOG = LoggerFactory.getLogger(WatchedNode.class);
+
+  private final Path home;
+  private final Output output;
+  private final Supplier<ProcessHandle> starter;
+
+  @GuardedBy("this")
+  private final BackOff backOff = new BackOff();
+
+  @GuardedBy("this")
+  private boolean restart;
+
+  @GuardedBy("this")
+  private @Nullable ProcessHandle process;
+
+  @GuardedBy("this")
+  private int starts;
+
+  @GuardedBy("this")
+  private String lastEnd = "";
+
+  /// @param restart false when processes are only adopted
+  WatchedNode(Path home, Supplier<ProcessHandle> starter, boolean restart) {
+    this.home = home;
+    this.output = new Output(home);
+    this.starter = starter;
+    this.restart = restart;
+  }
+
+  Path home() {
+    return home;
+  }
+
+  /// Notices the end of the process, or starts one when that is due.
+  synchronized void step(long nowNanos) {
+    if (process == null) {
+      try {
+        begin(nowNanos);
+      } catch (MillraceException e) {
+        ended(nowNanos, String.valueOf(e.getMessage()));
+      }
+      return;
+    }
+    if (Processes.runs(process)) {
+      backOff.running(nowNanos);
+    } else {
+      ended(nowNanos, "last line " + output.lastLine());
+    }
+    output.bound();
+  }
+
+  @GuardedBy("this")
+  private void begin(long nowNanos) {
+    Optional<ProcessHandle> running = Processes.holding(home, "up");
+    if (running.isPresent() || (restart && backOff.due(nowNanos))) {
+      process = running.orElseGet(starter);
+      starts++;
+      backOff.started(nowNanos);
+      LOG.info(
+          "event=node-watched home={} pid={} adopted={}", home, process.pid(), running.isPresent());
+    }
+  }
+
+  @GuardedBy("this")
+  private void ended(long nowNanos, String how) {
+    process = null;
+    lastEnd = how;
+    Duration pause = backOff.ended(nowNanos);
+    ProcessTable.Entry entry = entry();
+    if (entry.state() == State.LOOPING) {
+      LOG.error(
+          "event=crash-loop home={} pause-seconds={} reason=\"{}\"",
+          home,
+          pause.toSeconds(),
+          entry.note());
+    } else {
+      LOG.warn(
+          "event=node-ended home={} restart={} pause-seconds={} reason=\"{}\"",
+          home,
+          restart,
+          pause.toSeconds(),
+          how);
+    }
+  }
+
+  synchronized ProcessTable.Entry entry() {
+    Optional<String> loop = backOff.loop();
+    if (restart && loop.isPresent()) {
+      return entry(State.LOOPING, loop.get() + ": " + lastEnd);
+    }
+    return process != null
+        ? entry(State.RUNNING, "")
+        : entry(restart ? State.WAITING : State.DOWN, lastEnd);
+  }
+
+  @GuardedBy("this")
+  private ProcessTable.Entry entry(State state, String note) {
+    return new ProcessTable.Entry(
+        home.toString(), state, process == null ? 0 : process.pid(), Math.max(0, starts - 1), note);
+  }
+
+  /// Starts no process from now on.
+  ///
+  /// @return the process that the caller has to stop
+  synchronized Optional<ProcessHandle> release() {
+    restart = false;
+    return Optional.ofNullable(process);
+  }
+}

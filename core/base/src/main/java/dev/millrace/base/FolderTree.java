@@ -1,0 +1,29 @@
+package dev.millrace.base;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
+
+/// A local folder with everything below it.
+public final class FolderTree {
+  private FolderTree() {}
+
+  /// Deletes a folder with all its contents. Does nothing when it is missing.
+  ///
+  /// @throws MillraceException IO_ERROR
+  public static void remove(Path folder) {
+    if (!Files.exists(folder)) {
+      return;
+    }
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR, "folder " + folder + ": can't be deleted: " + e + ": remove it", e);
+    }
+  }
+}

@@ -1,5 +1,0 @@
-/// The settings: one file and one record. Every key has a unit, a default and a range.
-@NullMarked
-package dev.millrace.node.config;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The home folder of a node: its files, its lock, and the permissions that it needs.
-@NullMarked
-package dev.millrace.node.home;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/// Restoring the catalog from its copies in the volumes, or from the recovery headers of the
-/// chunks.
-@NullMarked
-package dev.millrace.node.recovery;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,100 @@
+package dev.millrace.recovery;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Recent;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.ChunkContext;
+import dev.millrace.net.ChunkService;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.net.stripe.ChunkAssembly;
+import dev.millrace.wire.ChunkInfo;
+import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.restore.RestoreCalls;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Reads chunks at a master from whichever storage node has them, also when the catalog knows
+/// neither them nor their volumes. Thread-safe.
+public final class AnyNodeChunks implements ChunkService {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private final ClusterView view;
+  private final Peers peers;
+
+  /// A reader asks for a few frames at a time, and reads ahead into the next chunk.
+  private final Recent<ChunkId, SealedChunk> fetched = new Recent<>(2);
+
+  public AnyNodeChunks(ClusterView view, Peers peers) {
+    this.view = view;
+    this.peers = peers;
+  }
+
+  @Override
+  public NodeId node() {
+    return view.self();
+  }
+
+  @Override
+  public int read(ChunkContext context, ChunkId id, int firstFrame, int frameCount, byte[] target) {
+    SealedChunk chunk = chunk(id);
+    int offset = firstFrame * SealedChunk.SEALED_FRAME_BYTES;
+    int rest = SealedChunk.sealedLength(chunk.plainBytes()) - offset;
+    int length = Math.min(frameCount * SealedChunk.SEALED_FRAME_BYTES, rest);
+    System.arraycopy(chunk.buffer(), offset, target, 0, length);
+    return length;
+  }
+
+  private synchronized SealedChunk chunk(ChunkId id) {
+    SealedChunk chunk = fetched.get(id).orElseGet(() -> fetch(id));
+    fetched.put(id, chunk);
+    return chunk;
+  }
+
+  private SealedChunk fetch(ChunkId id) {
+    MillraceException missing =
+        new MillraceException(
+            ErrorCode.NO_SUCH_KEY,
+            "chunk " + id + ": no node that answers has it: start all nodes");
+    ChunkAssembly assembly = new ChunkAssembly();
+    for (Member member : view.map().with(Role.STORAGE)) {
+      try {
+        if (member.liveness() != Liveness.LOST) {
+          Optional<SealedChunk> whole =
+              assembly.add(peers.call(member.id(), RestoreCalls.CHUNK, id, PATIENCE));
+          if (whole.isPresent()) {
+            return whole.get();
+          }
+        }
+      } catch (MillraceException e) {
+        missing.addSuppressed(e);
+      }
+    }
+    throw missing;
+  }
+
+  @Override
+  public Optional<ChunkInfo> stat(ChunkContext context, ChunkId id) {
+    throw onlyReads();
+  }
+
+  @Override
+  public void put(ChunkContext context, SealedChunk chunk) {
+    throw onlyReads();
+  }
+
+  @Override
+  public void delete(ChunkContext context, ChunkId id) {
+    throw onlyReads();
+  }
+
+  private static MillraceException onlyReads() {
+    return new MillraceException(
+        ErrorCode.READ_ONLY, "chunks of a lost catalog: they can only be read: use their nodes");
+  }
+}

@@ -1,0 +1,321 @@
+package dev.millrace.recovery;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.FolderTree;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.catalog.CatalogBackup;
+import dev.millrace.catalog.Lineage;
+import dev.millrace.content.ContentStore;
+import dev.millrace.content.ContentWriter;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.Stored;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.WrappedKey;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.net.Catalog;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Copies the catalog into volumes, like any file: a checkpoint from time to time, and all log
+/// entries between checkpoints. The commits of the copies also change the catalog, but they alone
+/// cause no further copy. Call [#step] from only one thread at a time.
+///
+/// The copies of the log form a chain. Each begins after the previous one, and one ends at each
+/// checkpoint. So a restore detects a gap, and can restore every moment between two checkpoints. A
+/// new life of the catalog (see [Lineage]) begins with a checkpoint.
+///
+/// Copies older than [#KEEP] are deleted. The newest checkpoint before that time and everything
+/// after it are kept ([CopyAges]), so that every later moment can be restored.
+public final class CatalogCopier {
+  /// How far back in time a restore can go.
+  static final Duration KEEP = Duration.ofDays(7);
+
+  private static final Logger LOG = LoggerFactory.getLogger(CatalogCopier.class);
+
+  /// The next checkpoint is taken after at least this many log bytes, and not before there are as
+  /// many as the last checkpoint has. So the copies have at most twice the size of the log, for a
+  /// catalog of any size.
+  private static final long LOG_BYTES = 64 * ByteUnits.MIB;
+
+  /// This many log bytes are copied at once, without waiting for the interval. The log deletes old
+  /// entries only after far more bytes. Otherwise each copy would have to contain the whole
+  /// catalog.
+  private static final long HURRY_BYTES = 16 * ByteUnits.MIB;
+
+  /// Far less than the minute for which chunks stay that the catalog has stopped naming.
+  private static final Duration HURRY = Duration.ofSeconds(10);
+
+  /// The most log bytes in one copy.
+  private static final long COPY_BYTES = 4 * ByteUnits.MIB;
+
+  private final CatalogBackup backup;
+  private final Catalog catalog;
+  private final ContentStore content;
+  private final IdSource ids;
+  private final Clock clock;
+  private final Clock settled;
+  private final LongSupplier changes;
+  private final Path scratch;
+
+  private final AtomicBoolean hurried = new AtomicBoolean();
+  private long changesCopied = -1;
+  private long copiedIndex = -1;
+  private long logBytes;
+  private long checkpointBytes;
+  private long steppedNanos;
+  private long steppedBytes;
+
+  /// The source and the target of the copies.
+  ///
+  /// @param catalog the same catalog as `backup`; the copies are committed to it
+  public record Places(CatalogBackup backup, Catalog catalog, ContentStore content, IdSource ids) {}
+
+  /// @param settled decides when copies expire. It does not follow a clock that is ahead for only a
+  ///   short time
+  /// @param changes counts the changes that other parts made
+  /// @param scratch a folder for a checkpoint while it is copied; it is created and deleted
+  public CatalogCopier(
+      Places places, Clock clock, Clock settled, LongSupplier changes, Path scratch) {
+    this.backup = places.backup();
+    this.catalog = places.catalog();
+    this.content = places.content();
+    this.ids = places.ids();
+    this.clock = clock;
+    this.settled = settled;
+    this.changes = changes;
+    this.scratch = scratch;
+    this.steppedNanos = clock.nanoTime();
+  }
+
+  /// Has the next copy made within [#HURRY], whatever the interval is. Any thread may call this.
+  public void hurry() {
+    hurried.set(true);
+  }
+
+  /// Runs [#step] when the last one was at least `every` ago, or when much has changed since.
+  public void stepWhenDue(Duration every) {
+    long idleNanos = clock.nanoTime() - steppedNanos;
+    if (idleNanos >= every.toNanos()
+        || (idleNanos >= HURRY.toNanos() && hurried.getAndSet(false))
+        || backup.executedBytes() - steppedBytes >= HURRY_BYTES) {
+      step();
+    }
+  }
+
+  /// Copies the changes since the last step. The first step always makes a copy, because an earlier
+  /// process may have ended before its last step.
+  ///
+  /// @throws MillraceException when a copy could not be made; the next step tries again
+  public void step() {
+    steppedNanos = clock.nanoTime();
+    steppedBytes = backup.executedBytes();
+    long now = changes.getAsLong();
+    if (now == changesCopied) {
+      return;
+    }
+    if (copiedIndex < 0) {
+      findLastCopy();
+    }
+    if (copiedIndex < 0
+        || logBytes > Math.max(LOG_BYTES, checkpointBytes)
+        || !copyLog(Long.MAX_VALUE)) {
+      copyCheckpoint();
+    }
+    changesCopied = now;
+  }
+
+  /// Finds the last copy of an earlier process, to continue after it. Copies of earlier lives don't
+  /// count.
+  private void findLastCopy() {
+    Lineage lineage = backup.lineage();
+    List<Copy> copies =
+        copies().stream().filter(copy -> copy.name().lineage().equals(lineage)).toList();
+    long checkpoint = -1;
+    for (Copy copy : copies) {
+      copiedIndex = Math.max(copiedIndex, copy.name().lastIndex());
+      if (copy.name() instanceof CopyName.Checkpoint named) {
+        if (named.index() > checkpoint) {
+          checkpoint = named.index();
+          checkpointBytes = copy.sizeBytes();
+        }
+      }
+    }
+    for (Copy copy : copies) {
+      if (copy.name() instanceof CopyName.Log log && log.lastIndex() > checkpoint) {
+        logBytes += copy.sizeBytes();
+      }
+    }
+  }
+
+  /// Copies the entries after the last copy.
+  ///
+  /// @param last the last entry to copy
+  /// @return false when the log has already deleted some of them
+  private boolean copyLog(long last) {
+    while (copiedIndex < last) {
+      if (!(backup.entriesSince(copiedIndex, COPY_BYTES)
+          instanceof CatalogBackup.Since.Entries since)) {
+        return false;
+      }
+      List<CatalogBackup.Entry> entries =
+          since.entries().stream().filter(entry -> entry.index() <= last).toList();
+      if (entries.isEmpty()) {
+        return true;
+      }
+      CopyName.Log name =
+          new CopyName.Log(backup.lineage(), copiedIndex + 1, Math.min(last, since.upTo()));
+      byte[] bytes = LogCopy.encode(entries);
+      put(name, sink -> sink.write(bytes));
+      logBytes += bytes.length;
+      copiedIndex = name.lastIndex();
+      if (entries.stream().mapToLong(entry -> entry.body().length()).sum() < COPY_BYTES) {
+        return true;
+      }
+    }
+    return true;
+  }
+
+  private void copyCheckpoint() {
+    FolderTree.remove(scratch);
+    try {
+      CatalogBackup.Checkpoint checkpoint = backup.exportCheckpoint(scratch);
+      if (copiedIndex >= 0 && !copyLog(checkpoint.index())) {
+        LOG.info("event=catalog-log-gone after={} to={}", copiedIndex, checkpoint.index());
+      }
+      put(
+          new CopyName.Checkpoint(backup.lineage(), checkpoint.index(), clock.currentMillis()),
+          sink -> FolderArchive.write(scratch, checkpoint.files(), sink));
+      copiedIndex = checkpoint.index();
+      logBytes = 0;
+      checkpointBytes = checkpoint.sizeBytes();
+      LOG.info(
+          "event=catalog-checkpoint-copied index={} bytes={}",
+          checkpoint.index(),
+          checkpoint.sizeBytes());
+      removeOldCopies();
+    } finally {
+      FolderTree.remove(scratch);
+    }
+  }
+
+  private interface Body {
+    void writeTo(OutputStream sink) throws IOException;
+  }
+
+  private void put(CopyName name, Body body) {
+    VersionId version = new VersionId(ids.timeOrdered());
+    WrappedKey key = content.newDataKey();
+    ContentWriter writer =
+        content.write(
+            new WriteOrder(BucketName.CATALOG, name.key(), version, key, 0, false, false));
+    boolean done = false;
+    try {
+      body.writeTo(new WriterSink(writer));
+      ContentWriter.Written written = writer.finish(true);
+      done = true;
+      catalog.execute(
+          new CatalogCommand.CommitVersion(
+              BucketName.CATALOG,
+              name.key(),
+              version,
+              new Stored(
+                  written.sizeBytes(),
+                  etag(version),
+                  written.content(),
+                  key,
+                  Map.of(),
+                  Optional.empty()),
+              new Precondition.None()));
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR,
+          "catalog copy " + name.key() + ": " + e.getMessage() + ": tried again soon",
+          e);
+    } finally {
+      if (!done) {
+        writer.abort();
+      }
+    }
+  }
+
+  /// An MD5 of the copies would take as much processor time as storing small objects. The seal
+  /// already shows whether a copy is complete. So the ETag only has to be unique, and its `-` shows
+  /// that it is not an MD5.
+  private static String etag(VersionId version) {
+    return version + "-1";
+  }
+
+  /// A copy in the bucket.
+  private record Copy(CopyName name, VersionId version, long sizeBytes) {}
+
+  private List<Copy> copies() {
+    List<Copy> copies = new ArrayList<>();
+    ListRequest request = ListRequest.all(BucketName.CATALOG, "");
+    while (true) {
+      ListPage page = catalog.query(new CatalogQuery.ListObjects(request));
+      for (Listed listed : page.entries()) {
+        CopyName.of(listed.key(), listed.version())
+            .ifPresent(name -> copies.add(new Copy(name, listed.version(), listed.sizeBytes())));
+      }
+      if (page.next().isEmpty()) {
+        return copies;
+      }
+      request = request.from(page.next().get());
+    }
+  }
+
+  private void removeOldCopies() {
+    List<Copy> copies = copies();
+    Set<CopyName> kept =
+        CopyAges.kept(
+            copies.stream().map(Copy::name).toList(),
+            settled.currentMillis() - KEEP.toMillis(),
+            clock.currentMillis());
+    for (Copy copy : copies) {
+      if (!kept.contains(copy.name())) {
+        catalog.execute(
+            new CatalogCommand.DestroyVersion(
+                BucketName.CATALOG, copy.name().key(), copy.version()));
+      }
+    }
+  }
+
+  /// A stream over a writer. Closing it does not finish the writer.
+  private static final class WriterSink extends OutputStream {
+    private final ContentWriter writer;
+
+    WriterSink(ContentWriter writer) {
+      this.writer = writer;
+    }
+
+    @Override
+    public void write(int value) {
+      writer.write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] source, int offset, int length) {
+      writer.write(source, offset, length);
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package dev.millrace.recovery;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.FolderTree;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.catalog.raft.CatalogRebuild;
+import dev.millrace.catalog.state.Holdings;
+import dev.millrace.content.ContentStore;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stored;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.recovery.Salvage.Salvaged;
+import dev.millrace.volumes.VolumeUsage;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Rebuilds a catalog from the recovery headers of the chunks. This is the last resort, because
+/// they lack much of a catalog's data.
+public final class CatalogFromChunks {
+  private final RecoveryParts parts;
+  private final CatalogPlace place;
+  private final ContentStore content;
+
+  public CatalogFromChunks(RecoveryParts parts) {
+    this.parts = parts;
+    this.place = parts.place();
+    this.content = parts.unnamedContent();
+  }
+
+  /// The result of a rebuild.
+  ///
+  /// @param versions the number of restored versions
+  /// @param incomplete the number of versions with missing chunks
+  /// @param unreadable the number of versions with damaged bytes
+  /// @param left the contents of the replaced catalog that the new one lacks; empty when it could
+  ///   not be read
+  public record Rebuilt(
+      long buckets, long versions, long incomplete, long unreadable, Optional<Holdings> left) {}
+
+  /// Creates a catalog from only the chunks. Every file is read completely once, for its MD5.
+  ///
+  /// @param forced whether to rebuild even if the catalog is complete or there is a copy of it
+  /// @throws MillraceException INVALID_ARGUMENT when it is not forced and there is a better way.
+  ///   Nothing is changed then
+  public Rebuilt rebuild(boolean forced) {
+    PresentCatalog present = PresentCatalog.look(parts.config(place.catalog()));
+    if (!forced) {
+      refuseWorse(present);
+    }
+    ChunkScan scan = new ChunkScan(parts.disks(), parts.codec());
+    long life = place.nextLife(scan.copies().stream().map(copy -> copy.name().lineage()));
+    Salvage.Result found = scan.salvage(bucket -> !bucket.equals(BucketName.CATALOG));
+    Path target = place.fresh(".new");
+    TreeSet<BucketName> buckets = new TreeSet<>();
+    long unreadable = 0;
+    long versions = 0;
+    try (CatalogRebuild rebuild = new CatalogRebuild(parts.config(target))) {
+      for (long volume = 1; volume <= lastVolume(); volume++) {
+        rebuild.add(new CatalogCommand.CreateVolume(policy(), List.of(parts.node())));
+      }
+      for (Salvaged salvaged : found.complete()) {
+        @Nullable String md5 = md5(salvaged);
+        if (md5 == null) {
+          unreadable++;
+          continue;
+        }
+        if (buckets.add(salvaged.bucket())) {
+          rebuild.add(new CatalogCommand.CreateBucket(salvaged.bucket(), policy()));
+        }
+        rebuild.add(
+            new CatalogCommand.ImportVersion(
+                salvaged.bucket(),
+                salvaged.key(),
+                salvaged.version(),
+                IdSource.millis(salvaged.version().value()),
+                RecoveryParts.stored(salvaged, md5)));
+        versions++;
+      }
+      versions -= rebuild.finish(life).size();
+    }
+    try {
+      place.take(target, life);
+    } catch (IOException e) {
+      throw CatalogPlace.failed(e);
+    } finally {
+      FolderTree.remove(target);
+    }
+    return new Rebuilt(
+        buckets.size(),
+        versions,
+        found.incomplete().size(),
+        unreadable,
+        present instanceof PresentCatalog.Whole whole
+            ? Optional.of(whole.holdings())
+            : Optional.empty());
+  }
+
+  private void refuseWorse(PresentCatalog present) {
+    if (present instanceof PresentCatalog.Whole whole) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "catalog "
+              + place.catalog()
+              + ": it is complete, and a rebuilt one would lack "
+              + describe(whole.holdings())
+              + ": nothing was changed; for an earlier state use 'millrace catalog restore --to"
+              + " TIME', or add --force to rebuild in spite of this");
+    }
+    if (new CatalogRecovery(parts).possible()) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "catalog "
+              + place.catalog()
+              + ": there is a copy of it, and a rebuilt one would lack all files of up to 4 KiB,"
+              + " and more: nothing was changed; run 'millrace catalog restore', or add --force");
+    }
+  }
+
+  /// Describes for a person what a rebuilt catalog lacks.
+  public static String describe(Holdings left) {
+    return "versions of files of up to 4 KiB ("
+        + left.smallVersions()
+        + "), deletions ("
+        + left.deleteMarkers()
+        + "), metadata of other versions ("
+        + left.withMetadata()
+        + "), records of jobs ("
+        + left.jobs()
+        + ")";
+  }
+
+  private static StoragePolicy policy() {
+    return new StoragePolicy.Replicated(1);
+  }
+
+  private long lastVolume() {
+    return parts.disks().volumes().stream()
+        .map(VolumeUsage::id)
+        .mapToLong(VolumeId::value)
+        .max()
+        .orElse(0);
+  }
+
+  /// The MD5 of the bytes, or null when they can't be read.
+  private @Nullable String md5(Salvaged salvaged) {
+    Stored stored = RecoveryParts.stored(salvaged, "");
+    try (DigestOutputStream digest =
+        new DigestOutputStream(OutputStream.nullOutputStream(), MessageDigest.getInstance("MD5"))) {
+      content.open(stored).transferTo(0, stored.sizeBytes(), digest);
+      return Text.hex(digest.getMessageDigest().digest());
+    } catch (MillraceException e) {
+      if (RecoveryParts.unreadable(e)) {
+        return null;
+      }
+      throw e;
+    } catch (NoSuchAlgorithmException | IOException e) {
+      throw new IllegalStateException("bug: neither can happen", e);
+    }
+  }
+}

@@ -1,0 +1,385 @@
+package dev.millrace.recovery;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.FolderTree;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.catalog.CatalogBackup;
+import dev.millrace.catalog.Lineage;
+import dev.millrace.catalog.raft.CatalogFolder;
+import dev.millrace.catalog.raft.CatalogRestore;
+import dev.millrace.catalog.raft.RaftCatalog;
+import dev.millrace.catalog.state.EntryCodec;
+import dev.millrace.content.ContentReader;
+import dev.millrace.content.ContentStore;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.net.Catalog;
+import dev.millrace.recovery.CopyHistory.Place;
+import dev.millrace.recovery.CopyHistory.Plan;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Restores a lost or damaged catalog from its copies in the volumes. The new catalog is created
+/// next to the old one, and replaces it only when it is complete. The old one is kept under another
+/// name.
+///
+/// Copies are ordered by their contents ([CopyHistory]). When a copy turns out to be damaged, it is
+/// left out, and a new plan is made from the others.
+public final class CatalogRecovery {
+  private final RecoveryParts parts;
+  private final CatalogPlace place;
+  private final long clusterLineage;
+  private final ContentStore content;
+  private final Map<CatalogCopy, String> damaged = new LinkedHashMap<>();
+
+  public CatalogRecovery(RecoveryParts parts) {
+    this(parts, 0);
+  }
+
+  /// @param clusterLineage the highest that a node of the cluster knows; 0 outside a cluster
+  public CatalogRecovery(RecoveryParts parts, long clusterLineage) {
+    this.clusterLineage = clusterLineage;
+    this.parts = parts;
+    this.place = parts.place();
+    this.content = parts.unnamedContent();
+  }
+
+  /// The result of a restore.
+  ///
+  /// @param lastIndex the last log entry in the restored catalog
+  /// @param lastMillis the clock's time of this entry
+  /// @param entries the number of entries after the checkpoint
+  /// @param disagreeing the number of entries whose time is on the other side of the requested
+  ///   moment, because the clock was set or wrong
+  /// @param passedOver damaged copies that were not needed, each with the reason
+  /// @param lacking requested copies that could not be restored, each with the reason
+  /// @param access what became of accounts, credentials and links, if there are any
+  public record Restored(
+      long lastIndex,
+      long lastMillis,
+      long entries,
+      long disagreeing,
+      List<String> passedOver,
+      List<String> lacking,
+      Optional<String> access) {
+    public Restored {
+      passedOver = List.copyOf(passedOver);
+      lacking = List.copyOf(lacking);
+    }
+  }
+
+  /// A copy can't be read to its end.
+  private static final class DamagedCopy extends RuntimeException {
+    private static final long serialVersionUID = 1;
+    private final transient CatalogCopy copy;
+
+    DamagedCopy(CatalogCopy copy, Exception why) {
+      super(why.getMessage(), why);
+      this.copy = copy;
+    }
+  }
+
+  /// Restores the catalog from its newest readable copies.
+  ///
+  /// @param upTo restores the state at this moment; absent for the newest state
+  /// @throws MillraceException CORRUPT_CATALOG when there is no copy; INVALID_ARGUMENT when no copy
+  ///   is from before this moment, or when the catalog is complete and newer than its copies;
+  ///   HOME_VERSION when a newer version wrote the catalog or its copies. Nothing is changed then
+  public Restored restore(Optional<Instant> upTo) {
+    PresentCatalog present = PresentCatalog.look(parts.config(place.catalog()));
+    CopyHistory history = history();
+    if (upTo.isEmpty()) {
+      refuseNewer(history, present);
+    }
+    while (true) {
+      try {
+        Optional<MomentSearch> moment = Optional.empty();
+        if (upTo.isPresent()) {
+          moment = Optional.of(search(history, upTo.get()));
+        }
+        Optional<Place> wanted = moment.flatMap(MomentSearch::place);
+        if (moment.isPresent() && wanted.isEmpty() && history.firstCheckpoint().isPresent()) {
+          throw tooEarly(history, upTo.orElseThrow());
+        }
+        Plan plan = history.plan(wanted).orElseThrow(() -> noCopy(upTo));
+        return restore(history, plan, moment.map(MomentSearch::disagreeing).orElse(0L));
+      } catch (DamagedCopy e) {
+        damaged.put(e.copy, String.valueOf(e.getMessage()));
+        history = history.without(e.copy);
+      }
+    }
+  }
+
+  /// Whether the catalog can be restored from a copy. Reads the copy.
+  boolean possible() {
+    CopyHistory history = history();
+    for (CatalogCopy copy : history.copies().reversed()) {
+      if (copy.isCheckpoint() && readable(copy)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean readable(CatalogCopy copy) {
+    try (InputStream bytes = stream(copy)) {
+      bytes.transferTo(OutputStream.nullOutputStream());
+      return true;
+    } catch (MillraceException e) {
+      if (RecoveryParts.unreadable(e)) {
+        return false;
+      }
+      throw e;
+    } catch (IOException e) {
+      throw CatalogPlace.failed(e);
+    }
+  }
+
+  private CopyHistory history() {
+    List<CatalogCopy> unmarked = new ArrayList<>();
+    List<CatalogCopy> copies = new ArrayList<>();
+    for (CatalogCopy copy : new ChunkScan(parts.disks(), parts.codec()).copies()) {
+      (copy.name().unmarked() ? unmarked : copies).add(copy);
+    }
+    copies.addAll(UnmarkedCopies.sorted(unmarked, this::entriesOrNone));
+    return new CopyHistory(copies.stream().filter(copy -> !damaged.containsKey(copy)).toList());
+  }
+
+  private List<CatalogBackup.Entry> entriesOrNone(CatalogCopy log) {
+    try {
+      return entries(log);
+    } catch (DamagedCopy e) {
+      return List.of();
+    }
+  }
+
+  /// Refuses to restore when the existing catalog has changes after its last copy. It always has
+  /// one more change, the commit of this copy.
+  private void refuseNewer(CopyHistory history, PresentCatalog found) {
+    if (history.copies().isEmpty() || !(found instanceof PresentCatalog.Whole present)) {
+      return;
+    }
+    Lineage newest = history.copies().getLast().name().lineage();
+    boolean ofUnmarked =
+        newest.life() == CopyName.UNMARKED && present.lineage().life() == Lineage.FIRST_LIFE;
+    if (newest.equals(present.lineage()) || ofUnmarked) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "catalog "
+              + place.catalog()
+              + ": it is complete, and newer than its copies: there is nothing to restore; for"
+              + " an earlier state add --to TIME");
+    }
+  }
+
+  private MomentSearch search(CopyHistory history, Instant moment) {
+    MomentSearch search = new MomentSearch(moment.toEpochMilli(), parts.clock().currentMillis());
+    Place last = new Place(new Lineage(CopyName.UNMARKED, new Id128(0, 0)), -1);
+    for (CatalogCopy copy : history.copies()) {
+      switch (copy.name()) {
+        case CopyName.Checkpoint checkpoint ->
+            search.next(
+                new Place(checkpoint.lineage(), checkpoint.index()), checkpoint.madeMillis());
+        case CopyName.Log log -> {
+          for (CatalogBackup.Entry entry : entries(copy)) {
+            Place at = new Place(log.lineage(), entry.index());
+            if (at.compareTo(last) > 0) {
+              search.next(at, entry.timeMillis());
+              last = at;
+            }
+          }
+        }
+      }
+    }
+    return search;
+  }
+
+  private Restored restore(CopyHistory history, Plan plan, long disagreeing) {
+    Path unpacked = place.fresh(".checkpoint");
+    Path target = place.fresh(".new");
+    try {
+      unpack(plan.base(), unpacked);
+      long life =
+          Math.max(
+              clusterLineage + 1,
+              place.nextLife(history.copies().stream().map(copy -> copy.name().lineage())));
+      CatalogRestore.Restored restored =
+          execute(plan, new CatalogRestore.Order(unpacked, plan.throughIndex(), life), target);
+      Optional<String> access;
+      try (RaftCatalog catalog = RaftCatalog.open(parts.config(target))) {
+        access = parts.keepRevocations(catalog, inUseIsNewest(history));
+        followChunks(
+            history, new Place(plan.base().name().lineage(), restored.lastIndex()), catalog);
+      }
+      place.take(target, life);
+      long lastMillis =
+          restored.entries() > 0 || !(plan.base().name() instanceof CopyName.Checkpoint base)
+              ? restored.lastMillis()
+              : base.madeMillis();
+      return new Restored(
+          restored.lastIndex(),
+          lastMillis,
+          restored.entries(),
+          disagreeing,
+          damaged.entrySet().stream()
+              .filter(copy -> !plan.lacks(copy.getKey()))
+              .map(CatalogRecovery::describe)
+              .toList(),
+          lacking(history, plan),
+          access);
+    } catch (IOException e) {
+      throw CatalogPlace.failed(e);
+    } finally {
+      FolderTree.remove(unpacked);
+      FolderTree.remove(target);
+    }
+  }
+
+  /// Repeats the replacements of chunks that came after the restored state. Its versions would
+  /// otherwise name chunks that were freed.
+  private void followChunks(CopyHistory history, Place restored, Catalog catalog) {
+    for (CatalogCopy copy : history.copies()) {
+      if (copy.name() instanceof CopyName.Log log
+          && new Place(log.lineage(), log.lastIndex()).compareTo(restored) > 0
+          && clusterLineage > 0) {
+        entries(copy).stream()
+            .filter(entry -> new Place(log.lineage(), entry.index()).compareTo(restored) > 0)
+            .flatMap(entry -> EntryCodec.read(entry.body().toArray()).commands().stream())
+            .filter(CatalogCommand.ReplaceChunks.class::isInstance)
+            .forEach(command -> replace(command, catalog));
+      }
+    }
+  }
+
+  private static void replace(CatalogCommand<?> command, Catalog catalog) {
+    try {
+      var _ = catalog.execute(command);
+    } catch (MillraceException e) {
+      // The ledger names a version whose chunks are gone. All others are still worth restoring.
+      if (e.code() != ErrorCode.CHUNK_GONE) {
+        throw e;
+      }
+    }
+  }
+
+  /// The catalog of one master of a cluster may lack changes, and so may one of an earlier life.
+  private boolean inUseIsNewest(CopyHistory history) {
+    Lineage newest = history.copies().getLast().name().lineage();
+    return clusterLineage == 0
+        && CatalogFolder.lineage(place.catalog())
+            .filter(own -> own.compareTo(newest) >= 0)
+            .isPresent();
+  }
+
+  private CatalogRestore.Restored execute(Plan plan, CatalogRestore.Order order, Path target) {
+    try {
+      return CatalogRestore.restore(parts.config(target), order, entries(plan));
+    } catch (MillraceException e) {
+      if (RecoveryParts.unreadable(e)) {
+        throw new DamagedCopy(plan.base(), e);
+      }
+      throw e;
+    }
+  }
+
+  private List<String> lacking(CopyHistory history, Plan plan) {
+    List<String> lacking = new ArrayList<>();
+    for (CatalogCopy copy : history.copies()) {
+      if (plan.lacks(copy)) {
+        lacking.add("copy " + copy + " is intact, but an earlier one is missing");
+      }
+    }
+    damaged.entrySet().stream()
+        .filter(copy -> plan.lacks(copy.getKey()))
+        .map(CatalogRecovery::describe)
+        .forEach(lacking::add);
+    return lacking;
+  }
+
+  private static String describe(Map.Entry<CatalogCopy, String> damaged) {
+    return "copy " + damaged.getKey() + " is damaged: " + damaged.getValue();
+  }
+
+  private void unpack(CatalogCopy checkpoint, Path target) throws IOException {
+    try (InputStream archive = stream(checkpoint)) {
+      FolderArchive.read(archive, target);
+    } catch (MillraceException e) {
+      if (RecoveryParts.unreadable(e)) {
+        throw new DamagedCopy(checkpoint, e);
+      }
+      throw e;
+    }
+  }
+
+  /// The entries after the checkpoint, each once. One copy at a time is decoded.
+  private Iterator<CatalogBackup.Entry> entries(Plan plan) {
+    AtomicLong last = new AtomicLong(plan.base().name().lastIndex());
+    return plan.log().stream()
+        .flatMap(copy -> {
+          long before = last.getAndSet(copy.name().lastIndex());
+          return entries(copy).stream().filter(entry -> entry.index() > before);
+        })
+        .iterator();
+  }
+
+  private List<CatalogBackup.Entry> entries(CatalogCopy copy) {
+    try (InputStream log = stream(copy)) {
+      return LogCopy.decode(log);
+    } catch (IOException e) {
+      throw new DamagedCopy(copy, e);
+    } catch (MillraceException e) {
+      if (RecoveryParts.unreadable(e)) {
+        throw new DamagedCopy(copy, e);
+      }
+      throw e;
+    }
+  }
+
+  private InputStream stream(CatalogCopy copy) {
+    ContentReader reader = content.open(RecoveryParts.stored(copy.content(), ""));
+    return new ReaderStream(reader);
+  }
+
+  private static MillraceException tooEarly(CopyHistory history, Instant moment) {
+    CatalogCopy first = history.firstCheckpoint().orElseThrow();
+    String earliest =
+        first.name() instanceof CopyName.Checkpoint checkpoint
+            ? Instant.ofEpochMilli(checkpoint.madeMillis()).toString()
+            : "";
+    return new MillraceException(
+        ErrorCode.INVALID_ARGUMENT,
+        "catalog at "
+            + moment
+            + ": no copy is so old: the earliest moment that can be restored is "
+            + earliest
+            + ": nothing was changed; 'millrace catalog restore --to "
+            + earliest
+            + "' restores it");
+  }
+
+  private MillraceException noCopy(Optional<Instant> upTo) {
+    return new MillraceException(
+        ErrorCode.CORRUPT_CATALOG,
+        "catalog "
+            + place.catalog()
+            + ": no copy of it "
+            + upTo.map(time -> "from before " + time + " ").orElse("")
+            + (damaged.isEmpty()
+                ? "is in the volumes"
+                : "can be read (" + String.join("; ", damaged.values()) + ")")
+            + (clusterLineage > 0
+                ? ": start all storage nodes with all their disks, and try again"
+                : ": run 'millrace catalog rebuild', which uses only the chunks, and can't restore"
+                    + " files of up to 4 KiB or deletions"));
+  }
+}

@@ -1,0 +1,187 @@
+package dev.millrace.recovery;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.catalog.CatalogCommand.Done;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.net.stripe.ChunkAssembly;
+import dev.millrace.volumes.Disks;
+import dev.millrace.wire.ChunkInfo;
+import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.restore.RestoreCalls;
+import dev.millrace.wire.seal.Recovery;
+import dev.millrace.wire.seal.RecoveryCodec;
+import dev.millrace.wire.volume.ShardHeader;
+import dev.millrace.wire.volume.VolumeEpoch;
+import dev.millrace.wire.volume.VolumePart;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/// Collects the copies of a cluster's catalog from its nodes onto one disk. From there the catalog
+/// is restored as on one machine. Used once, by one thread.
+public final class ClusterCopies {
+  private static final Duration FIRST_ANSWER = Duration.ofSeconds(15);
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  private final Peers peers;
+  private final RecoveryCodec codec;
+  private final List<NodeId> present = new ArrayList<>();
+  private final Set<NodeId> missing = new TreeSet<>();
+  private final LaterVolumes volumes = new LaterVolumes();
+
+  /// Where the shards of each striped chunk of a copy are.
+  private final Map<ChunkId, List<VolumePart>> shards = new HashMap<>();
+
+  private final Map<ChunkId, Recovery> unread = new HashMap<>();
+  private long lineage;
+
+  /// Asks the masters and the storage nodes what they know.
+  ///
+  /// @param forced whether to go on without those that do not answer
+  /// @throws MillraceException PRECONDITION_FAILED when a master has a catalog; UNAVAILABLE
+  public ClusterCopies(ClusterMap map, Peers peers, RecoveryCodec codec, boolean forced) {
+    this.peers = peers;
+    this.codec = codec;
+    map.members().stream()
+        .filter(member -> member.has(Role.MASTER) || member.has(Role.STORAGE))
+        .forEach(member -> ask(member.id()));
+    present.forEach(missing::remove);
+    if (!missing.isEmpty() && !forced) {
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE,
+          "catalog: its newest copy may be on nodes that do not answer ("
+              + missingNames()
+              + "): nothing was changed; start them with 'millrace up', or add --force if they are gone for good");
+    }
+  }
+
+  private void ask(NodeId node) {
+    RestoreCalls.Knowledge known;
+    try {
+      known = peers.call(node, RestoreCalls.KNOWLEDGE, Done.DONE, FIRST_ANSWER);
+    } catch (MillraceException e) {
+      if (e.code().kind() != ErrorCode.Kind.RETRYABLE) {
+        throw e;
+      }
+      missing.add(node);
+      return;
+    }
+    if (known.hasCatalog()) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "catalog: master "
+              + node.brief()
+              + " still has one, which is newer than any copy: nothing was changed; run 'millrace masters recover --only-me' there, or stop that master and move its folder 'catalog' away");
+    }
+    present.add(node);
+    // This master's map may be too old to have them all.
+    missing.addAll(known.storageNodes());
+    lineage = Math.max(lineage, known.lineage());
+  }
+
+  private String missingNames() {
+    return missing.stream().map(NodeId::brief).collect(Collectors.joining(", "));
+  }
+
+  /// The highest lineage that a node knows.
+  public long lineage() {
+    return lineage;
+  }
+
+  /// Stores each chunk of a copy once. A damaged one is taken from the next node that has it.
+  public void collect(Disks target) {
+    for (NodeId node : present) {
+      Page<ChunkInfo> page =
+          peers.call(node, RestoreCalls.HEADERS, RestoreCalls.BEGINNING, PATIENCE);
+      while (true) {
+        page.entries().forEach(chunk -> collect(node, chunk, target));
+        if (page.last()) {
+          break;
+        }
+        page = peers.call(node, RestoreCalls.HEADERS, page.entries().getLast().id(), PATIENCE);
+      }
+    }
+    shards.forEach((chunk, parts) -> join(chunk, parts, target));
+  }
+
+  private void collect(NodeId node, ChunkInfo stored, Disks target) {
+    VolumePart part = new VolumePart(node, stored.id().volume());
+    volumes.found(part);
+    ChunkInfo chunk = ShardHeader.owner(stored).orElse(stored);
+    ChunkId id = chunk.id();
+    try {
+      Recovery recovery = codec.open(id, chunk.recovery());
+      if (recovery.bucket().equals(BucketName.CATALOG) && !target.contains(id)) {
+        unread.put(id, recovery);
+        if (id.equals(stored.id())) {
+          keep(peers.call(node, RestoreCalls.CHUNK, id, PATIENCE), target);
+        } else {
+          shards.computeIfAbsent(id, _ -> new ArrayList<>()).add(part);
+        }
+      }
+    } catch (MillraceException e) {
+      if (!RecoveryParts.unreadable(e)) {
+        throw e;
+      }
+    }
+  }
+
+  private void join(ChunkId chunk, List<VolumePart> parts, Disks target) {
+    ChunkAssembly assembly = new ChunkAssembly();
+    for (VolumePart part : parts) {
+      try {
+        if (unread.containsKey(chunk)) {
+          assembly
+              .add(peers.call(part.node(), RestoreCalls.CHUNK, chunk.in(part.stored()), PATIENCE))
+              .ifPresent(whole -> keep(whole, target));
+        }
+      } catch (MillraceException e) {
+        if (!RecoveryParts.unreadable(e)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private void keep(SealedChunk chunk, Disks target) {
+    target.enter(chunk.id().volume(), new VolumeEpoch(1, true));
+    target.append(chunk, 1);
+    unread.remove(chunk.id());
+  }
+
+  /// Names the nodes that did not answer; absent when all did.
+  public Optional<String> leftOut() {
+    return missing.isEmpty()
+        ? Optional.empty()
+        : Optional.of("restored without the nodes " + missingNames());
+  }
+
+  /// Names each copy of which a chunk could be read nowhere.
+  public List<String> damaged() {
+    return unread.values().stream()
+        .map(copy -> "copy " + copy.key() + " is damaged on all its nodes")
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /// Adds the volumes that were made after the restored state. Otherwise their numbers would be
+  /// given out again, and their chunks would not be kept for a day.
+  public void addLaterVolumes(Catalog restored) {
+    volumes.addTo(restored, present.getFirst());
+  }
+}

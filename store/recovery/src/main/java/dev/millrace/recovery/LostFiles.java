@@ -1,0 +1,45 @@
+package dev.millrace.recovery;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Files;
+import dev.millrace.content.ContentStore;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.Precondition;
+import java.util.Optional;
+
+/// Stores the bytes of versions again that the cluster's catalog has lost. They get new chunks,
+/// because the numbers of their volumes may have been given out again.
+///
+/// @param lost reads content without the catalog
+public record LostFiles(ContentStore lost, Files files) {
+  /// Stores a version as `BUCKET/KEY` in `target`, which is created when it is missing. Where that
+  /// is too long for a key, the version's id stands for `KEY`.
+  public void store(StoredVersion version, BucketName target) {
+    try {
+      var _ = files.createBucket(target, Optional.empty());
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.BUCKET_EXISTS) {
+        throw e;
+      }
+    }
+    String key = version.bucket() + "/" + version.key();
+    boolean fits = key.getBytes(UTF_8).length <= Limits.KEY_BYTES;
+    var request =
+        new Files.PutRequest(
+                target,
+                new ObjectKey(fits ? key : version.bucket() + "/" + version.id()),
+                version.stored().metadata(),
+                new Precondition.None(),
+                Optional.of(version.sizeBytes()),
+                Optional.empty(),
+                _ -> {})
+            .with(version.stored().file());
+    var _ = files.put(request, new ReaderStream(lost.open(version.stored())));
+  }
+}

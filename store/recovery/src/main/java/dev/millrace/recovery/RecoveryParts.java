@@ -1,0 +1,90 @@
+package dev.millrace.recovery;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.catalog.CatalogConfig;
+import dev.millrace.catalog.raft.RaftCatalog;
+import dev.millrace.content.ContentStore;
+import dev.millrace.model.Content;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.Stored;
+import dev.millrace.net.Catalog;
+import dev.millrace.recovery.Salvage.Salvaged;
+import dev.millrace.volumes.Disks;
+import dev.millrace.wire.seal.RecoveryCodec;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// The parts of a home without its catalog, which are needed to restore the catalog.
+///
+/// @param codec opens the recovery headers of chunks
+/// @param contents returns the content that a catalog names
+/// @param inUse the home's catalog; its folder may be missing
+public record RecoveryParts(
+    Disks disks,
+    RecoveryCodec codec,
+    Function<Catalog, ContentStore> contents,
+    CatalogConfig inUse,
+    Revocations revocations) {
+  NodeId node() {
+    return inUse.self();
+  }
+
+  Path catalog() {
+    return inUse.folder();
+  }
+
+  Clock clock() {
+    return inUse.clock();
+  }
+
+  IdSource ids() {
+    return inUse.ids();
+  }
+
+  CatalogPlace place() {
+    return new CatalogPlace(catalog(), clock());
+  }
+
+  CatalogConfig config(Path folder) {
+    return CatalogConfig.embedded(folder, node(), clock(), ids());
+  }
+
+  /// Keeps a catalog that is about to replace the one in use from reviving revoked access.
+  ///
+  /// @param inUseIsNewest false when the catalog in use may lack changes that were acknowledged
+  /// @return what a person has to know
+  Optional<String> keepRevocations(Catalog next, boolean inUseIsNewest) {
+    if (!inUseIsNewest || !(PresentCatalog.look(inUse) instanceof PresentCatalog.Whole)) {
+      return revocations.keep(next, Optional.empty());
+    }
+    try (RaftCatalog newest = RaftCatalog.open(inUse)) {
+      return revocations.keep(next, Optional.of(newest));
+    }
+  }
+
+  /// The content of chunks, while no catalog names them.
+  ContentStore unnamedContent() {
+    return contents.apply(new DiskCatalog(node(), disks));
+  }
+
+  static Stored stored(Salvaged salvaged, String etag) {
+    return new Stored(
+        salvaged.manifest().sizeBytes(),
+        etag,
+        new Content.Chunked(salvaged.manifest()),
+        salvaged.dataKey(),
+        Map.of(),
+        Optional.empty());
+  }
+
+  /// Whether a failed read means that bytes are missing or damaged.
+  static boolean unreadable(MillraceException failure) {
+    return failure.code().kind() == ErrorCode.Kind.CORRUPT
+        || failure.code() == ErrorCode.NO_SUCH_KEY;
+  }
+}

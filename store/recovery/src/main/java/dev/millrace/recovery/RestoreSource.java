@@ -1,0 +1,93 @@
+package dev.millrace.recovery;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.catalog.raft.CatalogFolder;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Shard;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.cluster.ClusterMap;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.ChunkContext;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.Registration;
+import dev.millrace.net.peer.Procedures;
+import dev.millrace.storage.StorageNode;
+import dev.millrace.volumes.Disks;
+import dev.millrace.wire.ChunkInfo;
+import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.restore.RestoreCalls;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A node's answers to a master that restores the catalog. Thread-safe.
+///
+/// @param catalog the folder of this node's catalog; it may be missing
+public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreSource.class);
+
+  /// Answers until the registration is closed.
+  public Registration serve(Procedures procedures) {
+    return Registration.of(
+        procedures.serve(RestoreCalls.KNOWLEDGE, (_, _) -> knowledge()),
+        procedures.serve(RestoreCalls.HEADERS, (_, after) -> headers(after)),
+        procedures.serve(RestoreCalls.CHUNK, (_, id) -> chunk(id)));
+  }
+
+  private RestoreCalls.Knowledge knowledge() {
+    ClusterMap map = view.map();
+    boolean master = map.member(view.self()).filter(self -> self.has(Role.MASTER)).isPresent();
+    return new RestoreCalls.Knowledge(
+        master && CatalogFolder.lineage(catalog).isPresent(),
+        map.lineage(),
+        map.with(Role.STORAGE).stream().map(Member::id).toList());
+  }
+
+  private Page<ChunkInfo> headers(ChunkId after) {
+    @Nullable ChunkId from = after.equals(RestoreCalls.BEGINNING) ? null : after;
+    while (true) {
+      List<ChunkId> ids = disks.chunks(from, Limits.PAGE_ENTRIES);
+      List<ChunkInfo> readable = ids.stream().flatMap(id -> header(id).stream()).toList();
+      boolean last = ids.size() < Limits.PAGE_ENTRIES;
+      if (last || !readable.isEmpty()) {
+        return new Page<>(readable, last);
+      }
+      from = ids.getLast();
+    }
+  }
+
+  private Optional<ChunkInfo> header(ChunkId id) {
+    try {
+      return disks.stat(id);
+    } catch (MillraceException e) {
+      if (!RecoveryParts.unreadable(e)) {
+        throw e;
+      }
+      LOG.warn("event=chunk-not-listed chunk={} reason=\"{}\"", id, e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  private SealedChunk chunk(ChunkId id) {
+    // The caller may not know whether the chunk is striped, and then gets a shard of it.
+    ChunkId stored =
+        disks.contains(id)
+            ? id
+            : disks.volumes().stream()
+                .map(volume -> id.in(volume.id()))
+                .filter(part -> Shard.owner(part).equals(id) && disks.contains(part))
+                .findFirst()
+                .orElse(id);
+    return new StorageNode(view.self(), disks)
+        .readWhole(ChunkContext.of(0), stored)
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.NO_SUCH_KEY, "chunk " + id + ": not on this node: ask another one"));
+  }
+}
