@@ -6,6 +6,8 @@ import dev.millrace.client.Admin;
 import dev.millrace.client.Admin.Checkup;
 import dev.millrace.client.Admin.Finding;
 import dev.millrace.client.Admin.KeyRotation;
+import dev.millrace.client.ClusterAdmin;
+import dev.millrace.client.NoCluster;
 import dev.millrace.model.DiskId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
@@ -13,12 +15,14 @@ import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ScrubSummary;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// One node with disks. Fails with [#failure] when that is set.
 final class FakeAdmin implements Admin {
   private final List<DiskInfo> disks = new ArrayList<>();
   volatile @Nullable RuntimeException failure;
+  volatile ClusterAdmin cluster = new NoCluster();
 
   @Override
   public synchronized List<NodeInfo> nodes() {
@@ -58,6 +62,18 @@ final class FakeAdmin implements Admin {
   public ScrubSummary scrub() {
     failIfTold();
     return new ScrubSummary(5, 1L << 41, List.of("chunk 1 in \"a\"\n", "chunk 2"), 1);
+  }
+
+  @Override
+  public List<NodeScrub> scrubAll() {
+    return List.of(
+        new NodeScrub(nodes().getFirst().id(), scrub(), Optional.empty()),
+        new NodeScrub(FakeCluster.NODE, scrub(), Optional.of("it does not answer")));
+  }
+
+  @Override
+  public ClusterAdmin cluster() {
+    return cluster;
   }
 
   @Override

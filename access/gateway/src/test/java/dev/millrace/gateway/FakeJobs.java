@@ -39,7 +39,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Jobs that a test drives by hand: [#write] gives output, [#end] ends them.
 final class FakeJobs implements Jobs {
-  /// Of every job.
+  /// The history of every job, unless a test sets another.
   static final JobHistory HISTORY =
       new RandomJobs(new RandomNouns(new SplittableRandom(1), 1)).history();
 
@@ -61,6 +61,11 @@ final class FakeJobs implements Jobs {
 
   /// What was asked for last.
   volatile Optional<JobRequest> requested = Optional.empty();
+
+  /// When it is set, every job has this progress.
+  volatile Optional<JobProgress> fixedProgress = Optional.empty();
+
+  volatile JobHistory history = HISTORY;
 
   @Override
   public synchronized JobProgress submit(JobRequest request) {
@@ -111,11 +116,14 @@ final class FakeJobs implements Jobs {
   @Override
   public synchronized JobHistory pieces(JobId id, int from) {
     var _ = find(id);
-    return HISTORY.page(from);
+    return history.page(from);
   }
 
   @Override
   public synchronized JobProgress progress(JobId id) {
+    if (fixedProgress.isPresent()) {
+      return fixedProgress.get();
+    }
     Running job = find(id);
     boolean done = job.state == JobState.SUCCEEDED;
     boolean files = job.spec.program().displayName().startsWith("split");

@@ -8,6 +8,8 @@ import dev.millrace.client.Admin;
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.Plans;
+import dev.millrace.client.Uploads;
 import dev.millrace.cluster.OpenVolumes;
 import dev.millrace.content.LocalFiles;
 import dev.millrace.content.SealedContentStore;
@@ -18,6 +20,7 @@ import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.TestKeys;
 import dev.millrace.wire.SealedChunk;
 import java.security.SecureRandom;
+import java.util.Optional;
 
 /// Millrace's own files over a catalog and a node in memory, with jobs and a node that do as they
 /// are told.
@@ -29,6 +32,8 @@ final class FakeMillrace implements Millrace {
   final Files files;
   final FakeJobs jobs = new FakeJobs();
   final FakeAdmin admin = new FakeAdmin();
+  volatile Optional<Plans> plans = Optional.empty();
+  volatile Optional<Uploads> uploads = Optional.empty();
 
   FakeMillrace() {
     IdSource ids = new IdSource(Clock.system(), new SecureRandom());
@@ -71,6 +76,16 @@ final class FakeMillrace implements Millrace {
   @Override
   public Admin admin() {
     return admin;
+  }
+
+  @Override
+  public Plans plans() {
+    return plans.orElseGet(Millrace.super::plans);
+  }
+
+  @Override
+  public Uploads uploads() {
+    return uploads.orElseGet(Millrace.super::uploads);
   }
 
   @Override
