@@ -41,16 +41,14 @@ public final class Acls {
   /// to share, and needs that right.
   public static String ofNewObject(S3Call call) {
     Grantee owner = Grantee.of(call.caller());
-    BucketAccess bucket = call.access().access(call.bucket());
+    BucketAccess bucket = call.access().rules();
     Optional<Acl> acl = inHeaders(call, owner, bucket.acl().owner());
     acl.ifPresent(it -> refuseBlocked(bucket, it));
     if (acl.stream()
         .flatMap(it -> it.entries().stream())
         .map(Entry::grantee)
         .anyMatch(to -> !to.equals(owner) && !to.equals(bucket.acl().owner()))) {
-      var _ =
-          call.permit(
-              S3Action.SHARE_NEW_OBJECT, call.bucket(), call.key().value(), Optional.empty());
+      call.permit(S3Action.SHARE_NEW_OBJECT, call.bucket(), call.key().value(), Optional.empty());
     }
     return acl.map(Acl::text).orElse("");
   }
@@ -62,20 +60,17 @@ public final class Acls {
 
   /// The list of a version. Without one of its own it belongs to the bucket's owner.
   public static Acl ofObject(S3Call call, String stored) {
-    return Acl.parse(stored)
-        .orElseGet(() -> Acl.ofOwner(call.access().access(call.bucket()).acl().owner()));
+    return Acl.parse(stored).orElseGet(() -> Acl.ofOwner(call.access().rules().acl().owner()));
   }
 
   public static void getOfBucket(S3Call call) {
-    call.answer(xml(call.access().access(call.bucket()).acl()));
+    call.answer(xml(call.access().rules().acl()));
   }
 
   public static void putOfBucket(S3Call call) {
-    Acl acl = requested(call, call.access().access(call.bucket()).acl().owner());
+    Acl acl = requested(call, call.access().rules().acl().owner());
     call.access()
         .change(
-            call.caller(),
-            call.bucket(),
             "set-bucket-acl",
             before -> {
               refuseBlocked(before, acl);
@@ -91,7 +86,7 @@ public final class Acls {
   public static void putOfObject(S3Call call) {
     ObjectInfo version = version(call);
     Acl acl = requested(call, ofObject(call, version.details().acl()).owner());
-    refuseBlocked(call.access().access(call.bucket()), acl);
+    refuseBlocked(call.access().rules(), acl);
     var _ = call.files().objects().amend(version.ref(), new Amendment.Acl(acl.text()));
     call.answer(200);
   }
@@ -113,8 +108,7 @@ public final class Acls {
   }
 
   private static Acl requested(S3Call call, Grantee owner) {
-    Optional<Acl> inHeaders =
-        inHeaders(call, owner, call.access().access(call.bucket()).acl().owner());
+    Optional<Acl> inHeaders = inHeaders(call, owner, call.access().rules().acl().owner());
     byte[] body = call.bytes(XML_BYTES);
     if (inHeaders.isPresent() == (body.length > 0)) {
       throw S3Error.INVALID_REQUEST.exception("Give the ACL either in headers or in the body");
@@ -189,11 +183,9 @@ public final class Acls {
   private static Grantee grantee(S3Call call, String kind, String name) {
     Optional<Grantee> found =
         switch (kind.toLowerCase(Locale.ROOT)) {
-          // An anonymous caller must not learn which accounts exist.
           case "id" ->
-              Optional.of(name)
-                  .filter(_ -> call.caller().signedIn())
-                  .flatMap(call.access()::account)
+              call.access()
+                  .account(name)
                   .or(() -> Optional.of(Grantee.NO_ACCOUNT).filter(it -> it.name().equals(name)));
           case "uri" ->
               Stream.of(Grantee.EVERYONE, Grantee.SIGNED_IN)

@@ -47,7 +47,7 @@ public final class Policies {
 
   private static BucketAccess.Policy parse(S3Call call) {
     try {
-      return call.access().policy(call.bucket(), new String(call.bytes(POLICY_BYTES), UTF_8));
+      return call.access().policy(new String(call.bytes(POLICY_BYTES), UTF_8));
     } catch (MillraceException e) {
       throw e.code() == ErrorCode.INVALID_ARGUMENT
           ? S3Error.MALFORMED_POLICY.exception(String.valueOf(e.getMessage()))
@@ -96,10 +96,10 @@ public final class Policies {
   }
 
   static BucketAccess access(S3Call call) {
-    return call.access().access(call.bucket());
+    return call.access().rules();
   }
 
   static void change(S3Call call, String action, UnaryOperator<BucketAccess> change) {
-    call.access().change(call.caller(), call.bucket(), action, change);
+    call.access().change(action, change);
   }
 }

@@ -21,15 +21,14 @@ import dev.millrace.s3.protocol.XmlElement;
 import dev.millrace.s3.protocol.XmlWriter;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// One authenticated request, for its handler. The guard has allowed the operation's action on the
-/// request's bucket and key. A handler that touches another object must ask with [#permit] or
-/// [#copySource]. Not thread-safe.
+/// request's bucket and key. A handler that does more must ask with [#permit] or [#copySource]
+/// first, because [#millrace] refuses everything else. Not thread-safe.
 public final class S3Call {
   /// Enough for 10,000 parts, and for 1,000 keys of the greatest length.
   private static final int XML_BYTES = 4 << 20;
@@ -91,8 +90,8 @@ public final class S3Call {
     return caller;
   }
 
-  public S3Access access() {
-    return access;
+  public CallAccess access() {
+    return new CallAccess(access, this);
   }
 
   public BucketName bucket() {
@@ -152,16 +151,26 @@ public final class S3Call {
 
   /// Asks the guard for the action of the operation, before its handler runs.
   public void begin(S3Action action) {
+    if (action.need().onObject()) {
+      permit(action, bucket(), key().value(), parameter("versionId"));
+    } else {
+      permit(action, bucket(), parameter("prefix").orElse(""), Optional.empty());
+    }
     this.action = Optional.of(action);
-    permitted =
-        action.need().onObject()
-            ? permit(action, bucket(), key().value(), parameter("versionId"))
-            : permit(action, bucket(), parameter("prefix").orElse(""), Optional.empty());
   }
 
-  /// Millrace for the action of the operation. It does not check rights again.
+  /// The action that [#begin] has got permitted. AccessDenied when there is none.
+  S3Action permittedAction() {
+    return action.orElseThrow(S3Error.ACCESS_DENIED::exception);
+  }
+
+  /// Millrace for all that the guard has permitted this request so far. It does not include what is
+  /// permitted later.
   public Millrace millrace() {
-    return Objects.requireNonNull(permitted, "the operation declares no action");
+    if (permitted == null) {
+      throw S3Error.ACCESS_DENIED.exception();
+    }
+    return permitted;
   }
 
   public Files files() {
@@ -172,49 +181,42 @@ public final class S3Call {
   ///
   /// @param version as the request names it. With one, the action is [S3Action#onVersion]
   /// @throws MillraceException ACCESS_DENIED, NO_SUCH_BUCKET
-  public Millrace permit(S3Action action, BucketName bucket, String key, Optional<String> version) {
-    return permit(action, bucket, key, version, Optional.empty());
+  public void permit(S3Action action, BucketName bucket, String key, Optional<String> version) {
+    permit(action, bucket, key, version, Optional.empty());
   }
 
   /// Asks the guard again, about the version that was read. The key may have got a version with
   /// another ACL or other tags since the guard looked.
   public void confirm(ObjectDetails found) {
-    var _ =
-        permit(
-            action.orElseThrow(),
-            bucket(),
-            key().value(),
-            parameter("versionId"),
-            Optional.of(found));
+    permit(
+        action.orElseThrow(), bucket(), key().value(), parameter("versionId"), Optional.of(found));
   }
 
-  /// The same for the source of a copy.
+  /// Asks the guard again, about the version that was read as the source of a copy.
   public void confirm(CopySource source, ObjectDetails found) {
-    var _ =
-        permit(
-            S3Action.GET_OBJECT,
-            source.bucket,
-            source.key.value(),
-            source.version,
-            Optional.of(found));
+    permit(
+        S3Action.GET_OBJECT, source.bucket, source.key.value(), source.version, Optional.of(found));
   }
 
-  private Millrace permit(
+  private void permit(
       S3Action action,
       BucketName bucket,
       String key,
       Optional<String> version,
       Optional<ObjectDetails> found) {
     var context = new ConditionKeys(exchange, judged, signer, action, version);
-    return access.permit(
-        caller(),
+    var attempt =
         new S3Access.Attempt(
             version.isPresent() ? action.onVersion() : action,
             bucket,
             key,
             version.map(S3Call::versionId),
             context::values,
-            found));
+            found);
+    permitted =
+        permitted == null
+            ? access.permit(caller, attempt)
+            : access.permit(caller, attempt, permitted);
   }
 
   /// The object in `x-amz-copy-source`, once the guard has allowed the caller to read it.
@@ -230,7 +232,7 @@ public final class S3Call {
             S3Request.bucketName(names[0]),
             S3Request.objectKey(names[1]),
             parts.length == 2 ? Optional.of(UriCoding.decode(parts[1])) : Optional.empty());
-    var _ = permit(S3Action.GET_OBJECT, source.bucket, source.key.value(), source.version);
+    permit(S3Action.GET_OBJECT, source.bucket, source.key.value(), source.version);
     return source;
   }
 

@@ -23,7 +23,7 @@ public final class Buckets {
     String prefix = call.parameter("prefix").orElse("");
     String after = call.parameter("continuation-token").orElse("");
     List<Bucket> rest =
-        call.access().buckets(call.caller()).stream()
+        call.access().buckets().stream()
             .filter(bucket ->
                 bucket.name().value().startsWith(prefix)
                     && bucket.name().value().compareTo(after) > 0)
@@ -69,7 +69,6 @@ public final class Buckets {
     try {
       call.access()
           .own(
-              call.caller(),
               call.files()
                   .objects()
                   .createBucket(
@@ -79,14 +78,13 @@ public final class Buckets {
                           : BucketSettings.UNVERSIONED),
               acl);
     } catch (MillraceException e) {
-      if (e.code() != ErrorCode.BUCKET_EXISTS
-          || !call.access().owns(call.caller(), call.bucket())) {
+      if (e.code() != ErrorCode.BUCKET_EXISTS || !call.access().owns()) {
         throw e;
       }
       if (lock) {
         throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.exception();
       }
-      if (acl.grantsToOthers() || call.access().access(call.bucket()).acl().grantsToOthers()) {
+      if (acl.grantsToOthers() || call.access().rules().acl().grantsToOthers()) {
         throw S3Error.BUCKET_ALREADY_EXISTS.exception("The bucket exists, and keeps its ACL");
       }
     }
@@ -95,7 +93,8 @@ public final class Buckets {
   }
 
   public static void head(S3Call call) {
-    var _ = call.files().list(ListRequest.all(call.bucket(), "").limitedTo(1));
+    String prefix = call.parameter("prefix").orElse("");
+    var _ = call.files().list(ListRequest.all(call.bucket(), prefix).limitedTo(1));
     call.answerHeader("x-amz-bucket-region", "us-east-1");
     call.answer(200);
   }

@@ -39,12 +39,8 @@ final class Conditions {
   /// A delete needs the right to read too, when its condition tells more than that the key exists.
   static void permitDelete(
       S3Call call, String key, Optional<String> version, ObjectCondition condition) {
-    if (Stream.of(condition.match(), condition.noneMatch())
-            .flatMap(Optional::stream)
-            .anyMatch(etag -> !etag.equals(ObjectCondition.ANY))
-        || condition.sizeBytes().isPresent()
-        || condition.modifiedSeconds().isPresent()) {
-      var _ = call.permit(S3Action.GET_OBJECT, call.bucket(), key, version);
+    if (condition.revealsContent()) {
+      call.permit(S3Action.GET_OBJECT, call.bucket(), key, version);
     }
   }
 

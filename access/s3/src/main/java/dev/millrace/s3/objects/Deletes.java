@@ -30,10 +30,9 @@ public final class Deletes {
     Optional<String> named = call.parameter("versionId");
     ObjectCondition condition = Conditions.ofDelete(call);
     Conditions.permitDelete(call, call.key().value(), named, condition);
+    boolean bypass = Locks.bypasses(call, call.key().value());
     ObjectStore.Deleted deleted =
-        call.files()
-            .objects()
-            .delete(Versions.ref(call), condition, Locks.bypasses(call, call.key().value()));
+        call.files().objects().delete(Versions.ref(call), condition, bypass);
     Optional<String> marker = marker(deleted, named);
     marker.ifPresent(_ -> call.answerHeader("x-amz-delete-marker", "true"));
     marker.or(() -> named).ifPresent(id -> call.answerHeader("x-amz-version-id", id));
@@ -99,10 +98,10 @@ public final class Deletes {
     try {
       var ref =
           new ObjectRef(call.bucket(), S3Request.objectKey(name), version.map(Versions::parse));
-      ObjectStore objects =
-          call.permit(S3Action.DELETE_OBJECT, ref.bucket(), name, version).files().objects();
+      call.permit(S3Action.DELETE_OBJECT, ref.bucket(), name, version);
       Conditions.permitDelete(call, name, version, condition);
       boolean bypass = Locks.bypasses(call, name);
+      ObjectStore objects = call.files().objects();
       return () -> {
         try {
           return new Outcome(

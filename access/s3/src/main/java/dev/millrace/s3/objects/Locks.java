@@ -86,7 +86,7 @@ public final class Locks {
 
   private static boolean may(S3Call call, S3Action action, String key) {
     try {
-      var _ = call.permit(action, call.bucket(), key, Optional.empty());
+      call.permit(action, call.bucket(), key, Optional.empty());
       return true;
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.ACCESS_DENIED) {

@@ -75,7 +75,7 @@ public final class NewObjects {
   }
 
   static void permit(S3Call call, S3Action action) {
-    var _ = call.permit(action, call.bucket(), call.key().value(), Optional.empty());
+    call.permit(action, call.bucket(), call.key().value(), Optional.empty());
   }
 
   private static Map<String, String> contentHeaders(S3Call call) {

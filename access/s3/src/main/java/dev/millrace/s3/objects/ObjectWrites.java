@@ -23,10 +23,10 @@ public final class ObjectWrites {
     call.header(Checksums.ALGORITHM)
         .map(ChecksumAlgorithm::named)
         .ifPresent(call.body()::computeChecksum);
-    ObjectInfo stored =
-        call.files()
-            .objects()
-            .put(NewObjects.of(call), NewObjects.body(call), Conditions.ofWrite(call));
+    ObjectStore.NewObject object = NewObjects.of(call);
+    ObjectStore.Body body = NewObjects.body(call);
+    ObjectCondition condition = Conditions.ofWrite(call);
+    ObjectInfo stored = call.files().objects().put(object, body, condition);
     NewObjects.announce(call, stored);
     stored
         .details()
@@ -43,8 +43,8 @@ public final class ObjectWrites {
     Optional<ChecksumAlgorithm> had = source.info().details().checksum().map(Checksums::algorithm);
     Optional<ChecksumAlgorithm> wanted =
         call.header(Checksums.ALGORITHM).map(ChecksumAlgorithm::named).or(() -> had);
-    ObjectStore objects = call.files().objects();
     ObjectCondition condition = Conditions.ofWrite(call);
+    ObjectStore objects = call.files().objects();
     ObjectInfo stored =
         source.key().isEmpty() && object.customerKey().isEmpty() && wanted.equals(had)
             ? objects.copy(source.info().ref(), object, condition)
@@ -107,9 +107,7 @@ public final class ObjectWrites {
     call.confirm();
     if (!tags.isEmpty()) {
       S3Call.CopySource from = call.copySource();
-      var _ =
-          call.permit(
-              S3Action.GET_OBJECT_TAGGING, from.bucket(), from.key().value(), from.version());
+      call.permit(S3Action.GET_OBJECT_TAGGING, from.bucket(), from.key().value(), from.version());
       NewObjects.permit(call, S3Action.TAG_NEW_OBJECT);
     }
   }

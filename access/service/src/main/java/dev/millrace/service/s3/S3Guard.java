@@ -53,6 +53,16 @@ public final class S3Guard implements S3Access {
 
   @Override
   public Millrace permit(Caller caller, Attempt attempt) {
+    return new Permit(attempt, backend(caller, attempt), rules, null);
+  }
+
+  @Override
+  public Millrace permit(Caller caller, Attempt attempt, Millrace earlier) {
+    return new Permit(attempt, backend(caller, attempt), rules, (Permit) earlier);
+  }
+
+  /// Decides an attempt. The result never leaves its [Permit].
+  private Millrace backend(Caller caller, Attempt attempt) {
     if (attempt.action() == S3Action.CREATE_BUCKET) {
       requireAccount(caller);
       if (!caller.administrator() && caller.grants().size() >= MOST_GRANTS_BEFORE_NEW_BUCKET) {
@@ -123,7 +133,8 @@ public final class S3Guard implements S3Access {
     return denied();
   }
 
-  /// The audit log still names the caller.
+  /// A policy or an ACL can allow what no right of the caller covers. The audit log still names the
+  /// caller.
   private Millrace unchecked(Caller caller) {
     String id = caller.signedIn() ? caller.id() : "anonymous";
     return access.as(

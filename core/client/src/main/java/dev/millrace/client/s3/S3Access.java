@@ -54,9 +54,17 @@ public interface S3Access {
 
   /// Decides by the rights of the caller and by the bucket's policy and ACLs.
   ///
-  /// @return Millrace under the caller's name, for this attempt and nothing else
+  /// @return Millrace under the caller's name, for this attempt. It refuses every other call
   /// @throws dev.millrace.base.MillraceException ACCESS_DENIED, NO_SUCH_BUCKET
   Millrace permit(Caller caller, Attempt attempt);
+
+  /// Decides a further attempt of the same request, such as reading the source of a copy.
+  ///
+  /// @param earlier what this guard has permitted the request so far
+  /// @return Millrace for this attempt and the earlier ones. The default covers only this one
+  default Millrace permit(Caller caller, Attempt attempt, Millrace earlier) {
+    return permit(caller, attempt);
+  }
 
   /// The buckets on which the caller has a right.
   ///

@@ -35,4 +35,12 @@ public record ObjectCondition(
   private static boolean matches(String etag, StoredVersion version) {
     return etag.equals(ANY) || etag.equals(version.etag());
   }
+
+  /// Whether its outcome tells more about a version than that it exists.
+  public boolean revealsContent() {
+    return !match.orElse(ANY).equals(ANY)
+        || !noneMatch.orElse(ANY).equals(ANY)
+        || sizeBytes.isPresent()
+        || modifiedSeconds.isPresent();
+  }
 }

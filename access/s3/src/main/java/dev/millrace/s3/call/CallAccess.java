@@ -1,0 +1,92 @@
+package dev.millrace.s3.call;
+
+import dev.millrace.client.s3.Acl;
+import dev.millrace.client.s3.BucketAccess;
+import dev.millrace.client.s3.S3Access;
+import dev.millrace.client.s3.S3Action;
+import dev.millrace.model.Bucket;
+import dev.millrace.s3.protocol.S3Error;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/// The part of [S3Access] that a handler may use. The policy, ACL and CORS rules are those of the
+/// request's bucket, and only the part that its permitted action names can be changed.
+public final class CallAccess {
+  private final S3Access access;
+  private final S3Call call;
+
+  CallAccess(S3Access access, S3Call call) {
+    this.access = access;
+    this.call = call;
+  }
+
+  /// The buckets on which the caller has a right.
+  public List<Bucket> buckets() {
+    return access.buckets(call.caller());
+  }
+
+  /// Makes the caller the owner of the bucket that the request has made.
+  public void own(Bucket bucket, Acl acl) {
+    if (call.permittedAction() != S3Action.CREATE_BUCKET || !bucket.name().equals(call.bucket())) {
+      throw S3Error.ACCESS_DENIED.exception();
+    }
+    access.own(call.caller(), bucket, acl);
+  }
+
+  /// Whether the caller is an owner of the request's bucket, or an administrator.
+  public boolean owns() {
+    return access.owns(call.caller(), call.bucket());
+  }
+
+  /// The rules of the request's bucket. Any permitted action may read them, because many answers
+  /// name the bucket's owner.
+  public BucketAccess rules() {
+    var _ = call.permittedAction();
+    return access.access(call.bucket());
+  }
+
+  /// Changes the rules, as [S3Access#change] does.
+  public void change(String auditAction, UnaryOperator<BucketAccess> change) {
+    S3Action permitted = call.permittedAction();
+    access.change(
+        call.caller(),
+        call.bucket(),
+        auditAction,
+        before -> {
+          BucketAccess after = change.apply(before);
+          if (!after.equals(permittedPart(permitted, before, after))) {
+            throw S3Error.ACCESS_DENIED.exception();
+          }
+          return after;
+        });
+  }
+
+  private static BucketAccess permittedPart(
+      S3Action action, BucketAccess before, BucketAccess after) {
+    return switch (action) {
+      case PUT_BUCKET_ACL -> before.withAcl(after.acl());
+      case PUT_BUCKET_POLICY -> before.withPolicy(after.policy());
+      case DELETE_BUCKET_POLICY -> before.withPolicy(Optional.empty());
+      case PUT_BUCKET_PUBLIC_ACCESS_BLOCK -> before.withBlock(after.block());
+      case PUT_BUCKET_CORS -> before.withCors(after.cors());
+      default -> throw S3Error.ACCESS_DENIED.exception();
+    };
+  }
+
+  /// Checks a policy for the request's bucket, as [S3Access#policy] does.
+  public BucketAccess.Policy policy(String json) {
+    return access.policy(call.bucket(), json);
+  }
+
+  /// The account with this name. An anonymous caller must not learn which accounts exist, and finds
+  /// none.
+  public Optional<Acl.Grantee> account(String name) {
+    return call.caller().signedIn() ? access.account(name) : Optional.empty();
+  }
+
+  /// Forgets what is known of buckets, after one was removed.
+  public void changed() {
+    access.changed();
+  }
+}
