@@ -53,7 +53,7 @@ public final class Acls {
     return acl.map(Acl::text).orElse("");
   }
 
-  /// The same for a multipart upload, whose list always names who began it.
+  /// The list of a new multipart upload. It always names who began the upload.
   public static String ofNewUpload(S3Call call, String asked) {
     return asked.isEmpty() ? Acl.ofOwner(Grantee.of(call.caller())).text() : asked;
   }

@@ -131,7 +131,7 @@ final class AwsChunkedInput extends BlockInput {
     }
   }
 
-  /// Absent at the end of the body.
+  /// Reads the next line. The result is absent at the end of the body.
   private Optional<String> line() throws IOException {
     StringBuilder line = new StringBuilder();
     for (int b = source.read(); b != '\n'; b = source.read()) {

@@ -113,7 +113,7 @@ public final class Payload extends BlockInput {
 
   private void findChecksum(S3Request request, Optional<String> trailer, boolean inHeader) {
     for (ChecksumAlgorithm each : ChecksumAlgorithm.values()) {
-      Optional<String> sent = request.header(each.header()).filter(_ -> inHeader);
+      Optional<String> sent = inHeader ? request.header(each.header()) : Optional.empty();
       boolean follows = trailer.isPresent() && trailer.get().equals(each.header());
       if (sent.isEmpty() && !follows) {
         continue;

@@ -247,16 +247,14 @@ public final class Signatures {
       throw S3Error.ACCESS_DENIED.exception("Request has expired");
     }
     String signedHeaders = field.apply("X-Amz-SignedHeaders");
+    Optional<String> signedHash =
+        signedHeaders.contains(CONTENT_SHA256) ? request.header(CONTENT_SHA256) : Optional.empty();
     return new Claim(
         Signer.Kind.QUERY,
         Credential.parse(field.apply("X-Amz-Credential"), time, malformed),
         time,
         signedHeaders,
-        request
-            .parameter("X-Amz-Content-Sha256")
-            .or(() ->
-                request.header(CONTENT_SHA256).filter(_ -> signedHeaders.contains(CONTENT_SHA256)))
-            .orElse(UNSIGNED_PAYLOAD),
+        request.parameter("X-Amz-Content-Sha256").or(() -> signedHash).orElse(UNSIGNED_PAYLOAD),
         field.apply(SIGNATURE));
   }
 

@@ -16,7 +16,7 @@ final class SigningKey {
 
   private static final String HMAC = "HmacSHA256";
 
-  /// Has the key, and is only copied.
+  /// This instance holds the key. Each signature is made with a copy of it.
   private final Mac prototype;
 
   /// @param scope `DAY/REGION/s3/aws4_request`

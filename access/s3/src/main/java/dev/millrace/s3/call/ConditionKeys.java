@@ -45,13 +45,13 @@ record ConditionKeys(
           case "s3:authtype" -> Optional.of(signer.kind().authType());
           case "s3:versionid" -> version;
           case "s3:if-match", "s3:if-none-match" ->
-              request.header(key.substring(3)).filter(_ -> CONDITIONAL.contains(action));
+              CONDITIONAL.contains(action) ? request.header(key.substring(3)) : Optional.empty();
           case "s3:x-amz-copy-source" ->
               request
                   .header(key.substring(3))
                   .map(it -> UriCoding.decode(UriCoding.textOf(it)).replaceFirst("^/", ""));
           case "s3:prefix", "s3:delimiter", "s3:max-keys" ->
-              request.parameter(key.substring(3)).filter(_ -> LISTINGS.contains(action));
+              LISTINGS.contains(action) ? request.parameter(key.substring(3)) : Optional.empty();
           default ->
               key.startsWith("s3:x-amz-") ? request.header(key.substring(3)) : Optional.empty();
         };

@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
 /// request's bucket and key. A handler that does more must ask with [#permit] or [#copySource]
 /// first, because [#millrace] refuses everything else. Not thread-safe.
 public final class S3Call {
-  /// Enough for 10,000 parts, and for 1,000 keys of the greatest length.
+  /// This limit is enough for 10,000 parts, and for 1,000 keys of the greatest length.
   private static final int XML_BYTES = 4 << 20;
 
-  /// For a caller without an account whom the guard has not allowed anything yet. Anyone can fill
-  /// all connections with such requests.
+  /// This limit holds for a caller without an account whom the guard has not allowed anything yet.
+  /// Anyone can fill all connections with such requests.
   private static final int ANONYMOUS_XML_BYTES = 64 << 10;
 
   private static final byte[] EMPTY = {};

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /// An upload from a form, read as far as its file. It becomes a PutObject with the same checks.
 public final class FormUpload {
-  /// Of all fields before the file.
+  /// The fields before the file may have this size together.
   private static final int FIELDS_BYTES = 20 << 10;
 
   private static final Pattern HEADER =

@@ -30,12 +30,12 @@ public final class KeyImport {
   private static final String METADATA = "x-amz-meta-";
   private static final int BLOCK_BYTES = (int) (64 * ByteUnits.KIB);
 
-  /// Is told what happens, from any thread.
+  /// The import tells it what happens, from any thread.
   public interface Listener {
-    /// Versions and delete markers that an earlier run has imported.
+    /// Reports versions and delete markers that an earlier run has imported.
     void present(int count);
 
-    /// More bytes have arrived, or none. Throws to end the import.
+    /// Reports the bytes that have arrived, which may be none. It throws to end the import.
     void received(long bytes);
 
     /// A version or delete marker was stored.
@@ -173,9 +173,9 @@ public final class KeyImport {
     Map<String, String> headers = new HashMap<>(source.headers());
     headers.keySet().retainAll(S3Attributes.HEADERS);
     Optional<Bytes> md5 =
-        Optional.of(expected.etag())
-            .filter(_ -> expected.partBytes().isEmpty())
-            .map(hex -> Bytes.copyOf(HexFormat.of().parseHex(hex)));
+        expected.partBytes().isEmpty()
+            ? Optional.of(Bytes.copyOf(HexFormat.of().parseHex(expected.etag())))
+            : Optional.empty();
     PutRequest request =
         new PutRequest(
                 bucket,

@@ -25,7 +25,7 @@ import javax.net.ssl.TrustManagerFactory;
 ///
 /// @param trust absent for the certificates of the JDK
 public record SourceAccess(RequestSigner signer, Optional<SSLSocketFactory> trust) {
-  /// Reads the variables. CONFIGURATION when one is missing or wrong.
+  /// Reads the variables. It fails with CONFIGURATION when one is missing or wrong.
   public static SourceAccess of(
       SourceAddress address, Function<String, Optional<String>> variables) {
     Function<String, Optional<String>> words =
@@ -45,7 +45,7 @@ public record SourceAccess(RequestSigner signer, Optional<SSLSocketFactory> trus
             .map(SourceAccess::trusting));
   }
 
-  /// The value goes into a header.
+  /// Checks a value that goes into a header.
   private static String word(String name, String value) {
     if (!value.matches("[!-~]+")) {
       throw new MillraceException(

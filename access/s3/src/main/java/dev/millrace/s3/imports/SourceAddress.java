@@ -20,7 +20,7 @@ public record SourceAddress(URI server, Optional<String> bucket, String prefix) 
       Pattern.compile("(https?)://([^/?#]+)(?:/(?:([^/?#]+)(?:/([^?#]*))?)?)?");
   private static final int LAST_PORT = 65_535;
 
-  /// Reads a URL. INVALID_ARGUMENT for another form.
+  /// Reads a URL. It fails with INVALID_ARGUMENT when the text has another form.
   public static SourceAddress parse(String text) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches()) {

@@ -28,7 +28,7 @@ final class SourceBody extends BlockInput {
     requireListedVersion();
   }
 
-  /// Those of the first answer.
+  /// The headers of the first answer, which describe the whole version.
   Map<String, String> headers() {
     return headers;
   }

@@ -16,7 +16,8 @@ final class SourceEtags {
 
   private SourceEtags() {}
 
-  /// Empty when the ETag has another form, or the source does not tell the sizes of its parts.
+  /// Finds the sizes of the parts from which the ETag was computed. The result is empty when the
+  /// ETag is not made of MD5s, or when the source does not tell those sizes.
   ///
   /// @param between runs before each request, and may throw
   static Optional<Expected> of(

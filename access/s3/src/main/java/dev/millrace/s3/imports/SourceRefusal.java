@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /// An answer of the source that is not a success.
 ///
-/// @param code of S3; empty when the answer has none
+/// @param code the error code of S3; empty when the answer has none
 /// @param region where the source says that the bucket is
 record SourceRefusal(int status, String code, String message, Optional<String> region) {
   static SourceRefusal of(int status, byte[] body, Optional<String> region) {
@@ -35,8 +35,8 @@ record SourceRefusal(int status, String code, String message, Optional<String> r
     return status == 429 || status == 408 || (status >= 500 && !notImplemented());
   }
 
-  /// BAD_INPUT when it may concern only what was asked for, and ACCESS_DENIED when every other
-  /// request would fail too.
+  /// The failure for the user. It is BAD_INPUT when it may concern only what was asked for, and
+  /// ACCESS_DENIED when every other request would fail too.
   MillraceException failure() {
     return switch (code) {
       case "InvalidAccessKeyId", "SignatureDoesNotMatch", "InvalidToken", "ExpiredToken" ->

@@ -28,8 +28,8 @@ import javax.net.ssl.SSLException;
 /// The S3 server that an import reads. It gets only GET and HEAD, with the bucket in the path, and
 /// its redirects are not followed. Thread-safe.
 ///
-/// A failure is BAD_INPUT when it may concern only what was asked for. Its message does not name
-/// that.
+/// A failure is BAD_INPUT when it may concern only the bucket or version that was asked for. The
+/// caller adds that name to the message.
 public final class SourceServer {
   /// Of a request that fails in a way that may pass.
   static final int ATTEMPTS = 5;
@@ -38,7 +38,7 @@ public final class SourceServer {
   private static final int CONNECT_MILLIS = 10_000;
   private static final int SILENCE_MILLIS = 60_000;
 
-  /// Enough for 1,000 percent-encoded keys of 1,024 bytes.
+  /// This limit is enough for a listing of 1,000 percent-encoded keys of 1,024 bytes.
   private static final int DOCUMENT_BYTES = (int) (16 * ByteUnits.MIB);
 
   private final URI server;
@@ -65,7 +65,7 @@ public final class SourceServer {
       return new Request("GET", path, query, Map.of());
     }
 
-    /// For a version, with further parameters.
+    /// Makes a request for one version. `more` has further parameters of its query.
     static Request of(
         String method, String bucket, SourceVersion version, Map<String, String> more) {
       Map<String, String> query = new HashMap<>(more);
@@ -117,7 +117,8 @@ public final class SourceServer {
         .orElse(false);
   }
 
-  /// Some servers send no count of tags with an object, so this always asks.
+  /// Reads the tags of a version. Some servers send no count of tags with an object, so this always
+  /// asks.
   Map<String, String> tags(String bucket, SourceVersion version) {
     Map<String, String> tags = new HashMap<>();
     optional(
@@ -134,7 +135,7 @@ public final class SourceServer {
     return document(request, root, read, false).orElseThrow();
   }
 
-  /// The same, but empty when the source does not have this operation.
+  /// Reads an XML answer. The result is empty when the source does not have this operation.
   private <T> Optional<T> optional(Request request, String root, Function<XmlElement, T> read) {
     return document(request, root, read, true);
   }

@@ -45,7 +45,7 @@ final class VerifiedBody extends BlockInput {
     return md5;
   }
 
-  /// Why a read has failed. A put reports only that it has.
+  /// Why a read has failed. A put reports only that its body failed.
   Optional<MillraceException> failure() {
     return Optional.ofNullable(failure);
   }

@@ -44,7 +44,7 @@ final class Conditions {
     }
   }
 
-  /// Of one `Object` of DeleteObjects.
+  /// Reads the condition of one `Object` of DeleteObjects.
   static ObjectCondition of(XmlElement object) {
     return new ObjectCondition(
         object.text("ETag").map(Conditions::single),

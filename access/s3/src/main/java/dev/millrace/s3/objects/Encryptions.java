@@ -79,7 +79,7 @@ public final class Encryptions {
     return Optional.of(Bytes.copyOf(key));
   }
 
-  /// The same, for stored bytes. It fails unless they open with it.
+  /// Reads the customer's key for stored bytes, and fails unless they open with it.
   static Optional<Bytes> keyFor(S3Call call, String prefix, Encryption stored) {
     Optional<Bytes> key = customerKey(call, prefix);
     if (!stored.opensWith(key)) {

@@ -190,7 +190,7 @@ public final class Listings {
         var next =
             new ListRequest.Cursor(
                 folder.orElse(upload.key().value()),
-                Optional.of(upload.id()).filter(_ -> folder.isEmpty()));
+                folder.isEmpty() ? Optional.of(upload.id()) : Optional.empty());
         if (!last.equals(Optional.of(next))) {
           folder.ifPresentOrElse(folders::add, () -> add(upload));
           last = Optional.of(next);
@@ -212,7 +212,7 @@ public final class Listings {
     return at < 0 ? Optional.empty() : Optional.of(key.substring(0, at + delimiter.length()));
   }
 
-  /// For a cursor at a common prefix, one after the longest key that can begin with it.
+  /// Moves a cursor that is at a common prefix past every key that begins with that prefix.
   private ListRequest.Cursor pastFolder(ListRequest.Cursor cursor) {
     return folder(cursor.key())
         .map(folder ->

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 
 /// Multipart uploads.
 public final class Multiparts {
-  /// Of each part but the last.
+  /// Each part but the last must have at least this size.
   private static final long LEAST_PART_BYTES = 5 * ByteUnits.MIB;
 
   private Multiparts() {}

@@ -82,8 +82,9 @@ public final class ObjectReads {
 
   private static Selection range(S3Call call, ObjectInfo info) {
     boolean same = call.header("if-range").map(Versions.quoted(info.etag())::equals).orElse(true);
-    Optional<ByteRange> range = call.header("range").filter(_ -> same).flatMap(RangeHeader::parse);
-    return new Selection(range, info.details().checksum().filter(_ -> range.isEmpty()));
+    Optional<ByteRange> range =
+        same ? call.header("range").flatMap(RangeHeader::parse) : Optional.empty();
+    return new Selection(range, range.isEmpty() ? info.details().checksum() : Optional.empty());
   }
 
   private static Selection part(S3Call call, ObjectInfo info, Map<String, String> headers) {
@@ -97,7 +98,7 @@ public final class ObjectReads {
     }
     if (parts.isEmpty()) {
       return new Selection(
-          Optional.<ByteRange>of(ByteRange.whole()).filter(_ -> info.sizeBytes() > 0),
+          info.sizeBytes() > 0 ? Optional.of(ByteRange.whole()) : Optional.empty(),
           info.details().checksum());
     }
     headers.put("x-amz-mp-parts-count", Integer.toString(parts.size()));
@@ -163,7 +164,9 @@ public final class ObjectReads {
     ObjectInfo info = Versions.stat(call);
     var _ = Encryptions.keyFor(call, Encryptions.CUSTOMER, info.details().encryption());
     var xml = new XmlWriter("GetObjectAttributesResponse");
-    xml.add("ETag", Optional.of(info.etag()).filter(_ -> wanted.contains("ETag")));
+    if (wanted.contains("ETag")) {
+      xml.add("ETag", info.etag());
+    }
     Optional<Checksum> checksum = info.details().checksum();
     if (wanted.contains("Checksum") && checksum.isPresent()) {
       Checksums.add(xml.open("Checksum"), checksum);
@@ -172,8 +175,12 @@ public final class ObjectReads {
     if (wanted.contains("ObjectParts") && !info.details().parts().isEmpty()) {
       parts(call, info, xml);
     }
-    xml.add("StorageClass", Optional.of("STANDARD").filter(_ -> wanted.contains("StorageClass")));
-    xml.add("ObjectSize", Optional.of(info.sizeBytes()).filter(_ -> wanted.contains("ObjectSize")));
+    if (wanted.contains("StorageClass")) {
+      xml.add("StorageClass", "STANDARD");
+    }
+    if (wanted.contains("ObjectSize")) {
+      xml.add("ObjectSize", info.sizeBytes());
+    }
     call.answerHeader("Last-Modified", HttpDate.format(info.createdMillis()));
     call.answer(xml);
   }

@@ -36,7 +36,7 @@ public final class ObjectWrites {
     call.answer(200);
   }
 
-  /// By reference, unless a customer's key or another checksum needs the bytes.
+  /// Copies by reference, unless a customer's key or another checksum needs the bytes.
   public static void copy(S3Call call) {
     Source source = Source.of(call);
     ObjectStore.NewObject object = copyOf(call, source.info());

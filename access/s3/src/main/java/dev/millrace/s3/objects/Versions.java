@@ -62,7 +62,7 @@ public final class Versions {
     return found;
   }
 
-  /// The same, for a request that reads no bytes.
+  /// Finds the version as [#find] does, for a request that reads no bytes.
   public static ObjectInfo stat(S3Call call) {
     return (ObjectInfo) find(call).info();
   }

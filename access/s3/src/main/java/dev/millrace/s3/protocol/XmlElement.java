@@ -22,7 +22,7 @@ import javax.xml.stream.XMLStreamReader;
 public record XmlElement(String name, String text, List<XmlElement> children) {
   private static final int MOST_DEPTH = 16;
 
-  /// Enough for 10,000 parts with all their fields.
+  /// This limit is enough for 10,000 parts with all their fields.
   private static final int MOST_ELEMENTS = 100_000;
 
   private record Open(String name, StringBuilder text, List<XmlElement> children) {}
