@@ -15,6 +15,7 @@ import dev.millrace.foreign.KnownClients;
 import dev.millrace.foreign.volunteer.VolunteerDesk;
 import dev.millrace.gateway.PeerApi;
 import dev.millrace.home.GatewayList;
+import dev.millrace.model.ChunkId;
 import dev.millrace.model.cluster.Addresses;
 import dev.millrace.model.cluster.ClientUsage;
 import dev.millrace.model.cluster.Role;
@@ -29,10 +30,13 @@ import dev.millrace.node.cluster.PrimaryLink;
 import dev.millrace.service.Service.Parts;
 import dev.millrace.service.guard.ClientFiles;
 import dev.millrace.service.retention.Requests;
+import dev.millrace.wire.access.TransferCalls;
 import dev.millrace.wire.member.Symptoms;
 import dev.millrace.wire.peer.Service;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -52,7 +56,7 @@ final class ClusterNode implements AutoCloseable {
   private final PeerApi peerApi;
   private final Closing gateway = new Closing();
   private volatile Supplier<ClientUsage> clients = () -> ClientUsage.NONE;
-  private @Nullable KeyHolder holder;
+  private volatile @Nullable KeyHolder holder;
   private @Nullable BalancerRole balancer;
   private volatile @Nullable ApiListener api;
   private volatile @Nullable MasterRole master;
@@ -80,6 +84,8 @@ final class ClusterNode implements AutoCloseable {
             basis.home().node(), storage.diskSet(), storage.disks(), tasks, compute.slots());
     this.peerApi = new PeerApi(admin);
     network.port().serveApi(peerApi);
+    closing.add(
+        network.procedures().serve(TransferCalls.BEING_READ, (_, chunks) -> beingRead(chunks)));
     ConnectionChecks connections = closing.add(new ConnectionChecks(network.membership()));
     network
         .membership()
@@ -242,6 +248,13 @@ final class ClusterNode implements AutoCloseable {
     gateway.add(new Periodic("clients", ClientDesk.STEP, desk::step));
     membership().serve(desk);
     clients = desk::usage;
+  }
+
+  private List<ChunkId> beingRead(List<ChunkId> chunks) {
+    List<ChunkId> read = new ArrayList<>(storage.taskData().readers().among(chunks));
+    Optional.ofNullable(holder)
+        .ifPresent(keys -> read.addAll(keys.content().transfers().activeReads().among(chunks)));
+    return read;
   }
 
   private Optional<String> notReady() {

@@ -90,7 +90,8 @@ final class NodeUpkeep {
     Closing threads = new Closing();
     threads.add(
         new Upkeep(
-            new GarbageCollector(parts.catalog(), parts.nodes(), clock),
+            new GarbageCollector(
+                parts.catalog(), parts.nodes(), parts.content().transfers().activeReads(), clock),
             new OrphanSweep(
                 parts.disks(), parts.catalog(), parts.content()::oldestWriterAge, clock),
             scrubber,

@@ -18,7 +18,6 @@ import dev.millrace.storage.upkeep.Scrubber;
 import dev.millrace.volumes.Disks;
 import dev.millrace.volumes.StoreUsage;
 import dev.millrace.worker.data.ClusterData;
-import dev.millrace.worker.data.TaskData;
 import java.util.Optional;
 
 /// A node's disks in the service of its cluster. Every node has this part. The leading master
@@ -34,7 +33,7 @@ record StorageRole(
     ChunkRoutes routes,
     Scrubber scrubber,
     BufferPool contentPool,
-    TaskData.Source taskData) {
+    ClusterData taskData) {
   static StorageRole open(NodeBasis basis, Network network, Closing closing) {
     Home home = basis.home();
     ClusterView view = network.membership();

@@ -79,6 +79,7 @@ final class ObjectRoutes {
           .header("If-Modified-Since", String.class, "As in RFC 9110")
           .header("If-Unmodified-Since", String.class, "As in RFC 9110")
           .header(ApiNames.PLAN_FROM_BYTES, long.class, "Prefers a plan from this length on")
+          .header(ApiNames.PART, String.class, "Keeps the version for the next part")
           .header(ApiNames.SHARED_FILE, String.class, "'later'; only on the node's socket")
           .answers(
               Answer.of(
@@ -181,6 +182,10 @@ final class ObjectRoutes {
                 SharedTransfer.ofDownload(exchange, headers)
                     .map(shared -> shared.get(object))
                     .orElse(false));
+    if (exchange.header(ApiNames.PART).isPresent() && !response.conditional()) {
+      response.send(_ -> files.openPart(ref, response.range()));
+      return;
+    }
     Optional<Plans.Opened> opened =
         response.conditional() ? Optional.empty() : planOrBytes(exchange, ref, response.range());
     switch (opened.orElse(null)) {

@@ -211,6 +211,13 @@ public interface Files {
     return open(version.ref(), choice.apply(version));
   }
 
+  /// As [#open], for a reader that takes one exact version in several parts. While each part
+  /// follows the last within ten minutes, the version stays readable in this way, even when it is
+  /// destroyed or replaced meanwhile. Only the node that gave the earlier parts knows of them.
+  default OpenObject openPart(ObjectRef version, ByteRange range) {
+    return open(version, range);
+  }
+
   /// As [#open], in a way that gives [OpenObject#stats] where that is possible.
   default OpenObject openWithStats(ObjectRef ref, ByteRange range) {
     return open(ref, range);

@@ -351,7 +351,7 @@ final class LocalAttempt implements Runnable {
 
     @Override
     public StoredFile openWith(ObjectRef file) {
-      return new DataFile(data, data.shipped(file).stored());
+      return new DataFile(data, data.shipped(file));
     }
 
     @Override

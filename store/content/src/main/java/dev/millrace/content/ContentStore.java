@@ -4,12 +4,15 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Content;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
 import dev.millrace.model.Volume;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
 import java.util.List;
+import java.util.Optional;
 
 /// The bytes of versions. Callers write and read plain bytes; only sealed ones are stored. The
 /// store knows nothing of versions: content becomes visible when a catalog command names it.
@@ -28,6 +31,15 @@ public interface ContentStore {
   /// no query for them.
   default ContentReader open(Stored stored, List<Volume> volumes) {
     return open(stored);
+  }
+
+  /// Keeps the bytes of a version for a reader that will come back for more, even when the version
+  /// is destroyed meanwhile. That lasts [ActiveReads#RETENTION] from the last call.
+  default void retain(StoredVersion version) {}
+
+  /// The exact version that `ref` names, while it is [retained][#retain].
+  default Optional<StoredVersion> retained(ObjectRef ref) {
+    return Optional.empty();
   }
 
   /// Begins to write one piece of a version.

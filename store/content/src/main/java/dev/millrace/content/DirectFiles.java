@@ -113,6 +113,12 @@ public final class DirectFiles implements Files {
     };
   }
 
+  /// Parts are too short to be worth a plan.
+  @Override
+  public OpenObject openPart(ObjectRef version, ByteRange range) {
+    return gateway.openPart(version, range);
+  }
+
   @Override
   public OpenObject openWithStats(ObjectRef ref, ByteRange range) {
     return open(ref, range, 1);

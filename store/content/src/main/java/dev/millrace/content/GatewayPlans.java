@@ -72,7 +72,7 @@ public final class GatewayPlans implements Plans {
   @Override
   public Plans.ReadPlan read(ObjectRef ref) {
     refuseUnderTls();
-    LocatedVersion located = files.locate(ref);
+    LocatedVersion located = files.locateOrRetained(ref);
     StoredVersion version = LocalFiles.requireStored(ref, located.version());
     if (!(version.stored().content() instanceof Content.Chunked chunked)) {
       throw new MillraceException(
@@ -121,6 +121,7 @@ public final class GatewayPlans implements Plans {
             .map(volume ->
                 holders(volume, Access.toAll(Access.Operation.READ, volume.id(), volume.epoch())))
             .toList();
+    store.retain(version); // The gateway hears of this reader only when it renews its plan.
     return new Plans.ReadPlan(
         ObjectInfo.of(version), store.reveal(version.stored().readableKey()), extents, volumes);
   }

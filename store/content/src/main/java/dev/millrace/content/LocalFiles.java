@@ -242,12 +242,40 @@ public final class LocalFiles implements Files {
     return open(version, located.volumes(), choice.apply(ObjectInfo.of(version)));
   }
 
+  @Override
+  public OpenObject openPart(ObjectRef ref, ByteRange range) {
+    LocatedVersion located = locateOrRetained(ref);
+    StoredVersion version = requireStored(ref, located.version());
+    if (range.resolve(version.sizeBytes()).length() < version.sizeBytes()) {
+      content.retain(version);
+    }
+    return open(version, located.volumes(), range);
+  }
+
+  /// As [#locate], but it also finds a destroyed version that is retained for its readers.
+  LocatedVersion locateOrRetained(ObjectRef ref) {
+    try {
+      return locate(ref);
+    } catch (MillraceException e) {
+      boolean destroyed =
+          e.code() == ErrorCode.NO_SUCH_VERSION
+              || e.code() == ErrorCode.NO_SUCH_KEY
+              || e.code() == ErrorCode.NO_SUCH_BUCKET;
+      if (!destroyed) {
+        throw e;
+      }
+      return new LocatedVersion(content.retained(ref).orElseThrow(() -> e), List.of());
+    }
+  }
+
+  /// A reader whose connection breaks may come back for the rest.
   OpenObject open(StoredVersion version, List<Volume> volumes, ByteRange range) {
     return new StoredObject(
         ObjectInfo.of(version),
         range.resolve(version.sizeBytes()),
         following(version, content.open(version.stored(), volumes)),
-        () -> noteRead(version, range));
+        () -> noteRead(version, range),
+        () -> content.retain(version));
   }
 
   ContentReader following(StoredVersion version, ContentReader first) {

@@ -67,8 +67,10 @@ final class PlannedObject implements OpenObject {
     }
     if (writtenBytes < part.length()) {
       long last = part.offset() + part.length() - 1;
-      gateway.get(
-          info.ref(), new ByteRange.Between(part.offset() + writtenBytes, last), new Counted(sink));
+      try (OpenObject rest =
+          gateway.openPart(info.ref(), new ByteRange.Between(part.offset() + writtenBytes, last))) {
+        rest.writeTo(new Counted(sink));
+      }
     }
   }
 

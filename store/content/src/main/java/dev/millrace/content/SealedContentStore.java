@@ -10,8 +10,10 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
 import dev.millrace.model.ObjectDetails;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
 import dev.millrace.model.Volume;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
@@ -195,6 +197,16 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
 
   ContentReader open(Stored stored, VolumeRows rows) {
     return transfers.open(stored, custody, rows);
+  }
+
+  @Override
+  public void retain(StoredVersion version) {
+    transfers.activeReads().retain(version);
+  }
+
+  @Override
+  public Optional<StoredVersion> retained(ObjectRef ref) {
+    return transfers.activeReads().find(ref);
   }
 
   @Override

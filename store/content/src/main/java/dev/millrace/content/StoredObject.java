@@ -7,20 +7,35 @@ import dev.millrace.client.OpenObject;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ReadStats;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
 
 /// A part of a version whose content this process reads itself.
 ///
 /// @param begun is run before the first byte is written
-record StoredObject(ObjectInfo info, ByteRange.Resolved part, ContentReader content, Runnable begun)
+/// @param broken is run when the sink has failed
+record StoredObject(
+    ObjectInfo info,
+    ByteRange.Resolved part,
+    ContentReader content,
+    Runnable begun,
+    Runnable broken)
     implements OpenObject {
+  /// For a reader that can't come back for the rest.
+  StoredObject(ObjectInfo info, ByteRange.Resolved part, ContentReader content, Runnable begun) {
+    this(info, part, content, begun, () -> {});
+  }
+
   @Override
   public void writeTo(OutputStream sink) {
     begun.run();
     try {
       content.transferTo(part.offset(), part.length(), sink);
     } catch (MillraceException e) {
+      if (e.getCause() instanceof IOException) {
+        broken.run();
+      }
       boolean lost = e.code() == ErrorCode.CORRUPT_DATA || e.code() == ErrorCode.UNAVAILABLE;
       throw lost
           ? new MillraceException(

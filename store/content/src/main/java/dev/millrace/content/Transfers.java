@@ -21,6 +21,7 @@ import java.util.function.Function;
 public final class Transfers {
   private final Clock clock;
   private final ChunkReads reads;
+  private final ActiveReads active;
   private final LeasedPlaces.Tools placing;
   private final SealedContentWriter.Tools writing;
 
@@ -35,6 +36,7 @@ public final class Transfers {
       Clock clock) {
     VolumeMap map = new VolumeMap(rows, nodes, clock, Thread::startVirtualThread);
     this.clock = clock;
+    this.active = new ActiveReads(clock);
     this.reads = new ChunkReads(map, nodes, pool);
     this.placing = new LeasedPlaces.Tools(leases, nodes, map, new Members(nodes), ids);
     this.writing = SealedContentStore.tools(pool, ids, new WritersAtWork(clock));
@@ -46,13 +48,20 @@ public final class Transfers {
   }
 
   ContentReader open(Stored stored, Custody custody, VolumeRows rows) {
-    return new SealedContentReader(
-        reads.with(rows),
-        writing.pool(),
-        clock,
-        custody.unwrap(stored.readableKey()),
+    return active.track(
         stored.content(),
-        stored.sizeBytes());
+        new SealedContentReader(
+            reads.with(rows),
+            writing.pool(),
+            clock,
+            custody.unwrap(stored.readableKey()),
+            stored.content(),
+            stored.sizeBytes()));
+  }
+
+  /// What the readers that were opened here still need.
+  public ActiveReads activeReads() {
+    return active;
   }
 
   /// As [ContentStore#write].

@@ -12,6 +12,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.Files;
 import dev.millrace.client.Files.PutRequest;
+import dev.millrace.client.OpenObject;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.FileAttributes;
@@ -117,7 +118,14 @@ final class StoredFolder {
 
   void read(Found.File file, long offset, long length, OutputStream sink) {
     ByteRange range = new ByteRange.Between(offset, offset + length - 1);
-    call(path(file), progress -> files.get(file.ref(), range, progress.watching(sink)));
+    call(
+        path(file),
+        progress -> {
+          try (OpenObject part = files.openPart(file.ref(), range)) {
+            part.writeTo(progress.watching(sink));
+            return part.info();
+          }
+        });
   }
 
   /// Fails when a put of this path would be refused. Stores nothing: the put has a wrong digest.

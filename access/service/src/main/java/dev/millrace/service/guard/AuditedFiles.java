@@ -73,6 +73,11 @@ final class AuditedFiles implements Files {
   }
 
   @Override
+  public OpenObject openPart(ObjectRef version, ByteRange range) {
+    return trail.watched(files.openPart(version, range));
+  }
+
+  @Override
   public OpenObject openChosen(ObjectRef ref, Function<ObjectInfo, ByteRange> choice) {
     return trail.watched(files.openChosen(ref, choice));
   }

@@ -71,6 +71,11 @@ final class UserFiles implements Files {
   }
 
   @Override
+  public OpenObject openPart(ObjectRef version, ByteRange range) {
+    return censored(() -> files.openPart(rights.require(Right.READ, version), range));
+  }
+
+  @Override
   public OpenObject openChosen(ObjectRef ref, Function<ObjectInfo, ByteRange> choice) {
     return censored(() -> files.openChosen(rights.require(Right.READ, ref), choice));
   }

@@ -44,6 +44,10 @@ public final class ApiNames {
   /// an answer is [#JSON], which the bytes of an object never are.
   public static final String PLAN_FROM_BYTES = "x-millrace-plan-from-bytes";
 
+  /// In a download of an exact version, with any value: it is a part, as of
+  /// [dev.millrace.client.Files#openPart].
+  public static final String PART = "x-millrace-part";
+
   public static final String JSON = "application/json";
 
   /// The path at which a gateway proves its authority. See [BearerToken#proofOf].

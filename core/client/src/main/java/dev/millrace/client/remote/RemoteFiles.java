@@ -90,6 +90,11 @@ final class RemoteFiles implements Files {
   }
 
   @Override
+  public OpenObject openPart(ObjectRef version, ByteRange range) {
+    return api.attempt(() -> true, node -> RemoteObject.part(api, node, version, range));
+  }
+
+  @Override
   public ListPage list(ListRequest request) {
     Target target =
         path("list")

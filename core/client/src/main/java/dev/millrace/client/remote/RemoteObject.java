@@ -38,6 +38,12 @@ final class RemoteObject implements OpenObject {
     this(nodes, api, api.download(call(ref, range), !nodes.failsOver()), ref, range);
   }
 
+  /// As [dev.millrace.client.Files#openPart]. An older gateway takes it for any download.
+  static RemoteObject part(Dispatch nodes, Api api, ObjectRef version, ByteRange range) {
+    return new RemoteObject(
+        nodes, api, api.download(partCall(version, range), !nodes.failsOver()), version, range);
+  }
+
   private RemoteObject(Dispatch nodes, Api api, Api.Reply reply, ObjectRef ref, ByteRange range) {
     this.nodes = nodes;
     this.api = api;
@@ -78,6 +84,10 @@ final class RemoteObject implements OpenObject {
     return nothing || range.equals(ByteRange.whole()) ? call : call.with("Range", text(range));
   }
 
+  private static Call partCall(ObjectRef version, ByteRange range) {
+    return call(version, range).with(ApiNames.PART, "true");
+  }
+
   private static String text(ByteRange range) {
     return switch (range) {
       case ByteRange.Between between ->
@@ -114,7 +124,8 @@ final class RemoteObject implements OpenObject {
     new Download(nodes, sink, BLOCK_BYTES)
         .run(
             reply.answer(),
-            position -> call(info.ref(), new ByteRange.Between(part.offset() + position, end - 1)));
+            position ->
+                partCall(info.ref(), new ByteRange.Between(part.offset() + position, end - 1)));
   }
 
   private Optional<SharedFile> file(OutputStream sink) {

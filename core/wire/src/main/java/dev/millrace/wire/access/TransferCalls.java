@@ -21,8 +21,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/// What readers and writers of chunks ask the leading master.
+/// What readers and writers of chunks ask the leading master, and what it asks them.
 public final class TransferCalls {
   /// One of the keys of a storage node.
   ///
@@ -135,6 +136,23 @@ public final class TransferCalls {
               TransferMessages.ShortfallAnswer.parser(),
               TransferCalls::write,
               TransferCalls::read));
+
+  private static final Codec<List<ChunkId>> CHUNKS =
+      Codec.of(
+          TransferMessages.Chunks.parser(),
+          chunks ->
+              TransferMessages.Chunks.newBuilder()
+                  .addAllVolume(chunks.stream().map(chunk -> chunk.volume().value()).toList())
+                  .addAllLocal(chunks.stream().map(ChunkId::local).toList())
+                  .build(),
+          message ->
+              IntStream.range(0, message.getVolumeCount())
+                  .mapToObj(i -> new ChunkId(message.getVolume(i), message.getLocal(i)))
+                  .toList());
+
+  /// Asks a gateway or worker which of these chunks its readers still need. From format 9 on.
+  public static final Procedure<List<ChunkId>, List<ChunkId>> BEING_READ =
+      new Procedure<>(Service.BULK_ORDERS, "being-read", CHUNKS, CHUNKS);
 
   private TransferCalls() {}
 

@@ -52,6 +52,11 @@ public final class CatalogTaskData implements TaskData {
   }
 
   @Override
+  public void retain(StoredVersion version) {
+    node.store().retain(version);
+  }
+
+  @Override
   public ContentWriter write(WriteOrder output) {
     return node.store().write(output);
   }

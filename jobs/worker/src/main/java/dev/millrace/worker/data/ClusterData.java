@@ -31,6 +31,7 @@ import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.net.BufferPool;
+import dev.millrace.net.ChunkReaders;
 import dev.millrace.net.ClusterView;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.member.SessionSeals;
@@ -87,6 +88,11 @@ public final class ClusterData implements TaskData.Source {
             pool,
             new IdSource(clock, random),
             clock);
+  }
+
+  /// What the attempts of this node still read.
+  public ChunkReaders readers() {
+    return transfers.activeReads();
   }
 
   @Override
@@ -195,6 +201,11 @@ public final class ClusterData implements TaskData.Source {
     @Override
     public ContentReader open(Stored stored) {
       return transfers.open(stored, granted());
+    }
+
+    @Override
+    public void retain(StoredVersion version) {
+      transfers.activeReads().retain(version);
     }
 
     @Override

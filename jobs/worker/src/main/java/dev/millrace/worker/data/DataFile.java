@@ -1,18 +1,19 @@
 package dev.millrace.worker.data;
 
-import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
 import dev.millrace.program.StoredFile;
 import java.io.OutputStream;
 
 /// A version that an attempt may read. Each transfer has a reader of its own, so it is thread-safe.
-public record DataFile(TaskData data, Stored stored) implements StoredFile {
+public record DataFile(TaskData data, StoredVersion version) implements StoredFile {
   @Override
   public long sizeBytes() {
-    return stored.sizeBytes();
+    return version.sizeBytes();
   }
 
   @Override
   public void transferTo(long offset, long length, OutputStream sink) {
-    data.open(stored).transferTo(offset, length, sink);
+    data.retain(version);
+    data.open(version.stored()).transferTo(offset, length, sink);
   }
 }

@@ -33,6 +33,9 @@ public interface TaskData {
   /// Opens an input, a shipped file, or what another task of the job wrote.
   ContentReader open(Stored stored);
 
+  /// As [dev.millrace.content.ContentStore#retain], for a version that the job does not hold.
+  void retain(StoredVersion version);
+
   /// Begins to write output.
   ContentWriter write(WriteOrder output);
 

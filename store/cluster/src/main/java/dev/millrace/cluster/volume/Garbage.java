@@ -10,6 +10,7 @@ import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.ChunkReaders;
 import dev.millrace.net.Registration;
 import dev.millrace.wire.volume.ChunkSet;
 import java.time.Duration;
@@ -22,8 +23,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Frees the chunks that nothing names: garbage after a minute, and orphans after a day. A member
-/// that is lost keeps them, and the census finds them as orphans when it is back.
+/// Frees the chunks that nothing names: garbage after a minute, unless someone still reads it, and
+/// orphans after a day. A member that is lost keeps them, and the census finds them as orphans when
+/// it is back.
 ///
 /// Not thread-safe, except for [#keep].
 final class Garbage {
@@ -42,11 +44,19 @@ final class Garbage {
   private final VolumeBook book;
   private final Fleet fleet;
   private final OrphanAges orphans;
+  private final ChunkReaders readers;
   private final Clock clock;
   private final Sightings listed = new Sightings(MAX_NOTED);
   private final Set<ChunkId> kept = ConcurrentHashMap.newKeySet();
 
-  Garbage(Catalog catalog, VolumeBook book, Fleet fleet, OrphanAges orphans, Clock clock) {
+  Garbage(
+      Catalog catalog,
+      VolumeBook book,
+      Fleet fleet,
+      OrphanAges orphans,
+      ChunkReaders readers,
+      Clock clock) {
+    this.readers = readers;
     this.catalog = catalog;
     this.book = book;
     this.fleet = fleet;
@@ -66,9 +76,13 @@ final class Garbage {
     do {
       List<ChunkId> page = catalog.query(new CatalogQuery.ListGarbage(after, Limits.PAGE_ENTRIES));
       after = page.size() < Limits.PAGE_ENTRIES ? Optional.empty() : Optional.of(page.getLast());
-      page.stream()
-          .filter(chunk -> listed.nanosSince(chunk, clock.nanoTime()) >= GRACE.toNanos())
-          .filter(chunk -> !kept.contains(chunk))
+      List<ChunkId> old =
+          page.stream()
+              .filter(chunk -> listed.nanosSince(chunk, clock.nanoTime()) >= GRACE.toNanos())
+              .toList();
+      Set<ChunkId> read = readers.among(old);
+      old.stream()
+          .filter(chunk -> !kept.contains(chunk) && !read.contains(chunk))
           .collect(Collectors.groupingBy(ChunkId::volume))
           .forEach(this::collect);
     } while (after.isPresent() && !Thread.currentThread().isInterrupted());

@@ -18,6 +18,7 @@ import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Redundancy;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.ChunkReaders;
 import dev.millrace.net.Periodic;
 import dev.millrace.net.Registration;
 import dev.millrace.net.Term;
@@ -62,6 +63,9 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
   /// Something that is done again and again, by one thread.
   record Loop(String name, Duration pause, Runnable step) {}
 
+  /// What the keeper asks of other nodes.
+  record Nodes(Function<NodeId, VolumeService> volumes, ChunkReaders readers) {}
+
   private final Roster roster;
   private final Supplier<List<NodeId>> voters;
   private final VolumeBook book;
@@ -79,7 +83,7 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
       Term term,
       Roster roster,
       Supplier<List<NodeId>> voters,
-      Function<NodeId, VolumeService> nodes,
+      Nodes nodes,
       RepairSettings settings,
       RandomGenerator random,
       Clock clock) {
@@ -87,10 +91,10 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
     this.roster = roster;
     this.voters = voters;
     this.book = new VolumeBook(catalog);
-    this.fleet = new Fleet(roster, book, nodes, settings.after(), clock);
+    this.fleet = new Fleet(roster, book, nodes.volumes(), settings.after(), clock);
     this.leasing = new Leasing(book, fleet, random, clock);
     OrphanAges orphans = new OrphanAges(term, clock);
-    this.garbage = new Garbage(catalog, book, fleet, orphans, clock);
+    this.garbage = new Garbage(catalog, book, fleet, orphans, nodes.readers(), clock);
     this.census = new Census(catalog, book, fleet, orphans, clock);
     this.ledger = new Ledger(term, book, fleet, this::masterDomains, clock);
     this.repairs =
@@ -113,7 +117,9 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
             term,
             roster,
             () -> voters.list().stream().map(voter -> voter.master().id().node()).toList(),
-            node -> new RemoteVolumes(node, mandate, peers),
+            new Nodes(
+                node -> new RemoteVolumes(node, mandate, peers),
+                new RemoteReads(roster, peers, voters::format)),
             settings,
             new SecureRandom(),
             clock);

@@ -221,6 +221,20 @@ final class StripeTest {
   }
 
   @Test
+  void garbageStaysWhileItIsReadAlsoAcrossElections() {
+    ChunkId chunk = world.write(world.lease());
+    world.destroy(world.commit(chunk));
+    world.beingRead.add(chunk);
+    world.skip(Garbage.GRACE);
+    world.elect();
+    world.skip(Garbage.ORPHAN_AGE.multipliedBy(2));
+    assertThat(world.parts(chunk)).hasSize(4);
+    world.beingRead.clear();
+    world.skip(Garbage.GRACE);
+    assertThat(world.parts(chunk)).isEmpty();
+  }
+
+  @Test
   void aChangeOfPolicyConvertsTheStoredChunksAlsoAcrossElections() {
     world.policy(World.BUCKET, "auto");
     ChunkId chunk = world.put();

@@ -163,6 +163,9 @@ final class World implements Roster {
     }
   }
 
+  /// The chunks that gateways and workers say they read.
+  final Set<ChunkId> beingRead = new HashSet<>();
+
   void elect() {
     keeper = newKeeper();
   }
@@ -173,7 +176,7 @@ final class World implements Roster {
         new Leadership(own),
         this,
         () -> masters.stream().map(World::id).toList(),
-        node -> new Orders(node, own),
+        new VolumeKeeper.Nodes(node -> new Orders(node, own), _ -> beingRead),
         new RepairSettings(REPAIR_AFTER, 0),
         random,
         clock);

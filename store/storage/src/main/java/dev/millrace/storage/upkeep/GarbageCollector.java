@@ -12,6 +12,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.ChunkContext;
+import dev.millrace.net.ChunkReaders;
 import dev.millrace.net.StorageNodes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.slf4j.Logger;
@@ -29,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /// Deleting twice does no harm, so any number of collectors may run.
 ///
 /// A chunk is freed only when it has been listed for a while: a reader that had just begun when the
-/// last version was destroyed gets its bytes. Single-threaded.
+/// last version was destroyed gets its bytes. It then stays while a reader needs it.
+/// Single-threaded.
 public final class GarbageCollector {
   /// How long a chunk is listed before it is freed.
   static final Duration GRACE = Duration.ofSeconds(60);
@@ -44,21 +47,24 @@ public final class GarbageCollector {
 
   private final Catalog catalog;
   private final StorageNodes nodes;
+  private final ChunkReaders readers;
   private final Clock clock;
   private final Duration grace;
   private final Sightings sightings = new Sightings(MAX_NOTED);
 
-  public GarbageCollector(Catalog catalog, StorageNodes nodes, Clock clock) {
-    this(catalog, nodes, clock, GRACE);
+  public GarbageCollector(Catalog catalog, StorageNodes nodes, ChunkReaders readers, Clock clock) {
+    this(catalog, nodes, readers, clock, GRACE);
   }
 
   /// A collector that frees at once.
   public static GarbageCollector withoutGrace(
       SoleWriter proof, Catalog catalog, StorageNodes nodes, Clock clock) {
-    return new GarbageCollector(catalog, nodes, clock, Duration.ZERO);
+    return new GarbageCollector(catalog, nodes, ChunkReaders.NONE, clock, Duration.ZERO);
   }
 
-  GarbageCollector(Catalog catalog, StorageNodes nodes, Clock clock, Duration grace) {
+  private GarbageCollector(
+      Catalog catalog, StorageNodes nodes, ChunkReaders readers, Clock clock, Duration grace) {
+    this.readers = readers;
     this.catalog = catalog;
     this.nodes = nodes;
     this.clock = clock;
@@ -85,9 +91,10 @@ public final class GarbageCollector {
 
   private List<ChunkId> ripe(List<ChunkId> page) {
     long now = clock.nanoTime();
-    return page.stream()
-        .filter(chunk -> sightings.nanosSince(chunk, now) >= grace.toNanos())
-        .toList();
+    List<ChunkId> old =
+        page.stream().filter(chunk -> sightings.nanosSince(chunk, now) >= grace.toNanos()).toList();
+    Set<ChunkId> read = readers.among(old);
+    return old.stream().filter(chunk -> !read.contains(chunk)).toList();
   }
 
   private int free(List<ChunkId> chunks) {

@@ -27,9 +27,11 @@ import dev.millrace.testkit.SampleChunks;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.wire.SealedChunk;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -40,8 +42,9 @@ final class GarbageCollectorTest {
   private final SettableClock clock = new SettableClock(1_000_000);
   private final MemoryCatalog catalog = new MemoryCatalog(clock);
   private final MemoryNodes nodes = new MemoryNodes(2);
+  private final Set<ChunkId> beingRead = new HashSet<>();
   private final GarbageCollector collector =
-      new GarbageCollector(catalog, nodes, clock, GarbageCollector.GRACE);
+      new GarbageCollector(catalog, nodes, _ -> beingRead, clock);
   private final StoragePolicy policy = new StoragePolicy.Replicated(2);
 
   @BeforeEach
@@ -99,6 +102,20 @@ final class GarbageCollectorTest {
     assertThat(nodes.node(2).all()).isEmpty();
     assertThat(listed()).isEmpty();
     assertThat(catalog.knownChunks()).isEmpty();
+  }
+
+  @Test
+  void garbageStaysWhileItIsRead() {
+    List<ChunkId> chunks = destroyed(3);
+    beingRead.add(chunks.get(1));
+    collector.round();
+    clock.advanceMillis(100 * GRACE_MILLIS);
+    assertThat(collector.round()).isEqualTo(2);
+    assertThat(listed()).containsExactly(chunks.get(1));
+    assertThat(nodes.node(1).all()).hasSize(1);
+    beingRead.clear();
+    assertThat(collector.round()).isEqualTo(1);
+    assertThat(nodes.node(1).all()).isEmpty();
   }
 
   @Test

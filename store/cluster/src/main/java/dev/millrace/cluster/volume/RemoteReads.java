@@ -1,0 +1,51 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.cluster.Roster;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.ChunkReaders;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.wire.FeatureFormat;
+import dev.millrace.wire.access.TransferCalls;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Asks the gateways and workers of a cluster which chunks they read. A node that is lost reads
+/// nothing. One that is not lost and does not answer may read anything. Thread-safe.
+///
+/// @param format the feature format in force. Nodes of an earlier format can't be asked
+record RemoteReads(Roster roster, Peers peers, IntSupplier format) implements ChunkReaders {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Logger LOG = LoggerFactory.getLogger(RemoteReads.class);
+
+  @Override
+  public Set<ChunkId> among(List<ChunkId> chunks) {
+    Set<ChunkId> read = new HashSet<>();
+    if (chunks.isEmpty() || format.getAsInt() < FeatureFormat.INDEXES) {
+      return read;
+    }
+    for (NodeStatus node : roster.nodes()) {
+      Member member = node.member();
+      if (member.liveness() == Liveness.LOST
+          || !(member.roles().contains(Role.GATEWAY) || member.roles().contains(Role.WORKER))) {
+        continue;
+      }
+      try {
+        read.addAll(peers.call(member.id(), TransferCalls.BEING_READ, chunks, TIMEOUT));
+      } catch (MillraceException e) {
+        LOG.info("event=garbage-kept node={} reason=\"{}\"", member.id(), e.getMessage());
+        return Set.copyOf(chunks);
+      }
+    }
+    return read;
+  }
+}

@@ -1,0 +1,152 @@
+package dev.millrace.content;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ReadStats;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.net.ChunkReaders;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// What the readers of this process still need, although its version may be destroyed. The
+/// collector of garbage asks before it frees a chunk. Thread-safe.
+///
+/// A reader needs its content while one of its calls runs. A reader that comes back for the next
+/// part, as a mount does, has its version *retained* in between.
+public final class ActiveReads implements ChunkReaders {
+  /// How long a version is retained after its last use. A read plan is renewed more often.
+  public static final Duration RETENTION = Duration.ofMinutes(10);
+
+  /// Of all retained versions together, which then take about 16 MiB. Beyond either bound, the
+  /// version that was unused for longest is dropped. The last one stays, whatever its size.
+  static final int MOST_EXTENTS = 250_000;
+
+  static final int MOST_VERSIONS = 2_000;
+
+  private record Retained(StoredVersion version, long usedNanos) {
+    List<Extent> extents() {
+      return extentsOf(version.stored().content());
+    }
+  }
+
+  private final Clock clock;
+  private final Set<Tracked> running = ConcurrentHashMap.newKeySet();
+
+  /// In the order of their last use.
+  @GuardedBy("this")
+  private final SequencedMap<ObjectRef, Retained> retained = new LinkedHashMap<>();
+
+  @GuardedBy("this")
+  private long retainedExtents;
+
+  public ActiveReads(Clock clock) {
+    this.clock = clock;
+  }
+
+  private static List<Extent> extentsOf(Content content) {
+    return content instanceof Content.Chunked chunked ? chunked.manifest().extents() : List.of();
+  }
+
+  /// The same reader, whose calls keep all chunks of `content`.
+  ContentReader track(Content content, ContentReader reader) {
+    return content instanceof Content.Chunked ? new Tracked(extentsOf(content), reader) : reader;
+  }
+
+  /// Keeps a version and its chunks for [#RETENTION] from this moment.
+  public synchronized void retain(StoredVersion version) {
+    Retained entry = new Retained(version, clock.nanoTime());
+    Retained earlier = retained.putLast(ObjectRef.of(version), entry);
+    retainedExtents += entry.extents().size() - (earlier == null ? 0 : earlier.extents().size());
+    while (retained.size() > MOST_VERSIONS
+        || (retainedExtents > MOST_EXTENTS && retained.size() > 1)) {
+      dropOldest();
+    }
+  }
+
+  /// The exact version that `ref` names, if it is retained.
+  synchronized Optional<StoredVersion> find(ObjectRef ref) {
+    dropExpired();
+    return Optional.ofNullable(retained.get(ref)).map(Retained::version);
+  }
+
+  @Override
+  public Set<ChunkId> among(List<ChunkId> chunks) {
+    List<List<Extent>> needed = new ArrayList<>();
+    running.forEach(reader -> needed.add(reader.extents));
+    synchronized (this) {
+      dropExpired();
+      retained.values().forEach(entry -> needed.add(entry.extents()));
+    }
+    Set<ChunkId> asked = new HashSet<>(chunks);
+    Set<ChunkId> found = new HashSet<>();
+    needed.forEach(
+        extents -> extents.stream().map(Extent::chunk).filter(asked::contains).forEach(found::add));
+    return found;
+  }
+
+  @GuardedBy("this")
+  private void dropExpired() {
+    long now = clock.nanoTime();
+    while (!retained.isEmpty()
+        && now - retained.firstEntry().getValue().usedNanos() >= RETENTION.toNanos()) {
+      dropOldest();
+    }
+  }
+
+  @GuardedBy("this")
+  private void dropOldest() {
+    retainedExtents -= retained.pollFirstEntry().getValue().extents().size();
+  }
+
+  /// Belongs to one thread at a time, as every [ContentReader] does.
+  private final class Tracked implements ContentReader {
+    private final List<Extent> extents;
+    private final ContentReader reader;
+
+    Tracked(List<Extent> extents, ContentReader reader) {
+      this.extents = extents;
+      this.reader = reader;
+    }
+
+    @Override
+    public long sizeBytes() {
+      return reader.sizeBytes();
+    }
+
+    @Override
+    public ReadStats stats() {
+      return reader.stats();
+    }
+
+    @Override
+    public void read(long position, byte[] target, int offset, int length) {
+      run(() -> reader.read(position, target, offset, length));
+    }
+
+    @Override
+    public void transferTo(long position, long length, OutputStream sink) {
+      run(() -> reader.transferTo(position, length, sink));
+    }
+
+    private void run(Runnable call) {
+      running.add(this);
+      try {
+        call.run();
+      } finally {
+        running.remove(this);
+      }
+    }
+  }
+}
