@@ -82,7 +82,8 @@ final class ClusterService {
             Detached.WAITING_LINE
                 + node.membership().map().with(Role.MASTER).stream()
                     .map(master -> master.addresses().control().toString())
-                    .collect(Collectors.joining(", ")));
+                    .collect(Collectors.joining(", "))
+                + ". If they have moved, start this node with --join and a new token");
       }
       rest(false);
     }

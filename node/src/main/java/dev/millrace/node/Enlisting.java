@@ -52,7 +52,8 @@ final class Enlisting {
     NodeConfig config =
         ConfigReader.read(home.folder().resolve("millrace.toml"), request.settings());
     SecureRandom random = new SecureRandom();
-    Optional<String> master = Enrollment.masterHost(home.cluster(), home.node(), asked.token());
+    Optional<String> master =
+        Enrollment.masterHost(home.cluster(), home.node(), asked.token(), clock);
     HomeFiles.makePrivateFolder(home.cluster());
     Listeners listeners =
         Listeners.choose(

@@ -20,6 +20,7 @@ import dev.millrace.wire.member.SignedMap;
 import dev.millrace.wire.message.Call;
 import dev.millrace.wire.message.Message;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -29,8 +30,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// A process that asks the masters of a token, in turn, to admit it. Not thread-safe.
+/// A process that asks the masters of a token, in turn, to admit it, or for their map. Not
+/// thread-safe.
 final class Applicant implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -38,6 +42,7 @@ final class Applicant implements AutoCloseable {
   private static final Duration ASK_WITHIN = Duration.ofSeconds(10);
 
   private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Logger LOG = LoggerFactory.getLogger(Applicant.class);
 
   record Admitted(Certificates certificates, SignedMap map) {}
 
@@ -47,6 +52,7 @@ final class Applicant implements AutoCloseable {
   private final Clock clock;
   private final Identity self;
   private final ZmqMessenger messenger;
+  private final Map<Identity, InetSocketAddress> asked = new HashMap<>();
 
   Applicant(MemberSettings settings, NodeKeys keys, JoinToken token, Clock clock) {
     this.settings = settings;
@@ -69,16 +75,11 @@ final class Applicant implements AutoCloseable {
     // Masters close their ports to strangers some time after the last token has expired.
     boolean expired = clock.currentMillis() >= token.expiresMillis();
     long endNanos = clock.nanoTime() + (expired ? 0 : PATIENCE.toNanos());
-    Map<Identity, InetSocketAddress> asked = new HashMap<>();
     MillraceException last = null;
     do {
       for (JoinToken.Entrance entrance : token.masters()) {
-        Identity master = new Identity(token.cluster(), entrance.node(), entrance.curveKey());
-        asked.put(master, entrance.address().resolve());
-        asked.values().removeIf(InetSocketAddress::isUnresolved);
-        messenger.connect(asked);
         try {
-          return applyAt(message -> messenger.ask(master, message, ASK_WITHIN), roles);
+          return applyAt(connect(entrance), roles);
         } catch (MillraceException e) {
           if (e.code().kind() == ErrorCode.Kind.USER) {
             throw e;
@@ -103,6 +104,30 @@ final class Applicant implements AutoCloseable {
                     .collect(Collectors.joining(", "))
                 + ": no leading master answers: check that the masters run, and that no firewall blocks these ports",
             last);
+  }
+
+  /// For a member: the map of the first master that answers. It does not use the token up.
+  ///
+  /// @param masters the authority that signs the maps of the member's cluster
+  Optional<SignedMap> fetchMap(X509Certificate masters) {
+    for (JoinToken.Entrance entrance : token.masters()) {
+      UnaryOperator<Message> master = connect(entrance);
+      try {
+        return Optional.of(
+            KnownMap.fetch(List.of(), masters, digests -> SignedMap.FETCH.ask(digests, master)));
+      } catch (MillraceException e) {
+        LOG.info("event=map-not-fetched master={} reason=\"{}\"", entrance.node(), e.getMessage());
+      }
+    }
+    return Optional.empty();
+  }
+
+  private UnaryOperator<Message> connect(JoinToken.Entrance entrance) {
+    Identity master = new Identity(token.cluster(), entrance.node(), entrance.curveKey());
+    asked.put(master, entrance.address().resolve());
+    asked.values().removeIf(InetSocketAddress::isUnresolved);
+    messenger.connect(asked);
+    return message -> messenger.ask(master, message, ASK_WITHIN);
   }
 
   private Admitted applyAt(UnaryOperator<Message> master, Set<Role> roles) {

@@ -14,6 +14,7 @@ import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.Standing;
 import dev.millrace.net.messenger.CurvePair;
 import dev.millrace.net.trust.Authority;
+import dev.millrace.net.trust.Der;
 import dev.millrace.net.trust.Identity;
 import dev.millrace.wire.member.Certificates;
 import dev.millrace.wire.member.ClusterSecrets;
@@ -24,6 +25,7 @@ import dev.millrace.wire.member.SignedMap;
 import dev.millrace.wire.seal.MasterKeys;
 import java.nio.file.Path;
 import java.security.KeyPair;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,10 +45,13 @@ public final class Enrollment {
   }
 
   /// The host of a master other than this node, by which the node can find its own address. It is
-  /// from the map of a member, else from the token.
-  public static Optional<String> masterHost(Path folder, NodeId self, Optional<String> token) {
-    if (!isMember(folder)) {
-      return token.map(text -> JoinToken.parse(text).masters().getFirst().address().host());
+  /// from the token, but from the map for a member without a token that is still valid.
+  public static Optional<String> masterHost(
+      Path folder, NodeId self, Optional<String> text, Clock clock) {
+    Optional<JoinToken> token = text.map(JoinToken::parse);
+    if (!isMember(folder)
+        || token.filter(it -> clock.currentMillis() < it.expiresMillis()).isPresent()) {
+      return token.map(it -> it.masters().getFirst().address().host());
     }
     return new KnownMap(folder)
         .map().with(Role.MASTER).stream()
@@ -93,7 +98,8 @@ public final class Enrollment {
         authorities.sign(new SignedMap.Notice(map, 1, 0)));
   }
 
-  /// Joins the cluster of a token. A member of that cluster sends nothing.
+  /// Joins the cluster of a token. A member of that cluster only fetches the map, and only when the
+  /// token has a master at an address that the member does not know.
   ///
   /// @param roles empty for all that the token allows
   /// @throws MillraceException the cluster's refusal; INVALID_ARGUMENT for a damaged token;
@@ -101,13 +107,15 @@ public final class Enrollment {
   public static Joined join(MemberSettings settings, String text, Set<Role> roles, Clock clock) {
     JoinToken token = JoinToken.parse(text);
     Path folder = settings.folder();
-    if (!isMember(folder)) {
+    boolean member = isMember(folder);
+    if (!member) {
       try (Applicant applicant = new Applicant(settings, keys(folder), token, clock)) {
         Applicant.Admitted admitted = applicant.apply(roles);
         keep(folder, admitted.certificates(), admitted.map());
       }
     }
-    ClusterMap map = new KnownMap(folder).map();
+    KnownMap known = new KnownMap(folder);
+    ClusterMap map = known.map();
     if (!map.cluster().equals(token.cluster())) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,
@@ -117,14 +125,41 @@ public final class Enrollment {
               + map.cluster()
               + ": join with an empty home");
     }
+    List<String> warnings = new ArrayList<>();
+    if (member && !token.masters().stream().allMatch(master -> knows(map, master))) {
+      updateMap(settings, token, known, clock).ifPresent(warnings::add);
+    }
     Optional<Member> own = map.member(settings.node());
-    List<String> warnings =
-        own
-            .flatMap(map::sharedMachine)
-            .map(problem -> problem.what() + ": " + problem.remedy())
-            .stream()
-            .toList();
+    own.flatMap(map::sharedMachine)
+        .ifPresent(problem -> warnings.add(problem.what() + ": " + problem.remedy()));
     return new Joined(map.cluster(), own.map(Member::roles).orElse(Set.of()), warnings);
+  }
+
+  private static boolean knows(ClusterMap map, JoinToken.Entrance master) {
+    return map.member(master.node())
+        .filter(member -> member.addresses().control().equals(master.address()))
+        .isPresent();
+  }
+
+  /// A failure only warns: the token may be older than the map, and the node must start then.
+  private static Optional<String> updateMap(
+      MemberSettings settings, JoinToken token, KnownMap known, Clock clock) {
+    String unused = "join token: its addresses of the masters were not used, because ";
+    if (clock.currentMillis() >= token.expiresMillis()) {
+      return Optional.of(
+          unused + "it has expired: if the masters have moved, make another with 'millrace token'");
+    }
+    Path folder = settings.folder();
+    try (Applicant applicant = new Applicant(settings, keys(folder), token, clock)) {
+      Optional<SignedMap> map =
+          applicant.fetchMap(Der.certificate(MemberFile.CERTIFICATES.read(folder).masters()));
+      map.ifPresent(known::offer);
+      return map.isPresent()
+          ? Optional.empty()
+          : Optional.of(
+              unused
+                  + "none answers this node there: check that they run, and that this node was not removed");
+    }
   }
 
   /// The keys are durable before they are shown, so a node whose WELCOME was lost is known again.

@@ -294,6 +294,24 @@ final class MembershipTest {
   }
 
   @Test
+  void aMemberTakesTheAddressesOfATokenWhenAllHaveMoved() {
+    Node node = lab.join(first, Role.STORAGE);
+    String old = first.token(Role.STORAGE);
+    node.stop().addresses = lab.freeAddresses();
+    first.stop().addresses = lab.freeAddresses();
+    String token = first.start().lead().awaitOpen().token(Role.GATEWAY);
+
+    assertThat(node.join(token).warnings()).isEmpty();
+    node.start().awaitOpen();
+
+    assertThat(first.sees(node).addresses()).isEqualTo(node.addresses);
+    assertThat(first.sees(node).roles()).containsExactly(Role.STORAGE);
+    assertThat(lab.home().join(token).roles()).as("not used up").containsExactly(Role.GATEWAY);
+    node.stop().aheadMillis.set(Duration.ofHours(4).toMillis());
+    assertThat(node.join(old).warnings()).singleElement().asString().contains("it has expired");
+  }
+
+  @Test
   void aRunningNodeBecomesAMasterAndLeads() {
     Node second = lab.join(first, Role.GATEWAY);
     String token = first.token(Role.STORAGE);
