@@ -219,8 +219,15 @@ public final class StorageVolumes implements VolumeService {
 
   private ChunkSet intact(VolumeId volume) {
     checkFiles(volume);
-    return ChunkSet.listed(after -> store.chunks(volume, after.orElse(null), Limits.PAGE_ENTRIES))
-        .minus(store.damaged(volume));
+    try {
+      return ChunkSet.listed(after -> store.chunks(volume, after.orElse(null), Limits.PAGE_ENTRIES))
+          .minus(store.damaged(volume));
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.IO_ERROR) {
+        throw e;
+      }
+      return ChunkSet.EMPTY; // Without its index, no chunk of the volume can be read.
+    }
   }
 
   @Override

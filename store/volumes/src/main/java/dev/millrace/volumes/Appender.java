@@ -12,6 +12,9 @@ import java.util.List;
 
 /// Takes new chunks through the life of a record that [DiskVolume] describes. Thread-safe.
 final class Appender {
+  /// Bounds a census of the volume, and the passes of a scrub over its index.
+  static final int MOST_CHUNKS = 2_000_000;
+
   private final DiskVolume volume;
 
   Appender(DiskVolume volume) {
@@ -24,7 +27,8 @@ final class Appender {
   /// Writes chunks one after another, and syncs once. Those before a failure are stored.
   ///
   /// @param epoch under which the writer has the volume
-  /// @param fullBytes the size from which on the volume takes no chunk
+  /// @param fullBytes the size from which on the volume takes no chunk; the largest value for no
+  ///   limit at all
   void append(List<SealedChunk> chunks, long epoch, long fullBytes) {
     List<Arrival> written = new ArrayList<>();
     try {
@@ -48,15 +52,17 @@ final class Appender {
     Reservation reservation;
     volume.lock.lock();
     try {
+      Location stored = volume.index.get(local);
       while (volume.index.isExpected(local)) {
         if (!written.isEmpty()) {
           return false;
         }
         volume.arrived.awaitUninterruptibly();
+        stored = volume.index.get(local);
       }
       volume.checkWritable();
       volume.admission().check(epoch);
-      reservation = volume.index.get(local) == null ? admit(local, shape, fullBytes) : null;
+      reservation = stored == null ? admit(local, shape, fullBytes) : null;
     } finally {
       volume.lock.unlock();
     }
@@ -81,7 +87,7 @@ final class Appender {
     try {
       written.stream().map(Arrival::segment).distinct().forEach(volume::commit);
       written.forEach(one -> publish(one.local(), one.at()));
-      volume.appends.add(written.size());
+      volume.context.totals().appends.add(written.size());
     } finally {
       written.forEach(one -> noLongerPending(one.local(), one.segment(), one.at().shape()));
       written.clear();
@@ -99,6 +105,11 @@ final class Appender {
               + ": has its full size of "
               + ByteUnits.format(fullBytes)
               + ": take another volume");
+    }
+    if (volume.index.chunkCount() >= MOST_CHUNKS && fullBytes < Long.MAX_VALUE) {
+      throw new MillraceException(
+          ErrorCode.VOLUME_FULL,
+          "volume " + volume.id + ": has " + MOST_CHUNKS + " chunks: take another volume");
     }
     volume.context.space().claim(shape.extentBytes());
     boolean reserved = false;
@@ -118,7 +129,7 @@ final class Appender {
   private void publish(long local, Location at) {
     volume.lock.lock();
     try {
-      volume.index.publish(local, at);
+      volume.index.set(local, null, at);
     } finally {
       volume.lock.unlock();
     }

@@ -81,8 +81,8 @@ public interface ChunkStore extends AutoCloseable {
   /// damaged chunk is given to `repair`, and replaced by what that returns.
   ScrubReport scrub(VolumeId volume, ScrubPace pace, ChunkRepair repair);
 
-  /// Rewrites what is more than half garbage, in all volumes, so that its space comes back. Safe at
-  /// any time; meant to be called every few minutes.
+  /// Rewrites what is more than half garbage, in all volumes, so that its space comes back. Also
+  /// saves the indexes that have changed. Safe at any time; meant to be called every few minutes.
   CompactionReport compact();
 
   /// The store's figures.

@@ -7,9 +7,14 @@ import dev.millrace.wire.volume.RecordHeader;
 import dev.millrace.wire.volume.SegmentHeader;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,13 +24,15 @@ import org.slf4j.LoggerFactory;
 /// Each batch is *written*, *synced*, *read back and verified*, *published* in the index; when none
 /// is left, and the tombstones that are still needed stand elsewhere too, the segment is unlinked.
 /// A crash before that leaves two equal records of a chunk, of which the later counts
-/// ([Location#supersedes]); opening finishes the work. A chunk that is deleted meanwhile leaves its
-/// copy dead, which gets a tombstone of its own.
+/// ([Location#supersedes]); the segment is then *unsettled*. A chunk that is deleted meanwhile
+/// leaves its copy dead, which gets a tombstone of its own.
 final class Compaction {
   private static final Logger LOG = LoggerFactory.getLogger(Compaction.class);
   private static final long BATCH_BYTES = 32L << 20;
+  private static final int BATCH_RECORDS = 2048;
 
   private final DiskVolume volume;
+  private final Set<Copy> published = new HashSet<>();
   private byte[] scratch = new byte[0];
   private long movedChunks;
   private long movedBytes;
@@ -52,7 +59,8 @@ final class Compaction {
           freed += before - (movedBytes - movedBefore);
         } catch (DamagedRecord | IOException | MillraceException e) {
           skipped++;
-          LOG.warn("event=compaction-skipped file={} reason=\"{}\"", segment.path, e.getMessage());
+          LOG.warn(
+              "event=compaction-skipped file={} reason=\"{}\"", segment.path(), e.getMessage());
         }
       }
       return new CompactionReport(segments, movedChunks, movedBytes, freed, skipped);
@@ -81,6 +89,8 @@ final class Compaction {
           candidates.add(segment);
         }
       }
+      // Once it is gone, an unsettled segment needs no tombstones.
+      candidates.sort(Comparator.comparing(segment -> !segment.unsettled));
       return candidates;
     } finally {
       volume.lock.unlock();
@@ -88,26 +98,53 @@ final class Compaction {
   }
 
   private void move(Segment source) throws IOException, DamagedRecord {
+    IndexScan.ByPlace scan = new IndexScan(volume).of(source);
+    for (var page = scan.next(); !page.isEmpty(); page = scan.next()) {
+      for (Iterator<VolumeIndex.Entry> left = page.iterator(); left.hasNext(); ) {
+        moveBatch(source, left);
+      }
+    }
+  }
+
+  private void moveBatch(Segment source, Iterator<VolumeIndex.Entry> left)
+      throws IOException, DamagedRecord {
     List<Copy> batch = new ArrayList<>();
-    long batchBytes = 0;
+    published.clear();
     boolean done = false;
+    volume.beginChange();
     try {
-      for (VolumeIndex.Entry entry : volume.entriesOf(source)) {
-        Copy copy = copy(source, entry);
-        batch.add(copy);
-        batchBytes += copy.at().shape().extentBytes();
-        if (batchBytes >= BATCH_BYTES) {
+      try {
+        long bytes = 0;
+        while (left.hasNext() && bytes < BATCH_BYTES && batch.size() < BATCH_RECORDS) {
+          VolumeIndex.Entry entry = left.next();
+          // The saved index may cover the tombstone of a deleted chunk, and then not its copy.
+          if (entry.at().equals(volume.locate(entry.id()))) {
+            batch.add(copy(source, entry));
+            bytes += entry.at().shape().extentBytes();
+          }
+        }
+        if (!batch.isEmpty()) {
+          setUnsettled(source, true);
           publish(batch);
-          batch.clear();
-          batchBytes = 0;
+        }
+        done = true;
+      } finally {
+        if (!done) {
+          disown(batch);
         }
       }
-      publish(batch);
-      done = true;
     } finally {
-      if (!done) {
-        disown(batch);
-      }
+      volume.endChange();
+    }
+  }
+
+  private void setUnsettled(Segment segment, boolean unsettled) {
+    volume.lock.lock();
+    try {
+      segment.unsettled = unsettled;
+      volume.context.unsaved().add(volume, 0);
+    } finally {
+      volume.lock.unlock();
     }
   }
 
@@ -115,8 +152,7 @@ final class Compaction {
   private void disown(List<Copy> batch) {
     List<Grave> graves = new ArrayList<>();
     for (Copy copy : batch) {
-      Location current = volume.locate(copy.entry().id());
-      if (current == null || !current.samePlace(copy.at())) {
+      if (!published.contains(copy)) {
         graves.add(Grave.ofRecord(copy.entry().id().local(), copy.at()));
       }
     }
@@ -145,7 +181,7 @@ final class Compaction {
       }
       // deleted meanwhile: its blocks are gone already
       throw new MillraceException(
-          ErrorCode.BUSY, source.path + ": chunk " + entry.id() + " was deleted: try again", e);
+          ErrorCode.BUSY, source.path() + ": chunk " + entry.id() + " was deleted: try again", e);
     }
     DiskVolume.Reservation reservation;
     volume.lock.lock();
@@ -178,6 +214,7 @@ final class Compaction {
     for (Copy copy : batch) {
       readWhole(copy.segment(), copy.entry(), copy.at());
       if (volume.movePublished(copy.entry().id().local(), copy.entry().at(), copy.at())) {
+        published.add(copy);
         movedChunks++;
         movedBytes += copy.at().shape().extentBytes();
       } else {
@@ -187,69 +224,105 @@ final class Compaction {
     volume.entombOrStop(graves);
   }
 
-  /// Whether a segment holds no living chunk and takes none.
-  boolean emptied(long number) {
-    volume.lock.lock();
-    try {
-      Segment segment = volume.segments.get(number);
-      return segment != null && segment.liveBytes() == 0 && volume.segments.sealed(segment);
-    } finally {
-      volume.lock.unlock();
-    }
-  }
-
-  /// Unlinks a segment that is [#emptied].
-  void dropEmptied(long number) {
-    Segment segment;
-    volume.lock.lock();
-    try {
-      segment = volume.segments.get(number);
-    } finally {
-      volume.lock.unlock();
-    }
-    if (segment == null) {
-      return;
-    }
-    try {
-      drop(segment);
-    } catch (IOException e) {
-      volume.turnReadOnly("unlink " + segment.path + ": " + IoFailure.text(e));
-    }
-  }
-
   /// Writes the tombstones of `segment` that are still needed elsewhere, then unlinks it.
   private void drop(Segment segment) throws IOException {
-    SegmentScan scan = new SegmentScan(segment, segment.file.size());
-    scan.run(SegmentHeader.BLOCK_BYTES);
-    List<Grave> needed = new ArrayList<>();
-    for (SegmentScan.Found found : scan.records()) {
-      if (found.header() instanceof RecordHeader.Tombstone tombstone
-          && tombstone.targetSegment() != segment.number()) {
-        needed.add(
-            new Grave(
-                tombstone.id().local(),
-                tombstone.upToSequence(),
-                tombstone.targetSegment(),
-                tombstone.targetOffset()));
-      }
+    for (Segment other : sealUnsettled(segment)) {
+      entomb(other, header -> graveOfDead(other, header));
+      setUnsettled(other, false);
     }
+    entomb(segment, header -> neededGrave(segment, header));
+    // An index that has chunks in a segment that is gone would be rebuilt after a crash.
+    new Checkpoint(volume).save();
+    volume.beginChange();
+    try {
+      unlink(segment);
+    } finally {
+      volume.endChange();
+    }
+  }
+
+  /// The other segments whose dead records may depend on a tombstone that goes with `dropped`.
+  private List<Segment> sealUnsettled(Segment dropped) {
     volume.lock.lock();
     try {
-      SegmentSet segments = volume.segments;
-      needed.removeIf(grave -> segments.get(grave.segment()) == null);
+      List<Segment> unsettled = new ArrayList<>();
+      for (Segment segment : volume.segments.all()) {
+        if (segment.unsettled && segment != dropped) {
+          volume.segments.seal(segment);
+          if (!volume.segments.sealed(segment)) {
+            throw new MillraceException(
+                ErrorCode.BUSY, segment.path() + ": the segment is being written: try again");
+          }
+          unsettled.add(segment);
+        }
+      }
+      return unsettled;
     } finally {
       volume.lock.unlock();
     }
-    volume.entomb(needed);
+  }
+
+  private @Nullable Grave graveOfDead(Segment segment, RecordHeader header) {
+    if (!(header instanceof RecordHeader.Chunk chunk)) {
+      return null;
+    }
+    Location at =
+        new Location(chunk.sequence(), segment.number(), chunk.place().offset(), chunk.shape());
+    Location current = volume.locate(chunk.id());
+    return current != null && current.samePlace(at) ? null : Grave.ofRecord(chunk.id().local(), at);
+  }
+
+  private @Nullable Grave neededGrave(Segment segment, RecordHeader header) {
+    if (!(header instanceof RecordHeader.Tombstone it) || it.targetSegment() == segment.number()) {
+      return null;
+    }
     volume.lock.lock();
     try {
+      return volume.segments.get(it.targetSegment()) == null
+          ? null
+          : new Grave(it.id().local(), it.upToSequence(), it.targetSegment(), it.targetOffset());
+    } finally {
+      volume.lock.unlock();
+    }
+  }
+
+  /// Scans a segment, and writes the tombstones that its records call for.
+  private void entomb(Segment segment, Function<RecordHeader, @Nullable Grave> graveFor)
+      throws IOException {
+    List<Grave> graves = new ArrayList<>();
+    new SegmentScan(segment, segment.file.size())
+        .run(
+            SegmentHeader.BLOCK_BYTES,
+            found -> {
+              Grave grave = graveFor.apply(found.header());
+              if (grave != null && graves.add(grave) && graves.size() == BATCH_RECORDS) {
+                entombAndClear(graves);
+              }
+            });
+    entombAndClear(graves);
+  }
+
+  private void entombAndClear(List<Grave> graves) {
+    volume.beginChange();
+    try {
+      volume.entomb(graves);
+      graves.clear();
+    } finally {
+      volume.endChange();
+    }
+  }
+
+  private void unlink(Segment segment) throws IOException {
+    volume.lock.lock();
+    try {
+      volume.checkWritable();
       if (segment.liveBytes() != 0) {
         throw new MillraceException(
-            ErrorCode.BUSY, segment.path + ": the segment still holds a live chunk: try again");
+            ErrorCode.BUSY, segment.path() + ": the segment still holds a live chunk: try again");
       }
       long garbage = segment.usedBytes();
       volume.segments.drop(segment);
-      LOG.info("event=segment-dropped file={} bytes={}", segment.path, garbage);
+      LOG.info("event=segment-dropped file={} bytes={}", segment.path(), garbage);
     } finally {
       volume.lock.unlock();
     }

@@ -21,13 +21,13 @@ import dev.millrace.wire.volume.VolumeEpoch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
 /// lock                      held while the store is open
 /// mandate                   its cluster and newest leader: dev.millrace.wire.volume.Mandate
 /// volumes/<id>/<n>.seg      segment files: dev.millrace.wire.volume.RecordCodec
-/// volumes/<id>/index        the index at the last close
+/// volumes/<id>/index        the manifest of the index: dev.millrace.wire.volume.IndexManifest
+/// volumes/<id>/<n>.run      its entries: dev.millrace.wire.volume.IndexPage
 /// volumes/<id>/epoch        which writes it takes: dev.millrace.wire.volume.VolumeEpoch
 /// ```
 public final class DiskStore implements ChunkStore {
@@ -51,10 +52,9 @@ public final class DiskStore implements ChunkStore {
   private final VolumeContext context;
   private final ExecutorService syncs;
   private final AutoCloseable folderLock;
-  private final ConcurrentSkipListMap<VolumeId, DiskVolume> volumes = new ConcurrentSkipListMap<>();
-  private final ReentrantLock creating = new ReentrantLock();
+  private final VolumeSet volumes;
   private final List<Damage> damage = new ArrayList<>();
-  private volatile boolean closed;
+
   private volatile boolean vanished;
 
   @GuardedBy("this")
@@ -65,7 +65,8 @@ public final class DiskStore implements ChunkStore {
       StoreOptions options,
       IdSource ids,
       Clock clock,
-      AutoCloseable folderLock) {
+      AutoCloseable folderLock,
+      StoreBudget budget) {
     this.folder = folder;
     this.folderLock = folderLock;
     this.reads = new CallTimes(Clock.system());
@@ -82,7 +83,12 @@ public final class DiskStore implements ChunkStore {
             new FreeSpace(folder.io(), folder.path(), options, clock),
             new RecordFile(new BufferPool()),
             ids,
-            syncs);
+            syncs,
+            budget,
+            new UnsavedChanges(budget, folder.path()),
+            new DiskTotals());
+    this.volumes = new VolumeSet(folder, context);
+    budget.disks.incrementAndGet();
   }
 
   /// Opens the disk in `path`; an empty or missing folder becomes a new disk of `owner` first.
@@ -110,33 +116,26 @@ public final class DiskStore implements ChunkStore {
       IdSource ids,
       Clock clock,
       boolean create) {
-    DiskFolder.Opened opened = DiskFolder.open(io, path, owner, ids, create);
-    DiskStore store = new DiskStore(opened.folder(), options, ids, clock, opened.lock());
+    // A simulated disk stands for a machine of its own.
+    StoreBudget budget = io instanceof RealDisk ? StoreBudget.PROCESS : StoreBudget.defaults();
+    return open(DiskFolder.open(io, path, owner, ids, create), options, ids, clock, budget);
+  }
+
+  static DiskStore open(
+      DiskFolder.Opened opened,
+      StoreOptions options,
+      IdSource ids,
+      Clock clock,
+      StoreBudget budget) {
+    DiskStore store = new DiskStore(opened.folder(), options, ids, clock, opened.lock(), budget);
     boolean done = false;
     try {
-      store.openVolumes();
+      store.damage.addAll(store.volumes.openAll());
       done = true;
       return store;
     } finally {
       if (!done) {
         store.close();
-      }
-    }
-  }
-
-  private void openVolumes() {
-    boolean clean = true;
-    for (VolumeId id : folder.volumeIds()) {
-      DiskVolume volume = new DiskVolume(id, folder.volumePath(id), context);
-      volumes.put(id, volume);
-      VolumeOpening opening = new VolumeOpening(volume);
-      damage.addAll(opening.open());
-      clean &= opening.clean();
-    }
-    if (!clean || volumes.isEmpty()) {
-      String failure = folder.syncNames();
-      if (!failure.isEmpty()) {
-        volumes.values().forEach(volume -> volume.turnReadOnly(failure));
       }
     }
   }
@@ -184,40 +183,7 @@ public final class DiskStore implements ChunkStore {
   ///
   /// @return whether any had vanished
   public boolean forgetVanished(VolumeId id) {
-    DiskVolume volume = volumes.get(id);
-    if (volume == null || hasItsFiles(volume)) {
-      return false;
-    }
-    creating.lock();
-    try {
-      if (closed || !volumes.remove(id, volume)) {
-        return false;
-      }
-      LOG.warn("event=volume-files-vanished volume={} folder={}", id, volume.folder);
-      volume.discard();
-      if (context.io().exists(volume.folder)) {
-        DiskVolume rest = new DiskVolume(id, volume.folder, context);
-        new VolumeOpening(rest).open();
-        volumes.put(id, rest);
-      }
-      return true;
-    } finally {
-      creating.unlock();
-    }
-  }
-
-  private boolean hasItsFiles(DiskVolume volume) {
-    if (!context.io().exists(volume.folder)) {
-      return false;
-    }
-    if (!volume.maintenance.tryLock()) {
-      return true; // A compaction deletes files on purpose.
-    }
-    try {
-      return volume.figures.read().files().stream().allMatch(context.io()::exists);
-    } finally {
-      volume.maintenance.unlock();
-    }
+    return volumes.forgetVanished(id);
   }
 
   ChunkSet damaged(VolumeId id) {
@@ -229,150 +195,109 @@ public final class DiskStore implements ChunkStore {
 
   /// Whether the disk has this volume.
   public boolean holds(VolumeId volume) {
-    return volumes.containsKey(volume);
+    return volumes.get(volume) != null;
   }
 
   @Override
   public void enter(VolumeId id, VolumeEpoch epoch) {
     checkOpen();
-    DiskVolume volume = volumes.get(id);
-    writes.run(() -> (volume == null ? create(id) : volume).admission().enter(epoch));
+    if (!holds(id)) {
+      writes.run(() -> volumes.create(id));
+    }
+    write(id, volume -> volume.admission().enter(epoch));
   }
 
   @Override
   public void append(SealedChunk chunk, long epoch) {
-    DiskVolume volume = receiver(chunk);
-    writes.run(() -> volume.append(List.of(chunk), epoch, volumeBytes()));
+    write(volumeOf(chunk.id()), volume -> volume.append(List.of(chunk), epoch, volumeBytes()));
   }
 
   @Override
   public void appendAll(ChunkBatch batch, long epoch) {
-    DiskVolume volume = receiver(batch.chunks().getFirst());
-    writes.run(() -> volume.append(batch.chunks(), epoch, volumeBytes()));
+    write(batch.volume(), volume -> volume.append(batch.chunks(), epoch, volumeBytes()));
   }
 
   void restore(SealedChunk copy, long epoch) {
-    DiskVolume volume = receiver(copy);
-    volume.admission().check(epoch);
-    if (volume.damagedLocals().contains(copy.id().local())) {
-      volume.delete(copy.id());
-    }
-    // The members of a full volume differ in their orphans, so a copy of all may be larger.
-    writes.run(() -> volume.append(List.of(copy), epoch, Long.MAX_VALUE));
-    volume.reader().checkSame(copy);
+    write(
+        volumeOf(copy.id()),
+        volume -> {
+          volume.admission().check(epoch);
+          if (volume.damagedLocals().contains(copy.id().local())) {
+            volume.delete(copy.id());
+          }
+          // The members of a full volume differ in their orphans, so a copy of all may be larger.
+          volume.append(List.of(copy), epoch, Long.MAX_VALUE);
+          volume.reader().checkSame(copy);
+        });
   }
 
-  private DiskVolume receiver(SealedChunk chunk) {
+  private void write(VolumeId id, Consumer<DiskVolume> action) {
+    if (!tryWrite(id, action)) {
+      throw Admission.stale(id, "is not on disk " + folder.path());
+    }
+  }
+
+  /// @return false when the volume is not on this disk
+  private boolean tryWrite(VolumeId id, Consumer<DiskVolume> action) {
+    return call(
+            id,
+            volume -> {
+              writes.run(() -> action.accept(volume));
+              return true;
+            })
+        .isPresent();
+  }
+
+  private <T> Optional<T> call(VolumeId id, Function<DiskVolume, T> action) {
     checkOpen();
-    DiskVolume volume = volumeOf(chunk.id());
-    if (volume == null) {
-      throw Admission.stale(chunk.id().volume(), "is not on disk " + folder.path());
-    }
-    return volume;
+    return volumes.call(id, action);
   }
 
-  private DiskVolume create(VolumeId id) {
-    creating.lock();
-    try {
-      checkOpen();
-      DiskVolume there = volumes.get(id);
-      if (there != null) {
-        return there;
-      }
-      if (!folder.isPresent()) {
-        throw new MillraceException(
-            ErrorCode.READ_ONLY,
-            "disk " + path() + ": it has vanished: mount it, then restart the node");
-      }
-      folder.createVolume(id);
-      DiskVolume volume = new DiskVolume(id, folder.volumePath(id), context);
-      volumes.put(id, volume);
-      return volume;
-    } finally {
-      creating.unlock();
-    }
+  private static VolumeId volumeOf(ChunkId id) {
+    Check.that(!id.inline(), "chunk %s is inline", id);
+    return id.volume();
   }
 
   /// Forgets a volume that holds nothing, so that another disk can take it.
   ///
   /// @return false when it holds something
   boolean abandon(VolumeId id) {
-    creating.lock();
-    try {
-      DiskVolume volume = volumes.get(id);
-      if (volume == null) {
-        return true;
-      }
-      boolean abandoned = volume.abandon();
-      if (abandoned) {
-        volumes.remove(id);
-      }
-      return abandoned;
-    } finally {
-      creating.unlock();
-    }
+    return volumes.abandon(id);
   }
 
   @Override
   public void drop(VolumeId id, long epoch) {
-    creating.lock();
-    try {
-      checkOpen();
-      DiskVolume volume = volumes.get(id);
-      if (volume != null) {
-        volume.admission().enter(new VolumeEpoch(epoch, false));
-        volumes.remove(id);
-        volume.discard();
-      }
-      folder.removeVolume(id);
-    } finally {
-      creating.unlock();
-    }
+    volumes.drop(id, epoch);
   }
 
   @Override
   public int read(ChunkId id, int firstFrame, int frameCount, byte[] target) {
-    VolumeReader reader = find(id).reader();
-    return reads.measure(() -> reader.read(id, firstFrame, frameCount, target));
-  }
-
-  private DiskVolume find(ChunkId id) {
-    checkOpen();
-    DiskVolume volume = volumeOf(id);
-    if (volume == null) {
-      throw new MillraceException(
-          ErrorCode.NO_SUCH_KEY,
-          "chunk " + id + ": its volume isn't on disk " + folder.path() + ": look on another node");
-    }
-    return volume;
-  }
-
-  private @Nullable DiskVolume volumeOf(ChunkId id) {
-    Check.that(!id.inline(), "chunk %s is inline", id);
-    return volumes.get(id.volume());
+    return call(
+            volumeOf(id),
+            volume -> reads.measure(() -> volume.reader().read(id, firstFrame, frameCount, target)))
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.NO_SUCH_KEY,
+                "chunk "
+                    + id
+                    + ": its volume isn't on disk "
+                    + folder.path()
+                    + ": look on another node"));
   }
 
   @Override
   public Optional<ChunkInfo> stat(ChunkId id) {
-    checkOpen();
-    DiskVolume volume = volumeOf(id);
-    return volume == null ? Optional.empty() : volume.reader().stat(id);
+    return call(volumeOf(id), volume -> volume.reader().stat(id)).flatMap(info -> info);
   }
 
   @Override
   public boolean contains(ChunkId id) {
-    checkOpen();
-    DiskVolume volume = volumeOf(id);
-    return volume != null && volume.contains(id);
+    return call(volumeOf(id), volume -> volume.contains(id)).orElse(false);
   }
 
   @Override
   public void delete(ChunkId id) {
-    checkOpen();
-    DiskVolume volume = volumeOf(id);
-    if (volume != null) {
-      writes.run(() -> volume.delete(id));
-    }
+    tryWrite(volumeOf(id), volume -> volume.delete(id));
   }
 
   /// The size from which on a volume takes no more chunks.
@@ -382,46 +307,60 @@ public final class DiskStore implements ChunkStore {
 
   @Override
   public List<VolumeUsage> volumes() {
-    return volumes.values().stream().map(DiskVolume::usage).toList();
+    return volumes.all().stream().map(DiskVolume::usage).toList();
   }
 
   @Override
   public List<ChunkId> chunks(VolumeId id, @Nullable ChunkId after, int limit) {
-    checkOpen();
-    DiskVolume volume = volumes.get(id);
-    return volume == null ? List.of() : volume.reader().chunks(after, limit);
+    return call(id, volume -> volume.reader().chunks(after, limit)).orElse(List.of());
   }
 
   @Override
   public List<ChunkId> chunks(@Nullable ChunkId after, int limit) {
     checkOpen();
+    return list(List.of(this), after, limit);
+  }
+
+  /// A page of the chunks of several disks. It visits only the volumes of the page.
+  static List<ChunkId> list(List<DiskStore> disks, @Nullable ChunkId after, int limit) {
+    Check.that(limit > 0, "page of %d", limit);
     List<ChunkId> page = new ArrayList<>();
-    for (DiskVolume volume : (after == null ? volumes : volumes.tailMap(after.volume())).values()) {
-      ChunkId from = after != null && after.volume().equals(volume.id) ? after : null;
-      page.addAll(volume.reader().chunks(from, limit - page.size()));
-      if (page.size() == limit) {
-        break;
+    VolumeId id = after == null || after.inline() ? null : after.volume();
+    ChunkId from = after;
+    do {
+      for (DiskStore disk : disks) {
+        if (id != null && disk.holds(id) && page.size() < limit) {
+          page.addAll(disk.chunks(id, from, limit - page.size()));
+        }
       }
-    }
+      from = null;
+      id = volumeAfter(disks, id);
+    } while (id != null && page.size() < limit);
     return page;
+  }
+
+  private static @Nullable VolumeId volumeAfter(List<DiskStore> disks, @Nullable VolumeId id) {
+    return disks.stream()
+        .flatMap(disk -> disk.volumes.after(id).stream())
+        .min(Comparator.naturalOrder())
+        .orElse(null);
   }
 
   @Override
   public ScrubReport scrub(VolumeId id, ScrubPace pace, ChunkRepair repair) {
-    checkOpen();
-    DiskVolume volume = volumes.get(id);
-    return volume == null
-        ? new ScrubReport(0, 0, List.of(), 0)
-        : new Scrub(volume, pace, repair).run();
+    return call(id, volume -> new Scrub(volume, pace, repair).run())
+        .orElse(new ScrubReport(0, 0, List.of(), 0));
   }
 
   @Override
   public CompactionReport compact() {
     checkOpen();
     CompactionReport report = CompactionReport.NOTHING;
-    for (DiskVolume volume : volumes.values()) {
+    for (DiskVolume volume : volumes.all()) {
       report = report.plus(new Compaction(volume).run());
+      volumes.rebuildIfDamaged(volume);
     }
+    context.unsaved().volumes().forEach(volume -> new Checkpoint(volume).saveIfIdle());
     return report;
   }
 
@@ -431,7 +370,7 @@ public final class DiskStore implements ChunkStore {
       return new DiskInfo(id(), path().toString(), 0, 0, 0, false);
     }
     boolean writable =
-        volumes.isEmpty() || volumes.values().stream().anyMatch(DiskVolume::writable);
+        volumes.all().isEmpty() || volumes.all().stream().anyMatch(DiskVolume::writable);
     try {
       DiskIo.Space space = context.space().sample();
       return new DiskInfo(
@@ -440,7 +379,7 @@ public final class DiskStore implements ChunkStore {
           space.capacityBytes(),
           space.usableBytes(),
           context.options().headRoomOf(space.capacityBytes()),
-          writable && !closed);
+          writable && !volumes.isClosed());
     } catch (MillraceException e) {
       LOG.warn("event=disk-unmeasured path={} reason=\"{}\"", path(), e.getMessage());
       return new DiskInfo(id(), path().toString(), 0, 0, 0, false);
@@ -449,42 +388,25 @@ public final class DiskStore implements ChunkStore {
 
   @Override
   public StoreUsage usage() {
-    long chunks = 0;
-    long live = 0;
-    long garbage = 0;
-    long damagedChunks = 0;
-    long appends = 0;
-    long syncCount = 0;
-    for (DiskVolume volume : volumes.values()) {
-      VolumeFigures.Figures figures = volume.figures.read();
-      VolumeUsage usage = figures.usage();
-      chunks += usage.chunks();
-      live += usage.liveBytes();
-      garbage += usage.garbageBytes();
-      damagedChunks += usage.damagedChunks();
-      appends += volume.appends();
-      syncCount += figures.syncs();
-    }
-    return new StoreUsage(
-        List.of(info()), volumes.size(), chunks, live, garbage, damagedChunks, appends, syncCount);
+    return context.totals().read(info());
+  }
+
+  /// How often the figures of a volume were computed. Tests count work by it.
+  long surveys() {
+    return context.totals().surveys.sum();
   }
 
   private void checkOpen() {
-    if (closed) {
-      throw new MillraceException(
-          ErrorCode.UNAVAILABLE, "disk " + folder.path() + ": closed: open the store again");
-    }
+    volumes.checkOpen();
   }
 
   @Override
   public void close() {
-    creating.lock();
+    if (!volumes.close()) {
+      return;
+    }
     try {
-      if (closed) {
-        return;
-      }
-      closed = true;
-      new TreeMap<>(volumes).values().forEach(DiskVolume::close);
+      context.budget().disks.decrementAndGet();
       syncs.shutdown();
       folderLock.close();
     } catch (IOException e) {
@@ -493,8 +415,6 @@ public final class DiskStore implements ChunkStore {
       throw e;
     } catch (Exception e) {
       LOG.info("event=unlock-failed path={} reason=\"{}\"", folder.path(), e.getMessage());
-    } finally {
-      creating.unlock();
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.volume.IndexManifest;
 import dev.millrace.wire.volume.RecordHeader;
 import dev.millrace.wire.volume.RecordShape;
 import java.io.IOException;
@@ -15,9 +16,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +35,11 @@ import org.slf4j.LoggerFactory;
 /// The index always holds to these rules, which make it rebuildable:
 /// 1. of several valid records of a chunk the one with the highest sequence counts;
 /// 2. every dead record whose header is still in a segment has a tombstone that kills it and names
-///    that segment. So a tombstone may go once its target segment is gone.
+///    that segment. So a tombstone may go once its target segment is gone. A compaction that is cut
+///    off leaves exceptions. Their segments are *unsettled*, and get the missing tombstones before
+///    any other segment goes.
+///
+/// The locks are taken in this order: `maintenance`, `runLock`, `changing`, `lock`.
 ///
 /// A failed write makes the volume read-only until it is opened again, unless the disk was full.
 final class DiskVolume {
@@ -51,6 +57,16 @@ final class DiskVolume {
   /// One compaction or scrub at a time.
   final ReentrantLock maintenance = new ReentrantLock();
 
+  /// Held while the runs of the index are replaced, or read at length.
+  final ReentrantLock runLock = new ReentrantLock();
+
+  /// Shared by all changes, from their first record until the index has them. A [Checkpoint] takes
+  /// it alone.
+  final ReentrantReadWriteLock changing = new ReentrantReadWriteLock();
+
+  /// The highest number that a run has had.
+  final AtomicLong runNumbers = new AtomicLong();
+
   @GuardedBy("lock")
   final VolumeIndex index;
 
@@ -60,8 +76,11 @@ final class DiskVolume {
   private final VolumeReader reader;
   private final Admission admission;
   private final Set<Long> damaged = ConcurrentHashMap.newKeySet();
-  final LongAdder appends = new LongAdder();
+
   private volatile @Nullable String readOnly;
+  private volatile @Nullable String indexDamage;
+  private volatile boolean unreadable;
+  private volatile boolean opened;
   private volatile boolean closed;
   private volatile boolean discarded;
 
@@ -70,9 +89,27 @@ final class DiskVolume {
     this.folder = folder;
     this.context = context;
     this.segments = new SegmentSet(this);
-    this.index = new VolumeIndex(id, segments);
+    this.index = new VolumeIndex(this, segments);
     this.reader = new VolumeReader(this);
     this.admission = new Admission(this);
+    context.budget().volumeHeapBytes.add(StoreBudget.VOLUME_HEAP_BYTES);
+  }
+
+  /// The index is complete, and may be saved from now on.
+  void opened() {
+    opened = true;
+  }
+
+  /// Begins a change of the segments or the index, which [#endChange] ends. May save an index
+  /// first.
+  void beginChange() {
+    context.unsaved().makeRoom();
+    changing.readLock().lock();
+  }
+
+  void endChange() {
+    changing.readLock().unlock();
+    figures.changed();
   }
 
   Admission admission() {
@@ -87,7 +124,12 @@ final class DiskVolume {
 
   /// As [Appender#append].
   void append(List<SealedChunk> chunks, long epoch, long fullBytes) {
-    new Appender(this).append(chunks, epoch, fullBytes);
+    beginChange();
+    try {
+      new Appender(this).append(chunks, epoch, fullBytes);
+    } finally {
+      endChange();
+    }
   }
 
   /// Waits until no chunk is on its way in.
@@ -102,14 +144,23 @@ final class DiskVolume {
   ///
   /// @return whether it was stored
   boolean replace(SealedChunk copy) {
+    beginChange();
+    try {
+      return writeInPlaceOfOld(copy);
+    } finally {
+      endChange();
+    }
+  }
+
+  private boolean writeInPlaceOfOld(SealedChunk copy) {
     RecordShape shape = new RecordShape(copy.plainBytes(), copy.recovery().length());
     long local = copy.id().local();
     Reservation reservation;
     Location old;
     lock.lock();
     try {
-      checkWritable();
       old = index.get(local);
+      checkWritable();
       if (old == null) {
         return false;
       }
@@ -134,6 +185,7 @@ final class DiskVolume {
   @GuardedBy("lock")
   Reservation reserve(int extentBytes, int alignmentBytes) {
     Segment segment = segments.activeFor(extentBytes, alignmentBytes);
+    context.unsaved().add(this, extentBytes);
     return new Reservation(
         segment, segment.ledger.reserve(extentBytes, alignmentBytes), index.takeSequence());
   }
@@ -142,7 +194,10 @@ final class DiskVolume {
   Location writeChunk(Reservation reservation, SealedChunk chunk, long sequence) {
     Segment segment = reservation.segment();
     long offset = reservation.extent().offset;
-    write(reservation, () -> context.records().write(segment, place(reservation), chunk, sequence));
+    write(
+        reservation,
+        IndexFile.lastRecord(segment, offset, chunk.id().local(), sequence),
+        () -> context.records().write(segment, place(reservation), chunk, sequence));
     return new Location(
         sequence,
         segment.number(),
@@ -164,7 +219,7 @@ final class DiskVolume {
     void run() throws IOException;
   }
 
-  private void write(Reservation reservation, Write write) {
+  private void write(Reservation reservation, IndexManifest.LastRecord record, Write write) {
     Segment segment = reservation.segment();
     boolean done = false;
     try {
@@ -173,21 +228,22 @@ final class DiskVolume {
       done = true;
     } catch (IOException e) {
       if (IoFailure.of(e) != IoFailure.FULL) {
-        turnReadOnly("write to " + segment.path + ": " + IoFailure.text(e));
+        turnReadOnly("write to " + segment.path() + ": " + IoFailure.text(e));
       }
-      throw IoFailure.explain("append to", segment.path, e);
+      throw IoFailure.explain("append to", segment.path(), e);
     } finally {
       if (done) {
-        written(reservation);
+        written(reservation, record);
       } else {
         giveUp(reservation);
       }
     }
   }
 
-  private void written(Reservation reservation) {
+  private void written(Reservation reservation, IndexManifest.LastRecord record) {
     lock.lock();
     try {
+      segments.wrote(record);
       reservation.segment().ledger.written(reservation.extent());
     } finally {
       lock.unlock();
@@ -210,9 +266,9 @@ final class DiskVolume {
         lock.unlock();
       }
       context.records().writeZeros(segment.file, extent.offset, extent.end());
-      written(reservation);
+      written(reservation, IndexManifest.LastRecord.NONE);
     } catch (IOException e) {
-      turnReadOnly("clear " + segment.path + " at " + extent.offset + ": " + IoFailure.text(e));
+      turnReadOnly("clear " + segment.path() + " at " + extent.offset + ": " + IoFailure.text(e));
     }
   }
 
@@ -221,11 +277,11 @@ final class DiskVolume {
     try {
       segment.commit();
     } catch (IOException e) {
-      turnReadOnly("fdatasync of " + segment.path + ": " + IoFailure.text(e));
+      turnReadOnly("fdatasync of " + segment.path() + ": " + IoFailure.text(e));
       throw new MillraceException(
           ErrorCode.IO_ERROR,
           "sync "
-              + segment.path
+              + segment.path()
               + ": "
               + IoFailure.text(e)
               + ": nothing unfinished was kept and the volume is read-only from now on; check the"
@@ -249,12 +305,19 @@ final class DiskVolume {
   // --- deleting
 
   void delete(ChunkId chunk) {
-    long local = chunk.local();
+    beginChange();
+    try {
+      delete(chunk.local());
+    } finally {
+      endChange();
+    }
+  }
+
+  private void delete(long local) {
     while (true) {
       Location at;
       lock.lock();
       try {
-        checkOpen();
         at = index.get(local);
         if (at == null) {
           return;
@@ -306,7 +369,14 @@ final class DiskVolume {
               grave.segment(),
               grave.offset(),
               place(reservation));
-      write(reservation, () -> context.records().write(reservation.segment(), tombstone));
+      write(
+          reservation,
+          IndexFile.lastRecord(
+              reservation.segment(),
+              reservation.extent().offset,
+              grave.local(),
+              grave.upToSequence()),
+          () -> context.records().write(reservation.segment(), tombstone));
       lock.lock();
       try {
         reservation.segment().addTombstone(grave.segment());
@@ -345,12 +415,12 @@ final class DiskVolume {
     long to = end & -RecordShape.LARGE_ALIGNMENT_BYTES;
     try {
       if (from < to && !segment.file.punch(from, to)) {
-        LOG.debug("event=punch-unsupported file={}", segment.path);
+        LOG.debug("event=punch-unsupported file={}", segment.path());
       }
     } catch (IOException e) {
       LOG.info(
           "event=punch-failed file={} offset={} reason=\"{}\"",
-          segment.path,
+          segment.path(),
           from,
           IoFailure.text(e));
     }
@@ -360,12 +430,13 @@ final class DiskVolume {
 
   /// Notes a damaged chunk.
   Damage damaged(ChunkId chunk, Segment segment, DamagedRecord e) {
-    Damage damage = new Damage(chunk, segment.path, e.offset(), e.what());
+    Damage damage = new Damage(chunk, segment.path(), e.offset(), e.what());
     if (damaged.add(chunk.local())) {
+      figures.changed();
       LOG.error(
           "event=chunk-damaged chunk={} file={} offset={} what=\"{}\"",
           chunk,
-          segment.path,
+          segment.path(),
           e.offset(),
           e.what());
     }
@@ -378,7 +449,9 @@ final class DiskVolume {
 
   /// Takes a chunk off the list of the damaged: it was just read whole.
   void sound(ChunkId chunk) {
-    damaged.remove(chunk.local());
+    if (damaged.remove(chunk.local())) {
+      figures.changed();
+    }
   }
 
   @Nullable Location locate(ChunkId chunk) {
@@ -400,18 +473,7 @@ final class DiskVolume {
   }
 
   boolean contains(ChunkId chunk) {
-    checkOpen();
     return locate(chunk) != null;
-  }
-
-  /// The chunks in a segment, in the order in which they lie.
-  List<VolumeIndex.Entry> entriesOf(Segment segment) {
-    lock.lock();
-    try {
-      return index.entriesOf(segment);
-    } finally {
-      lock.unlock();
-    }
   }
 
   // --- state
@@ -444,33 +506,79 @@ final class DiskVolume {
   }
 
   boolean writable() {
-    return readOnly == null;
+    return readOnly == null && !unreadable;
+  }
+
+  /// Whether the index on the heap says what the segments say, so that it may be saved.
+  boolean isSound() {
+    return opened && !closed && readOnly == null && indexDamage == null;
+  }
+
+  /// Notes that a run of the index can't be read. [DiskStore] then opens the volume again, from its
+  /// segments alone, and repeats the call.
+  ///
+  /// @return the failure to throw: IO_ERROR
+  MillraceException indexDamaged(IOException e) {
+    String what = IoFailure.text(e);
+    if (indexDamage == null) {
+      indexDamage = what;
+      LOG.warn("event=index-damaged folder={} what=\"{}\"", folder, what);
+    }
+    return new MillraceException(
+        ErrorCode.IO_ERROR,
+        "index in " + folder + ": " + what + ": check the disk (dmesg, smartctl)",
+        e);
+  }
+
+  boolean needsRebuild() {
+    return indexDamage != null;
+  }
+
+  /// The index could not be rebuilt either, so all chunks count as damaged.
+  void turnUnreadable() {
+    unreadable = true;
+    figures.changed();
+  }
+
+  boolean isUnreadable() {
+    return unreadable;
+  }
+
+  /// Takes over what was known of the volume before its index was rebuilt.
+  void inherit(DiskVolume old) {
+    for (long local : old.damaged) {
+      if (contains(new ChunkId(id.value(), local))) {
+        damaged.add(local);
+      }
+    }
+    figures.changed();
+    String reason = old.readOnly;
+    if (reason != null) {
+      turnReadOnly(reason);
+    }
   }
 
   VolumeUsage usage() {
     return figures.read().usage();
   }
 
-  long appends() {
-    return appends.sum();
-  }
-
   /// Closes the files if the volume holds nothing and nothing is on its way into it.
   boolean abandon() {
+    runLock.lock();
     lock.lock();
     try {
       if (!index.isEmpty()) {
         return false;
       }
-      closed = true;
-      segments.close();
+      closeFiles();
       return true;
     } finally {
       lock.unlock();
+      runLock.unlock();
     }
   }
 
-  /// Closes the files without a snapshot of the index. A scrub that is under way ends early.
+  /// Closes the files without saving the index. A scrub that is under way ends early.
   void discard() {
     discarded = true;
     close();
@@ -480,22 +588,43 @@ final class DiskVolume {
     return discarded;
   }
 
-  /// Closes the files, with a snapshot of the index when all is in order.
+  /// Waits for the changes under way, saves the index when all is in order, and closes the files.
   void close() {
     maintenance.lock();
+    try {
+      if (!discarded) {
+        new Checkpoint(this).save();
+      }
+      closeWhenIdle();
+    } finally {
+      maintenance.unlock();
+    }
+  }
+
+  private void closeWhenIdle() {
+    runLock.lock();
+    changing.writeLock().lock();
     lock.lock();
     try {
-      if (!closed) {
-        if (readOnly == null && !discarded) {
-          new IndexFile(this).save();
-          segments.mark(); // not synced, so after what the snapshot knows
-        }
-        closed = true;
-        segments.close();
+      if (opened && !closed && readOnly == null && (!discarded || needsRebuild())) {
+        segments.mark(true); // not synced, so after what the saved index knows
       }
+      closeFiles();
     } finally {
       lock.unlock();
-      maintenance.unlock();
+      changing.writeLock().unlock();
+      runLock.unlock();
+    }
+  }
+
+  @GuardedBy("lock")
+  private void closeFiles() {
+    if (!closed) {
+      closed = true;
+      index.close();
+      segments.close();
+      context.unsaved().remove(this);
+      context.budget().volumeHeapBytes.add(-StoreBudget.VOLUME_HEAP_BYTES);
     }
   }
 

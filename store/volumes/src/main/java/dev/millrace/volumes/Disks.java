@@ -1,6 +1,5 @@
 package dev.millrace.volumes;
 
-import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
@@ -273,7 +272,7 @@ public final class Disks implements ChunkStore {
         .max(
             Comparator.comparing((DiskStore disk) -> !CallTimes.isSlow(disk.writes.delay()))
                 .thenComparingLong(Disks::furtherVolumes)
-                .thenComparing(disk -> disk.volumes().size(), Comparator.reverseOrder()))
+                .thenComparing(disk -> disk.usage().volumes(), Comparator.reverseOrder()))
         .orElse(null);
   }
 
@@ -350,15 +349,7 @@ public final class Disks implements ChunkStore {
 
   @Override
   public List<ChunkId> chunks(@Nullable ChunkId after, int limit) {
-    Check.that(limit > 0, "page of %d", limit);
-    List<ChunkId> page = new ArrayList<>();
-    for (VolumeUsage volume : volumes()) {
-      int order = after == null ? 1 : volume.id().compareTo(after.volume());
-      if (order >= 0 && page.size() < limit) {
-        page.addAll(chunks(volume.id(), order == 0 ? after : null, limit - page.size()));
-      }
-    }
-    return page;
+    return DiskStore.list(disks, after, limit);
   }
 
   @Override

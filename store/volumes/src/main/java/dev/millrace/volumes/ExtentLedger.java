@@ -3,6 +3,7 @@ package dev.millrace.volumes;
 import dev.millrace.base.Check;
 import dev.millrace.wire.volume.RecordShape;
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 
 /// Which parts of a file are reserved, written and durable. Not thread-safe: the lock of the volume
 /// guards it.
@@ -30,7 +31,9 @@ final class ExtentLedger {
     }
   }
 
-  private final ArrayDeque<Extent> inFlight = new ArrayDeque<>();
+  /// Null instead of empty, because a node has a ledger for each segment.
+  private @Nullable ArrayDeque<Extent> inFlight;
+
   private long durableThrough;
   private long tail;
 
@@ -42,7 +45,7 @@ final class ExtentLedger {
 
   /// Begins again, with a file that is durable through its tail.
   void restart(long durableTail) {
-    Check.that(idle(), "%d extents in flight", inFlight.size());
+    Check.that(idle(), "extents in flight from %d", writtenThrough());
     tail = durableTail;
     durableThrough = durableTail;
   }
@@ -57,7 +60,7 @@ final class ExtentLedger {
   }
 
   boolean idle() {
-    return inFlight.isEmpty();
+    return inFlight == null;
   }
 
   /// Where an extent of this kind would end.
@@ -68,6 +71,9 @@ final class ExtentLedger {
   Extent reserve(int lengthBytes, int alignmentBytes) {
     Extent extent = new Extent(tail, RecordShape.align(tail, alignmentBytes), lengthBytes);
     tail = extent.end();
+    if (inFlight == null) {
+      inFlight = new ArrayDeque<>();
+    }
     inFlight.addLast(extent);
     return extent;
   }
@@ -76,8 +82,9 @@ final class ExtentLedger {
   void written(Extent extent) {
     Check.that(!extent.written, "extent at %d written twice", extent.offset);
     extent.written = true;
-    while (!inFlight.isEmpty() && inFlight.peekFirst().written) {
+    while (inFlight != null && inFlight.getFirst().written) {
       inFlight.removeFirst();
+      inFlight = inFlight.isEmpty() ? null : inFlight;
     }
   }
 
@@ -85,18 +92,18 @@ final class ExtentLedger {
   ///
   /// @return whether it was; if not it has to be wiped and [#written]
   boolean retract(Extent extent) {
-    if (inFlight.peekLast() != extent) {
+    if (inFlight == null || inFlight.peekLast() != extent) {
       return false;
     }
     inFlight.removeLast();
+    inFlight = inFlight.isEmpty() ? null : inFlight;
     tail = extent.tailBefore;
     return true;
   }
 
   /// All below this offset was written.
   long writtenThrough() {
-    Extent first = inFlight.peekFirst();
-    return first == null ? tail : first.offset;
+    return inFlight == null ? tail : inFlight.getFirst().offset;
   }
 
   /// A sync that began when [#writtenThrough] was `through` succeeded.

@@ -30,9 +30,6 @@ final class GroupCommit {
   private long durable;
 
   @GuardedBy("lock")
-  private long syncs;
-
-  @GuardedBy("lock")
   private boolean syncing;
 
   @GuardedBy("lock")
@@ -93,23 +90,13 @@ final class GroupCommit {
   private void synced(long target, @Nullable Throwable thrown) {
     lock.lock();
     try {
-      syncs++;
+
       if (thrown == null) {
         durable = target;
       } else {
         failure = thrown;
       }
       done.signalAll();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /// Syncs so far.
-  long syncs() {
-    lock.lock();
-    try {
-      return syncs;
     } finally {
       lock.unlock();
     }

@@ -1,10 +1,14 @@
 package dev.millrace.volumes;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.wire.volume.Decoded;
 import dev.millrace.wire.volume.IndexCodec;
+import dev.millrace.wire.volume.IndexEntry;
+import dev.millrace.wire.volume.IndexManifest;
+import dev.millrace.wire.volume.RecordCodec;
+import dev.millrace.wire.volume.RecordHeader;
 import dev.millrace.wire.volume.RecordShape;
 import java.io.IOException;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -12,208 +16,196 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.zip.CRC32C;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The snapshot of a volume's index, written when it is closed in order. Only ever saves time: one
-/// that is missing, damaged, of another version or of other segments is as good as none. So it is
-/// not synced either.
+/// The file `index` of a volume, with the runs that it names. It only ever saves time: one that is
+/// missing, damaged, of another version or of other segments is as good as none. One that is older
+/// than the segments is completed from the records after the lengths that it knows.
 final class IndexFile {
   private static final Logger LOG = LoggerFactory.getLogger(IndexFile.class);
   private static final String NAME = "index";
   private static final String NEW_NAME = "index.new";
-  private static final int BLOCK_BYTES = 1 << 20;
+  private static final Pattern RUN_NAME = Pattern.compile("[0-3][0-9a-f]{7}\\" + IndexRun.SUFFIX);
+
+  /// Holds a manifest, or the head of version 1, of more than 50,000 segments.
+  private static final int MOST_HEAD_BYTES = 4 << 20;
 
   private final DiskVolume volume;
   private final Path path;
-  private long nextSequence = 1;
+  private final List<String> names;
+  private final Map<Segment, Long> sizes;
 
-  IndexFile(DiskVolume volume) {
+  /// @param names of the files in the volume's folder
+  /// @param sizes of the segment files that are there
+  IndexFile(DiskVolume volume, List<String> names, Map<Segment, Long> sizes) {
     this.volume = volume;
     this.path = volume.folder.resolve(NAME);
+    this.names = names;
+    this.sizes = sizes;
   }
 
-  /// What the loaded snapshot says; 1 without one.
-  long nextSequence() {
-    return nextSequence;
+  /// Replaces the file, in one step.
+  static void write(DiskVolume volume, IndexManifest manifest, boolean sync) throws IOException {
+    DiskIo io = volume.context.io();
+    if (sync) {
+      DiskFolder.replace(io, volume.folder, NAME, manifest.encode());
+      return;
+    }
+    Path fresh = volume.folder.resolve(NEW_NAME);
+    if (io.exists(fresh)) {
+      io.delete(fresh);
+    }
+    try (SegmentFile file = io.create(fresh)) {
+      file.write(ByteBuffer.wrap(manifest.encode()), 0);
+    }
+    io.move(fresh, volume.folder.resolve(NAME));
   }
 
-  /// Fills the volume's table from the snapshot.
+  /// What is known of the segments without a scan.
   ///
-  /// @param sizes of the segment files that are there
-  /// @return the length through which each segment is known, by its number; empty without a
-  ///   snapshot
-  Map<Long, Long> load(Map<Segment, Long> sizes) throws IOException {
+  /// @param segments by their numbers
+  /// @param converted whether the file has version 1
+  record Known(Map<Long, IndexManifest.SegmentState> segments, boolean converted) {}
+
+  /// Gives the saved index to the volume if it fits, and deletes the files that are not used.
+  ///
+  /// @param trusted false when the index has turned out to be damaged
+  Known load(boolean trusted) {
     volume.lock.lock();
     try {
-      return volume.context.io().exists(path) ? read(sizes) : Map.of();
+      return loadLocked(trusted);
     } finally {
       volume.lock.unlock();
     }
   }
 
   @GuardedBy("volume.lock")
-  private Map<Long, Long> read(Map<Segment, Long> sizes) throws IOException {
-    try (SegmentFile file = volume.context.io().open(path)) {
-      long size = file.size();
-      if (size < IndexCodec.HEADER_BYTES + IndexCodec.CRC_BYTES || size > Integer.MAX_VALUE) {
-        return ignored("size " + size);
-      }
-      ByteBuffer in = ByteBuffer.allocate((int) size).order(ByteOrder.LITTLE_ENDIAN);
-      file.read(in, 0);
-      in.flip();
-      CRC32C crc = new CRC32C();
-      crc.update(in.array(), 0, (int) size - IndexCodec.CRC_BYTES);
-      if (in.limit() != size
-          || in.getInt((int) size - IndexCodec.CRC_BYTES) != (int) crc.getValue()) {
-        return ignored("checksum");
-      }
-      IndexCodec.Head head = IndexCodec.decodeHead(in);
-      if (head == null || head.volumeNumber() != volume.id.value()) {
-        return ignored("format version or volume");
-      }
-      return apply(head, in, sizes);
-    } catch (BufferUnderflowException e) {
-      return ignored("lengths");
+  private Known loadLocked(boolean trusted) {
+    List<String> runNames = names.stream().filter(RUN_NAME.asMatchPredicate()).toList();
+    if (!runNames.isEmpty()) {
+      volume.runNumbers.set(Long.parseLong(runNames.getLast(), 0, 8, 16));
     }
-  }
-
-  @GuardedBy("volume.lock")
-  private Map<Long, Long> apply(IndexCodec.Head head, ByteBuffer in, Map<Segment, Long> sizes) {
-    if (in.remaining() - IndexCodec.CRC_BYTES != head.chunkCount() * IndexCodec.CHUNK_BYTES) {
-      return ignored("chunk count");
-    }
-    Map<Long, Long> known = new HashMap<>();
-    for (IndexCodec.SegmentState state : head.segments()) {
-      Segment segment = volume.segments.get(state.number());
-      if (segment == null
-          || segment.header.nonce() != state.nonce()
-          || sizes.getOrDefault(segment, 0L) < state.lengthBytes()) {
-        return ignored("segment " + state.number() + " is another");
-      }
-      known.put(state.number(), state.lengthBytes());
-    }
-    for (IndexCodec.SegmentState state : head.segments()) {
-      Segment segment = volume.segments.get(state.number());
-      if (segment != null) {
-        segment.tombstones().putAll(state.tombstones());
+    Known known = new Known(Map.of(), false);
+    if (trusted && names.contains(NAME)) {
+      try {
+        known = read();
+      } catch (IOException e) {
+        LOG.info("event=index-ignored file={} reason=\"{}\"", path, IoFailure.text(e));
       }
     }
-    for (long i = 0; i < head.chunkCount(); i++) {
-      long local = in.getLong();
-      long sequence = in.getLong();
-      long place = in.getLong();
-      RecordShape shape = new RecordShape(in.getInt(), in.getInt());
-      volume
-          .index
-          .table()
-          .put(
-              local,
-              new Location(sequence, ChunkTable.segment(place), ChunkTable.offset(place), shape));
+    List<String> unused = new ArrayList<>(runNames);
+    volume.index.view().runs().forEach(run -> unused.remove(run.name()));
+    for (String name : unused) {
+      try {
+        volume.context.io().delete(volume.folder.resolve(name));
+      } catch (IOException e) {
+        LOG.info("event=run-kept folder={} reason=\"{}\"", volume.folder, IoFailure.text(e));
+      }
     }
-    nextSequence = head.nextSequence();
     return known;
   }
 
-  private Map<Long, Long> ignored(String what) {
-    LOG.info("event=index-ignored file={} reason=\"{}\"", path, what);
-    return Map.of();
+  @GuardedBy("volume.lock")
+  private Known read() throws IOException {
+    try (SegmentFile file = volume.context.io().open(path)) {
+      byte[] bytes = new byte[(int) Math.min(file.size(), MOST_HEAD_BYTES)];
+      file.read(ByteBuffer.wrap(bytes), 0);
+      Optional<IndexManifest> manifest = IndexManifest.decode(bytes);
+      if (manifest.isPresent()) {
+        return new Known(adopt(manifest.get()), false);
+      }
+      IndexCodec.Head head =
+          IndexCodec.decodeHead(ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN));
+      if (head == null) {
+        throw new IOException("checksum or format version");
+      }
+      for (IndexCodec.SegmentState state : head.segments()) {
+        checkSegment(state.number(), state.nonce(), state.lengthBytes());
+      }
+      return new Known(adopt(new IndexConversion(volume, file, head).run()), true);
+    }
   }
 
-  /// Writes the snapshot, unless some segment holds bytes that were not synced: what isn't durable
-  /// may be gone after a crash and other records lie in its place, which a snapshot that claims to
-  /// know it would hide. A failure costs time at the next start, no more.
-  void save() {
-    volume.lock.lock();
+  @GuardedBy("volume.lock")
+  private Map<Long, IndexManifest.SegmentState> adopt(IndexManifest manifest) throws IOException {
+    if (manifest.volumeNumber() != volume.id.value()) {
+      throw new IOException("it is of another volume");
+    }
+    Map<Long, IndexManifest.SegmentState> known = new HashMap<>();
+    for (IndexManifest.SegmentState state : manifest.segments()) {
+      // A compaction saves the index before it unlinks the segment that it has emptied.
+      if (state.liveBytes() > 0 || volume.segments.get(state.number()) != null) {
+        checkSegment(state.number(), state.nonce(), state.lengthBytes());
+        known.put(state.number(), state);
+      }
+    }
+    checkLast(manifest.last());
+    List<IndexRun> runs = manifest.runs().stream().map(run -> new IndexRun(volume, run)).toList();
     try {
-      for (Segment segment : volume.segments.all()) {
-        if (segment.ledger.durableThrough() != segment.ledger.tail()) {
-          return;
+      for (IndexRun run : runs) {
+        if (!run.hasItsSize()) {
+          throw new IOException(run.name() + " has another size");
         }
       }
-      replace();
-    } finally {
-      volume.lock.unlock();
-    }
-  }
-
-  @GuardedBy("volume.lock")
-  private void replace() {
-    DiskIo io = volume.context.io();
-    Path fresh = volume.folder.resolve(NEW_NAME);
-    try {
-      if (io.exists(fresh)) {
-        io.delete(fresh);
-      }
-      try (SegmentFile file = io.create(fresh)) {
-        write(file);
-      }
-      io.move(fresh, path);
     } catch (IOException e) {
-      LOG.info("event=index-unsaved file={} reason=\"{}\"", path, IoFailure.text(e));
+      runs.forEach(IndexRun::close);
+      throw e;
+    }
+    for (IndexManifest.SegmentState state : manifest.segments()) {
+      volume.segments.load(state);
+    }
+    volume.segments.wrote(manifest.last());
+    volume.index.load(runs, manifest.chunkCount(), manifest.nextSequence());
+    return known;
+  }
+
+  @GuardedBy("volume.lock")
+  private void checkSegment(long number, long nonce, long lengthBytes) throws IOException {
+    Segment segment = volume.segments.get(number);
+    if (segment == null
+        || segment.nonce != nonce
+        || sizes.getOrDefault(segment, 0L) < lengthBytes) {
+      throw new IOException("segment " + number + " is another");
     }
   }
 
   @GuardedBy("volume.lock")
-  private void write(SegmentFile file) throws IOException {
-    List<IndexCodec.SegmentState> states = new ArrayList<>();
-    for (Segment segment : volume.segments.all()) {
-      states.add(
-          new IndexCodec.SegmentState(
-              segment.number(),
-              segment.header.nonce(),
-              segment.ledger.tail(),
-              segment.tombstones()));
+  private void checkLast(IndexManifest.LastRecord last) throws IOException {
+    Segment segment = volume.segments.get(last.segment());
+    if (segment == null) {
+      return;
     }
-    IndexCodec.Head head =
-        new IndexCodec.Head(
-            volume.id.value(), volume.index.nextSequence(), states, volume.index.table().size());
-    Output out = new Output(file, Math.max(BLOCK_BYTES, head.encodedBytes()));
-    IndexCodec.encodeHead(head, out.buffer);
-    long[] locals = volume.index.table().sortedLocals();
-    for (long local : locals) {
-      Location at = volume.index.table().get(local);
-      if (at != null) {
-        out.room(IndexCodec.CHUNK_BYTES);
-        out.buffer.putLong(local).putLong(at.sequence());
-        out.buffer.putLong(ChunkTable.place(at.segment(), at.offset()));
-        out.buffer.putInt(at.shape().plainBytes()).putInt(at.shape().recoveryBytes());
-      }
+    byte[] bytes = new byte[RecordShape.GRANULE_BYTES];
+    segment.file.read(ByteBuffer.wrap(bytes), last.offset());
+    RecordHeader header =
+        switch (RecordCodec.decode(bytes, 0, segment.siteAt(last.offset()))) {
+          case Decoded.Whole<RecordHeader>(RecordHeader whole) -> whole;
+          case Decoded.Damaged<RecordHeader>(var _, RecordHeader corrected) -> corrected;
+          case Decoded.Blank<RecordHeader>() -> null;
+        };
+    if (header == null || !last.equals(lastRecord(segment, header))) {
+      throw new IOException("its last record is another");
     }
-    out.finish();
   }
 
-  /// Blocks of the file, and their checksum.
-  private static final class Output {
-    final ByteBuffer buffer;
-    private final SegmentFile file;
-    private final CRC32C crc = new CRC32C();
-    private long position;
+  /// A record as the last one of an index; null for a mark.
+  static IndexManifest.@Nullable LastRecord lastRecord(Segment segment, RecordHeader header) {
+    long offset = header.place().offset();
+    return switch (header) {
+      case RecordHeader.Chunk it -> lastRecord(segment, offset, it.id().local(), it.sequence());
+      case RecordHeader.Tombstone it ->
+          lastRecord(segment, offset, it.id().local(), it.upToSequence());
+      case RecordHeader.Mark _ -> null;
+    };
+  }
 
-    Output(SegmentFile file, int bytes) {
-      this.file = file;
-      this.buffer = ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    }
-
-    void room(int bytes) throws IOException {
-      if (buffer.remaining() < bytes) {
-        crc.update(buffer.array(), 0, buffer.position());
-        write();
-      }
-    }
-
-    void finish() throws IOException {
-      room(buffer.capacity());
-      buffer.putInt((int) crc.getValue());
-      write();
-    }
-
-    private void write() throws IOException {
-      int length = buffer.position();
-      file.write(buffer.flip(), position);
-      position += length;
-      buffer.clear();
-    }
+  static IndexManifest.LastRecord lastRecord(
+      Segment segment, long offset, long local, long sequence) {
+    return new IndexManifest.LastRecord(
+        IndexEntry.place(segment.number(), offset), local ^ sequence);
   }
 }

@@ -14,6 +14,9 @@ import org.slf4j.LoggerFactory;
 final class Scrub {
   private static final Logger LOG = LoggerFactory.getLogger(Scrub.class);
 
+  /// Bounds the heap of a scrub, of which each disk has one.
+  private static final int FRAMES_AT_A_TIME = 8;
+
   private final DiskVolume volume;
   private final ScrubPace pace;
   private final ChunkRepair repair;
@@ -32,39 +35,40 @@ final class Scrub {
   ScrubReport run() {
     volume.maintenance.lock();
     try {
-      List<Segment> segments;
-      volume.lock.lock();
-      try {
-        volume.checkOpen();
-        segments = List.copyOf(volume.segments.all());
-      } finally {
-        volume.lock.unlock();
-      }
-      boolean proceeding = true;
-      for (Segment segment : segments) {
-        for (VolumeIndex.Entry entry : volume.entriesOf(segment)) {
-          proceeding = proceeding && !volume.discarded() && check(segment, entry);
-        }
-      }
+      volume.checkOpen();
+      checkAll();
       return new ScrubReport(chunks, bytes, damaged, repaired);
     } finally {
       volume.maintenance.unlock();
     }
   }
 
+  private void checkAll() {
+    IndexScan.ByPlace scan = new IndexScan(volume).all();
+    for (var page = scan.next(); !page.isEmpty(); page = scan.next()) {
+      for (VolumeIndex.Entry entry : page) {
+        Segment segment = volume.segmentOf(entry.at());
+        if (volume.discarded() || (segment != null && !check(segment, entry))) {
+          return;
+        }
+      }
+    }
+  }
+
   private boolean check(Segment segment, VolumeIndex.Entry entry) {
     Location at = entry.at();
-    int sealedBytes = at.shape().sealedBytes();
+    int sealedBytes =
+        Math.min(at.shape().sealedBytes(), FRAMES_AT_A_TIME * SealedChunk.SEALED_FRAME_BYTES);
     if (scratch.length < sealedBytes) {
       scratch = new byte[sealedBytes];
     }
     chunks++;
     bytes += at.shape().extentBytes();
     try {
-      volume
-          .context
-          .records()
-          .readFrames(segment, entry.id(), at, 0, at.shape().frameCount(), scratch);
+      for (int frame = 0; frame < at.shape().frameCount(); frame += FRAMES_AT_A_TIME) {
+        int count = Math.min(FRAMES_AT_A_TIME, at.shape().frameCount() - frame);
+        volume.context.records().readFrames(segment, entry.id(), at, frame, count, scratch);
+      }
       volume.sound(entry.id());
     } catch (DamagedRecord e) {
       found(segment, entry, e);

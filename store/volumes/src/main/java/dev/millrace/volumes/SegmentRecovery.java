@@ -4,8 +4,10 @@ import dev.millrace.wire.volume.RecordHeader;
 import dev.millrace.wire.volume.SegmentHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,23 +28,21 @@ final class SegmentRecovery {
   private final DiskVolume volume;
   private final Segment segment;
   private final long size;
-  private final List<SegmentScan.Found> good = new ArrayList<>();
+  private final Consumer<RecordHeader> good;
   private final List<Damage> damage = new ArrayList<>();
   private final List<SegmentScan.Gap> wipes = new ArrayList<>();
   private final List<SegmentScan.Found> unsynced = new ArrayList<>();
   private byte[] scratch = new byte[0];
   private long durable;
   private long tail;
+  private long markEnd;
 
-  SegmentRecovery(DiskVolume volume, Segment segment, long size) {
+  /// @param good gets the records that count, in their order
+  SegmentRecovery(DiskVolume volume, Segment segment, long size, Consumer<RecordHeader> good) {
+    this.good = good;
     this.volume = volume;
     this.segment = segment;
     this.size = size;
-  }
-
-  /// The records that count, in their order.
-  List<SegmentScan.Found> good() {
-    return good;
   }
 
   List<Damage> damage() {
@@ -52,37 +52,43 @@ final class SegmentRecovery {
   /// Examines the file from `start`, below which all is known already.
   void examine(long start) throws IOException {
     SegmentScan scan = new SegmentScan(segment, size);
-    scan.run(start);
     durable = start;
-    for (SegmentScan.Found found : scan.records()) {
-      durable = Math.max(durable, found.header().place().durableThrough());
-    }
-    tail = Math.max(start, durable);
-    for (SegmentScan.Found found : scan.records()) {
-      sort(found);
+    ArrayDeque<SegmentScan.Found> above = new ArrayDeque<>();
+    scan.run(
+        start,
+        found -> {
+          durable = Math.max(durable, found.header().place().durableThrough());
+          above.addLast(found);
+          while (!above.isEmpty() && above.getFirst().end() <= durable) {
+            accept(above.removeFirst());
+          }
+        });
+    tail = Math.max(tail, durable);
+    for (SegmentScan.Found found : above) {
+      if (!(found.header() instanceof RecordHeader.Chunk chunk && torn(found, chunk))) {
+        unsynced.add(found);
+        accept(found);
+      }
     }
     for (SegmentScan.Gap gap : scan.gaps()) {
       if (gap.from() >= durable) {
         wipes.add(gap);
       } else {
-        damage.add(new Damage(null, segment.path, gap.from(), gap.what()));
+        damage.add(new Damage(null, segment.path(), gap.from(), gap.what()));
       }
     }
     if (size < durable) {
       damage.add(
-          new Damage(null, segment.path, size, "end: the file had at least " + durable + " bytes"));
+          new Damage(
+              null, segment.path(), size, "end: the file had at least " + durable + " bytes"));
     }
   }
 
-  private void sort(SegmentScan.Found found) throws IOException {
-    boolean known = found.end() <= durable;
-    if (!known && found.header() instanceof RecordHeader.Chunk chunk && torn(found, chunk)) {
-      return;
+  private void accept(SegmentScan.Found found) {
+    good.accept(found.header());
+    if (found.header() instanceof RecordHeader.Mark) {
+      markEnd = found.end();
     }
-    if (!known) {
-      unsynced.add(found);
-    }
-    good.add(found);
     tail = Math.max(tail, found.end());
     String what = found.damage();
     if (what != null) {
@@ -90,7 +96,7 @@ final class SegmentRecovery {
       damage.add(
           new Damage(
               header instanceof RecordHeader.Chunk chunk ? chunk.id() : null,
-              segment.path,
+              segment.path(),
               found.offset(),
               "header: " + what));
     }
@@ -112,7 +118,7 @@ final class SegmentRecovery {
       LOG.warn(
           "event=record-unfinished chunk={} file={} offset={} what=\"{}\"",
           chunk.id(),
-          segment.path,
+          segment.path(),
           found.offset(),
           e.what());
       wipes.add(new SegmentScan.Gap(found.offset(), found.end(), e.what()));
@@ -134,7 +140,7 @@ final class SegmentRecovery {
       changed = true;
     }
     if (size > tail) {
-      LOG.info("event=segment-cut file={} from={} to={}", segment.path, size, tail);
+      LOG.info("event=segment-cut file={} from={} to={}", segment.path(), size, tail);
       segment.file.truncate(tail);
       changed = true;
     }
@@ -148,7 +154,10 @@ final class SegmentRecovery {
   void resume() {
     volume.lock.lock();
     try {
-      segment.resume(Math.max(tail, SegmentHeader.BLOCK_BYTES), durable);
+      segment.ledger.restart(Math.max(tail, SegmentHeader.BLOCK_BYTES));
+      if (markEnd == tail) {
+        segment.marked();
+      }
     } finally {
       volume.lock.unlock();
     }

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the records of a segment file by their headers alone.
@@ -35,8 +36,8 @@ final class SegmentScan {
 
   private final Segment segment;
   private final long size;
-  private final byte[] window = new byte[WINDOW_BYTES];
-  private final List<Found> records = new ArrayList<>();
+  private byte[] window = new byte[0];
+
   private final List<Gap> gaps = new ArrayList<>();
   private long windowStart;
   private int windowBytes;
@@ -46,28 +47,30 @@ final class SegmentScan {
     this.size = size;
   }
 
-  List<Found> records() {
-    return records;
-  }
-
   List<Gap> gaps() {
     return gaps;
   }
 
   /// Scans from `start`, where a record begins or could begin, to the end of the file.
-  void run(long start) throws IOException {
+  ///
+  /// @param records gets each record, in their order
+  void run(long start, Consumer<Found> records) throws IOException {
+    window =
+        new byte
+            [Math.clamp(
+                RecordShape.align(size - start, RecordShape.GRANULE_BYTES), 0, WINDOW_BYTES)];
     long at = start;
     while (at < size) {
       int index = load(at);
       switch (RecordCodec.decode(window, index, segment.siteAt(at))) {
         case Decoded.Whole<RecordHeader>(RecordHeader header) -> {
-          records.add(new Found(header, null));
+          records.accept(new Found(header, null));
           at += header.extentBytes();
         }
         case Decoded.Blank<RecordHeader>() -> at += RecordShape.GRANULE_BYTES;
         case Decoded.Damaged<RecordHeader>(String what, RecordHeader corrected) -> {
           if (corrected != null) {
-            records.add(new Found(corrected, what));
+            records.accept(new Found(corrected, what));
             at += corrected.extentBytes();
           } else {
             addGap(at, what);
@@ -96,9 +99,9 @@ final class SegmentScan {
     if (at < windowStart || at + RecordShape.GRANULE_BYTES > windowStart + windowBytes) {
       ByteBuffer target = ByteBuffer.wrap(window);
       int got = segment.file.read(target, at);
-      Arrays.fill(window, got, WINDOW_BYTES, (byte) 0);
+      Arrays.fill(window, got, window.length, (byte) 0);
       windowStart = at;
-      windowBytes = WINDOW_BYTES;
+      windowBytes = window.length;
     }
     return (int) (at - windowStart);
   }

@@ -1,5 +1,7 @@
 package dev.millrace.volumes;
 
+import dev.millrace.wire.volume.IndexEntry;
+import dev.millrace.wire.volume.IndexManifest;
 import dev.millrace.wire.volume.RecordHeader;
 import dev.millrace.wire.volume.RecordShape;
 import dev.millrace.wire.volume.SegmentHeader;
@@ -7,9 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,36 +20,79 @@ final class SegmentSet {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentSet.class);
 
   private final DiskVolume volume;
-  private final TreeMap<Long, Segment> segments = new TreeMap<>();
+
+  /// In the order of their numbers.
+  private final List<Segment> segments = new ArrayList<>();
+
   private @Nullable Segment active;
   private long nextNumber = 1;
-  private long syncsOfGone;
+  private IndexManifest.LastRecord last = IndexManifest.LastRecord.NONE;
 
   SegmentSet(DiskVolume volume) {
     this.volume = volume;
   }
 
   @Nullable Segment get(long number) {
-    return segments.get(number);
+    int low = 0;
+    int high = segments.size() - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      Segment segment = segments.get(middle);
+      if (segment.number() == number) {
+        return segment;
+      } else if (segment.number() < number) {
+        low = middle + 1;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return null;
   }
 
-  Collection<Segment> all() {
-    return segments.values();
+  List<Segment> all() {
+    return segments;
   }
 
-  long[] numbers() {
-    return segments.keySet().stream().mapToLong(Long::longValue).toArray();
-  }
-
-  /// Takes in a segment that was found on the disk.
+  /// Takes in a segment, whose number is above all others.
   void add(Segment segment) {
-    segments.put(segment.number(), segment);
-    nextNumber = Math.max(nextNumber, segment.number() + 1);
+    segments.add(segment);
+    skipNumber(segment.number());
+    volume.context.budget().volumeHeapBytes.add(StoreBudget.SEGMENT_HEAP_BYTES);
+  }
+
+  /// Takes over what the saved index knows of a segment, which may be gone.
+  void load(IndexManifest.SegmentState state) {
+    skipNumber(state.number());
+    Segment segment = get(state.number());
+    if (segment != null) {
+      segment.load(state);
+    }
   }
 
   /// Goes on with the last segment.
   void resume() {
-    active = segments.isEmpty() ? null : segments.lastEntry().getValue();
+    active = segments.isEmpty() ? null : segments.getLast();
+    forgetNeedlessTombstones();
+  }
+
+  private void forgetNeedlessTombstones() {
+    segments.forEach(segment -> segment.forgetTombstonesFor(target -> get(target) == null));
+  }
+
+  /// Notes a chunk or tombstone that is written.
+  void wrote(IndexManifest.LastRecord record) {
+    last = record.place() > last.place() ? record : last;
+  }
+
+  IndexManifest.LastRecord last() {
+    return last;
+  }
+
+  /// The place after all records.
+  long end() {
+    return segments.isEmpty()
+        ? 0
+        : IndexEntry.place(segments.getLast().number(), segments.getLast().ledger.tail());
   }
 
   /// Never uses a number up to this one.
@@ -86,7 +129,8 @@ final class SegmentSet {
   private Segment create() {
     long number = nextNumber++;
     DiskIo io = volume.context.io();
-    Path path = volume.folder.resolve(Segment.fileName(number));
+    CachedFile file = new CachedFile(volume, number, Segment.SUFFIX);
+    Path path = file.path();
     SegmentHeader header =
         new SegmentHeader(
             volume.id.value(), number, volume.context.ids().random64(), volume.context.disk());
@@ -97,7 +141,7 @@ final class SegmentSet {
         io.move(unnamed, path);
         io.syncFolder(volume.folder);
       });
-      return new Segment(header, path, io.open(path), volume.lock, volume.context.syncs());
+      return new Segment(volume, file, header.nonce());
     } catch (IOException e) {
       if (IoFailure.of(e) != IoFailure.FULL) {
         volume.turnReadOnly("create " + path + ": " + IoFailure.text(e));
@@ -123,56 +167,60 @@ final class SegmentSet {
   void drop(Segment segment) throws IOException {
     seal(segment);
     volume.figures.changeFiles(() -> {
-      volume.context.io().delete(segment.path);
+      volume.context.io().delete(segment.path());
       volume.context.io().syncFolder(volume.folder);
     });
-    segments.remove(segment.number());
-    syncsOfGone += segment.syncs();
-    for (Segment other : segments.values()) {
-      other.forgetTombstonesFor(segment.number());
-    }
+    segments.remove(segment);
+    volume.context.budget().volumeHeapBytes.add(-StoreBudget.SEGMENT_HEAP_BYTES);
+    volume.context.unsaved().add(volume, 0);
+    forgetNeedlessTombstones();
     segment.file.close();
   }
 
   long garbageBytes() {
-    return segments.values().stream().mapToLong(Segment::garbageBytes).sum();
+    long bytes = 0;
+    for (Segment segment : segments) {
+      bytes += segment.garbageBytes();
+    }
+    return bytes;
   }
 
-  long syncs() {
-    return syncsOfGone + segments.values().stream().mapToLong(Segment::syncs).sum();
+  /// Writes down, for a scan without an index, that all is durable. The marks are not synced.
+  ///
+  /// @param all whether the segment that takes new records gets a mark too
+  /// @return whether any was written
+  boolean mark(boolean all) {
+    boolean any = false;
+    for (Segment segment : segments) {
+      if (segment.needsMark() && (all || segment != active)) {
+        any |= mark(segment);
+      }
+    }
+    return any;
   }
 
-  /// Writes down, for a scan that finds no snapshot, that all is durable.
-  void mark() {
-    for (Segment segment : new ArrayList<>(segments.values())) {
-      if (!segment.needsMark()) {
-        continue;
-      }
-      ExtentLedger.Extent extent =
-          segment.ledger.reserve(RecordShape.GRANULE_BYTES, RecordShape.GRANULE_BYTES);
-      try {
-        volume
-            .context
-            .records()
-            .write(
-                segment, new RecordHeader.Mark(volume.id.value(), segment.placeAt(extent.offset)));
-        segment.ledger.written(extent);
-        segment.marked();
-      } catch (IOException e) {
-        segment.ledger.retract(extent);
-        LOG.info("event=mark-failed file={} reason=\"{}\"", segment.path, IoFailure.text(e));
-      }
+  private boolean mark(Segment segment) {
+    ExtentLedger.Extent extent =
+        segment.ledger.reserve(RecordShape.GRANULE_BYTES, RecordShape.GRANULE_BYTES);
+    RecordHeader mark = new RecordHeader.Mark(volume.id.value(), segment.placeAt(extent.offset));
+    try {
+      volume.figures.changeFiles(() -> volume.context.records().write(segment, mark));
+      segment.ledger.written(extent);
+      segment.marked();
+      return true;
+    } catch (IOException e) {
+      segment.ledger.retract(extent);
+      LOG.info("event=mark-failed file={} reason=\"{}\"", segment.path(), IoFailure.text(e));
+      return false;
     }
   }
 
   void close() {
-    List<Segment> all = new ArrayList<>(segments.values());
-    for (Segment segment : all) {
-      try {
-        segment.file.close();
-      } catch (IOException e) {
-        LOG.info("event=close-failed file={} reason=\"{}\"", segment.path, IoFailure.text(e));
-      }
-    }
+    segments.forEach(segment -> segment.file.close());
+    volume
+        .context
+        .budget()
+        .volumeHeapBytes
+        .add(-(long) StoreBudget.SEGMENT_HEAP_BYTES * segments.size());
   }
 }

@@ -12,4 +12,7 @@ record VolumeContext(
     FreeSpace space,
     RecordFile records,
     IdSource ids,
-    Executor syncs) {}
+    Executor syncs,
+    StoreBudget budget,
+    UnsavedChanges unsaved,
+    DiskTotals totals) {}

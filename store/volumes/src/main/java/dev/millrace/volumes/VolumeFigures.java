@@ -2,7 +2,6 @@ package dev.millrace.volumes;
 
 import dev.millrace.base.Waits;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -12,14 +11,18 @@ import org.jspecify.annotations.Nullable;
 final class VolumeFigures {
   private static final long LOOK_AGAIN_MILLIS = 50;
 
-  /// @param files of the segments
-  record Figures(VolumeUsage usage, long syncs, List<Path> files) {}
+  record Figures(VolumeUsage usage, List<Segment> segments) {}
 
   private final DiskVolume volume;
   private volatile @Nullable Figures beforeFileChange;
 
   VolumeFigures(DiskVolume volume) {
     this.volume = volume;
+  }
+
+  /// Call it after any of the figures has changed.
+  void changed() {
+    volume.context.totals().changed(volume);
   }
 
   Figures read() {
@@ -43,17 +46,17 @@ final class VolumeFigures {
 
   @SuppressWarnings("GuardedBy") // Error Prone does not see a tryLock in a lambda.
   private Figures current() {
+    volume.context.totals().surveys.increment();
     return new Figures(
         new VolumeUsage(
             volume.id,
-            volume.index.table().size(),
+            volume.index.chunkCount(),
             volume.index.liveBytes(),
             volume.segments.garbageBytes(),
-            volume.damagedLocals().size(),
+            volume.isUnreadable() ? volume.index.chunkCount() : volume.damagedLocals().size(),
             volume.writable(),
             volume.admission().epoch()),
-        volume.segments.syncs(),
-        volume.segments.all().stream().map(segment -> segment.path).toList());
+        List.copyOf(volume.segments.all()));
   }
 
   /// Changes files while the caller holds the volume's lock. Meanwhile, [#read] gives the figures
@@ -64,6 +67,7 @@ final class VolumeFigures {
       change.run();
     } finally {
       beforeFileChange = null;
+      changed();
     }
   }
 }

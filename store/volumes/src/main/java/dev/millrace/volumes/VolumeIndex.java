@@ -1,38 +1,45 @@
 package dev.millrace.volumes;
 
 import dev.millrace.model.ChunkId;
-import dev.millrace.model.VolumeId;
-import java.util.ArrayList;
-import java.util.Comparator;
+import dev.millrace.wire.volume.IndexEntry;
+import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Which chunk of a volume lies where, which are on their way in, and how much of the segments is
-/// live. Not thread-safe: the volume's lock guards it.
+/// live. It is a log-structured merge tree (O'Neil et al., 1996): the recent changes are on the
+/// heap, and all else is in a few [IndexRun]s, which [Checkpoint] writes and merges.
+///
+/// All methods need the volume's lock. **[#get], [#move] and [#remove] release it while they read
+/// the disk**, so call them before anything else that must hold in the same step.
 final class VolumeIndex {
-  private final VolumeId volume;
+  private final DiskVolume volume;
   private final SegmentSet segments;
-  private final ChunkTable table = new ChunkTable();
-  private final Set<Long> pending = new HashSet<>();
+  private final TreeMap<Long, IndexEntry> changes = new TreeMap<>(Long::compareUnsigned);
+  private Set<Long> pending = Set.of();
+
+  /// The newest first.
+  private List<IndexRun> runs = List.of();
+
+  private int runsVersion;
   private long nextSequence = 1;
+  private long chunkCount;
   private long liveBytes;
 
-  VolumeIndex(VolumeId volume, SegmentSet segments) {
+  VolumeIndex(DiskVolume volume, SegmentSet segments) {
     this.volume = volume;
     this.segments = segments;
   }
 
-  /// What is published. Opening fills it, and then calls [#opened].
-  ChunkTable table() {
-    return table;
-  }
-
-  /// Sets what opening found out.
-  void opened(long sequence) {
+  /// Takes over a saved index. The segments know their live bytes already.
+  void load(List<IndexRun> saved, long chunks, long sequence) {
+    runs = List.copyOf(saved);
+    chunkCount = chunks;
     nextSequence = sequence;
-    table.forEach((local, at) -> account(at, 1));
+    liveBytes = segments.all().stream().mapToLong(Segment::liveBytes).sum();
   }
 
   /// The sequence number of the next record.
@@ -45,12 +52,57 @@ final class VolumeIndex {
     return nextSequence++;
   }
 
+  /// Never gives a sequence number up to this one.
+  void skipSequence(long sequence) {
+    nextSequence = Math.max(nextSequence, sequence + 1);
+  }
+
+  long chunkCount() {
+    return chunkCount;
+  }
+
   long liveBytes() {
     return liveBytes;
   }
 
+  /// Where a chunk lies when the call returns.
+  ///
+  /// @throws dev.millrace.base.MillraceException as [DiskVolume#indexDamaged]
   @Nullable Location get(long local) {
-    return table.get(local);
+    while (true) {
+      volume.checkOpen();
+      IndexEntry changed = changes.get(local);
+      if (changed != null || runs.isEmpty()) {
+        return Location.of(changed);
+      }
+      int version = runsVersion;
+      try {
+        IndexEntry saved = findUnlocked(runs, local);
+        if (version == runsVersion && !changes.containsKey(local)) {
+          return Location.of(saved);
+        }
+      } catch (IOException e) {
+        if (version == runsVersion) {
+          throw volume.indexDamaged(e);
+        }
+      }
+    }
+  }
+
+  private @Nullable IndexEntry findUnlocked(List<IndexRun> searched, long local)
+      throws IOException {
+    volume.lock.unlock();
+    try {
+      for (IndexRun run : searched) {
+        IndexEntry entry = run.find(local);
+        if (entry != null) {
+          return entry;
+        }
+      }
+      return null;
+    } finally {
+      volume.lock.lock();
+    }
   }
 
   /// Whether a chunk is on its way in.
@@ -64,34 +116,32 @@ final class VolumeIndex {
   }
 
   boolean isEmpty() {
-    return table.size() == 0 && pending.isEmpty();
+    return chunkCount == 0 && pending.isEmpty();
   }
 
   /// Keeps a chunk's place until [#noLongerExpected].
   void expect(long local) {
+    if (pending.isEmpty()) {
+      pending = new HashSet<>();
+    }
     pending.add(local);
   }
 
   void noLongerExpected(long local) {
-    pending.remove(local);
-  }
-
-  void publish(long local, Location at) {
-    table.put(local, at);
-    account(at, 1);
+    if (pending.remove(local) && pending.isEmpty()) {
+      pending = Set.of(); // Most volumes are idle.
+    }
   }
 
   /// Points a chunk from `old` to `now`.
   ///
   /// @return false, with nothing changed, when it isn't at `old` any more
   boolean move(long local, Location old, Location now) {
-    Location current = table.get(local);
+    Location current = get(local);
     if (current == null || !current.samePlace(old)) {
       return false;
     }
-    account(old, -1);
-    table.put(local, now);
-    account(now, 1);
+    set(local, old, now);
     return true;
   }
 
@@ -99,20 +149,33 @@ final class VolumeIndex {
   ///
   /// @return false, with nothing changed, when it was moved meanwhile; true when it is gone
   boolean remove(long local, Location at) {
-    Location current = table.get(local);
-    if (current == null) {
+    Location current = get(local);
+    if (current != null && current.samePlace(at)) {
+      set(local, at, null);
       return true;
     }
-    if (!current.samePlace(at)) {
-      return false;
-    }
-    table.remove(local);
-    account(at, -1);
-    return true;
+    return current == null;
   }
 
-  private void account(Location at, int sign) {
+  /// Changes the entry of a chunk. Null means that it isn't there.
+  ///
+  /// @param old what the index says of it
+  void set(long local, @Nullable Location old, @Nullable Location now) {
+    volume.checkOpen();
+    account(old, -1);
+    account(now, 1);
+    IndexEntry entry = now == null ? new IndexEntry(local, 0, 0, 0, 0) : now.entry(local);
+    if (changes.put(local, entry) == null) {
+      volume.context.unsaved().held(1);
+    }
+  }
+
+  private void account(@Nullable Location at, int sign) {
+    if (at == null) {
+      return;
+    }
     long bytes = (long) sign * at.shape().extentBytes();
+    chunkCount += sign;
     liveBytes += bytes;
     Segment segment = segments.get(at.segment());
     if (segment != null) {
@@ -120,18 +183,43 @@ final class VolumeIndex {
     }
   }
 
+  /// The whole index at one moment. Its runs can be read while the volume's `runLock` is held.
+  record View(List<IndexEntry> changes, List<IndexRun> runs) {}
+
+  View view() {
+    return new View(List.copyOf(changes.values()), runs);
+  }
+
+  /// A view with the changes after an id, as far as they hold `chunks` chunks.
+  View view(long from, int chunks) {
+    int[] left = {chunks};
+    return new View(
+        changes.tailMap(from, true).values().stream()
+            .takeWhile(entry -> entry.isDeletion() ? left[0] > 0 : left[0]-- > 0)
+            .toList(),
+        runs);
+  }
+
+  int changeCount() {
+    return changes.size();
+  }
+
+  /// Replaces the runs by others, which hold the changes of `view` too.
+  void saved(View view, List<IndexRun> now) {
+    runs = List.copyOf(now);
+    runsVersion++;
+    int before = changes.size();
+    view.changes().forEach(entry -> changes.remove(entry.local(), entry));
+    volume.context.unsaved().held(changes.size() - before);
+  }
+
+  void close() {
+    runs.forEach(IndexRun::close);
+    runsVersion++;
+    volume.context.unsaved().held(-changes.size());
+    changes.clear();
+  }
+
   /// A chunk and where it lies.
   record Entry(ChunkId id, Location at) {}
-
-  /// The chunks in a segment, in the order in which they lie.
-  List<Entry> entriesOf(Segment segment) {
-    List<Entry> entries = new ArrayList<>();
-    table.forEach((local, at) -> {
-      if (at.segment() == segment.number()) {
-        entries.add(new Entry(new ChunkId(volume.value(), local), at));
-      }
-    });
-    entries.sort(Comparator.comparingLong(entry -> entry.at().offset()));
-    return entries;
-  }
 }

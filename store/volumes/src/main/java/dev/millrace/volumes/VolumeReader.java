@@ -1,6 +1,5 @@
 package dev.millrace.volumes;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -8,7 +7,6 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -18,10 +16,6 @@ import org.jspecify.annotations.Nullable;
 final class VolumeReader {
   private final DiskVolume volume;
 
-  /// The order of the last listing, sorted when it began.
-  @GuardedBy("volume.lock")
-  private long @Nullable [] listing;
-
   VolumeReader(DiskVolume volume) {
     this.volume = volume;
   }
@@ -29,6 +23,7 @@ final class VolumeReader {
   int read(ChunkId chunk, int firstFrame, int frameCount, byte[] target) {
     return reading(
         chunk,
+        find(chunk),
         (segment, at) -> {
           int frames = at.shape().frameCount();
           if (firstFrame < 0 || frameCount < 1 || firstFrame > frames - frameCount) {
@@ -50,12 +45,14 @@ final class VolumeReader {
   }
 
   Optional<ChunkInfo> stat(ChunkId chunk) {
-    if (!volume.contains(chunk)) {
+    Location found = volume.locate(chunk);
+    if (found == null) {
       return Optional.empty();
     }
     return Optional.of(
         reading(
             chunk,
+            found,
             (segment, at) ->
                 new ChunkInfo(
                     chunk,
@@ -97,9 +94,8 @@ final class VolumeReader {
   }
 
   /// Reads a record. It may be deleted or moved meanwhile: then what failed is no failure.
-  private <T> T reading(ChunkId chunk, Reading<T> reading) {
-    while (true) {
-      Location at = find(chunk);
+  private <T> T reading(ChunkId chunk, Location first, Reading<T> reading) {
+    for (Location at = first; ; at = find(chunk)) {
       Segment segment = volume.segmentOf(at);
       if (segment == null) {
         continue; // a compaction has just moved it
@@ -113,7 +109,7 @@ final class VolumeReader {
           throw new MillraceException(
               ErrorCode.IO_ERROR,
               "read "
-                  + segment.path
+                  + segment.path()
                   + ": "
                   + IoFailure.text(e)
                   + ": read another copy; check the disk (dmesg, smartctl)",
@@ -141,44 +137,9 @@ final class VolumeReader {
     return at;
   }
 
-  /// A page of the listing. The order is sorted once, when a listing begins.
+  /// A page of the listing.
   List<ChunkId> chunks(@Nullable ChunkId after, int limit) {
     Check.that(limit > 0, "page of %d", limit);
-    volume.lock.lock();
-    try {
-      volume.checkOpen();
-      long[] sorted = listing;
-      if (after == null || sorted == null) {
-        sorted = volume.index.table().sortedLocals();
-        listing = sorted;
-      }
-      int from = after == null ? 0 : indexAfter(sorted, after.local());
-      List<ChunkId> page = new ArrayList<>();
-      for (int i = from; i < sorted.length && page.size() < limit; i++) {
-        if (volume.index.table().get(sorted[i]) != null) {
-          page.add(new ChunkId(volume.id.value(), sorted[i]));
-        }
-      }
-      if (page.size() < limit) {
-        listing = null;
-      }
-      return page;
-    } finally {
-      volume.lock.unlock();
-    }
-  }
-
-  private static int indexAfter(long[] sorted, long local) {
-    int low = 0;
-    int high = sorted.length;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (Long.compareUnsigned(sorted[middle], local) <= 0) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
+    return new IndexScan(volume).ids(after, limit);
   }
 }

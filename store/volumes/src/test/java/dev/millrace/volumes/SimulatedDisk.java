@@ -63,6 +63,7 @@ final class SimulatedDisk implements DiskIo {
   private long crashAfter = Long.MAX_VALUE;
   private boolean canPunch = true;
   private int generation;
+  private int openFiles;
 
   // --- what tests do to it
 
@@ -91,6 +92,15 @@ final class SimulatedDisk implements DiskIo {
     return crashAfter != Long.MAX_VALUE;
   }
 
+  /// Whether an operation has failed because the machine is gone.
+  synchronized boolean crashed() {
+    return operations > crashAfter;
+  }
+
+  synchronized int openFiles() {
+    return openFiles;
+  }
+
   synchronized long operations() {
     return operations;
   }
@@ -98,6 +108,7 @@ final class SimulatedDisk implements DiskIo {
   /// Cuts the power: what was not synced survives by chance. Files that are open are so no more.
   synchronized void powerCut(Random random) {
     generation++;
+    openFiles = 0;
     locked.clear();
     crashAfter = Long.MAX_VALUE;
     int kept = random.nextInt(nameJournal.size() + 1);
@@ -113,6 +124,7 @@ final class SimulatedDisk implements DiskIo {
   /// Kills the process: all that was written stays.
   synchronized void kill() {
     generation++;
+    openFiles = 0;
     locked.clear();
     crashAfter = Long.MAX_VALUE;
   }
@@ -146,6 +158,15 @@ final class SimulatedDisk implements DiskIo {
 
   synchronized List<Path> files() {
     return List.copyOf(names.keySet());
+  }
+
+  /// Makes or replaces a file, durably.
+  synchronized void put(Path file, byte[] contents) {
+    Inode inode = new Inode();
+    inode.visible = contents.clone();
+    inode.durable = contents.clone();
+    names.put(file, inode);
+    durableNames.put(file, inode);
   }
 
   synchronized void remove(Path file) {
@@ -283,6 +304,7 @@ final class SimulatedDisk implements DiskIo {
     private Handle(Path path, Inode inode) {
       this.path = path;
       this.inode = inode;
+      openFiles++;
     }
 
     private void start(Operation operation) throws IOException {
@@ -385,7 +407,12 @@ final class SimulatedDisk implements DiskIo {
 
     @Override
     public void close() {
-      closed = true;
+      synchronized (SimulatedDisk.this) {
+        if (!closed && openedIn == generation) {
+          openFiles--;
+        }
+        closed = true;
+      }
     }
   }
 }

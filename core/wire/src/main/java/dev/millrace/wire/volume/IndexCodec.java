@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The format of an index snapshot, which is the state of a volume's index at its last close.
+/// Version 1 of the file `index` of a volume: the state of its index at its last close. Releases up
+/// to 0.2 write it. Later ones read it once, and replace it by an [IndexManifest].
 ///
 /// ```
 ///   0  u64  magic "MRINDEX1"
@@ -34,7 +35,7 @@ public final class IndexCodec {
   public static final int CRC_BYTES = 4;
   public static final int VERSION = 1;
 
-  private static final long MAGIC = 0x315845444E49524DL; // "MRINDEX1"
+  static final long MAGIC = 0x315845444E49524DL; // "MRINDEX1"
   private static final int SEGMENT_BYTES = 32;
   private static final int TOMBSTONES_BYTES = 16;
   private static final long MAX_SEGMENTS = 1 << 20;

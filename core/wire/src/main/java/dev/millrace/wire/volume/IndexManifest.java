@@ -1,0 +1,155 @@
+package dev.millrace.wire.volume;
+
+import dev.millrace.wire.Crc;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Version 2 of a volume's file `index`: which runs ([IndexPage]) hold the entries, and how much of
+/// each segment they cover. Release 0.2 ignores it, and writes version 1 ([IndexCodec]).
+///
+/// ```
+///  u64 magic "MRINDEX1", u64 format version, u64 volume number, u64 next sequence, u64 chunks
+///  u64 place of the last record, u64 its local id XOR its sequence
+///  u64 segments, for each:
+///    u64 number, u64 nonce, u64 length, u64 live bytes, u64 flags (1 marked, 2 unsettled)
+///    u64 kinds of tombstones, for each: u64 target segment, u64 how many
+///  u64 runs, the newest first, for each:
+///    u64 number, u64 nonce, u64 entries, u64 first local id, u64 last local id
+///  u32 CRC32C of all before
+/// ```
+public record IndexManifest(
+    long volumeNumber,
+    long nextSequence,
+    long chunkCount,
+    LastRecord last,
+    List<SegmentState> segments,
+    List<Run> runs) {
+  public static final int VERSION = 2;
+
+  private static final int MARKED = 1;
+  private static final int UNSETTLED = 2;
+
+  public IndexManifest {
+    segments = List.copyOf(segments);
+    runs = List.copyOf(runs);
+  }
+
+  /// The last chunk or tombstone that the index covers. It tells the volume from a copy of it that
+  /// was written further in another way.
+  ///
+  /// @param place as in [IndexEntry]
+  /// @param fingerprint its local id XOR its sequence
+  public record LastRecord(long place, long fingerprint) {
+    public static final LastRecord NONE = new LastRecord(0, 0);
+
+    public long segment() {
+      return place >>> Integer.SIZE;
+    }
+
+    public long offset() {
+      return (place & 0xffff_ffffL) * RecordShape.GRANULE_BYTES;
+    }
+  }
+
+  /// What the index covers of a segment.
+  ///
+  /// @param marked whether a mark follows its last record
+  /// @param unsettled whether it may hold dead records that no tombstone names
+  /// @param tombstones the number of tombstones in it, by the segment that they name
+  public record SegmentState(
+      long number,
+      long nonce,
+      long lengthBytes,
+      long liveBytes,
+      boolean marked,
+      boolean unsettled,
+      Map<Long, Integer> tombstones) {
+    public SegmentState {
+      tombstones = Map.copyOf(tombstones);
+    }
+  }
+
+  /// A file of entries. It has at least one.
+  public record Run(long number, long nonce, long entries, long firstLocal, long lastLocal) {}
+
+  public IndexManifest with(List<Run> otherRuns) {
+    return new IndexManifest(volumeNumber, nextSequence, chunkCount, last, segments, otherRuns);
+  }
+
+  public byte[] encode() {
+    int words = 9 + 5 * runs.size();
+    for (SegmentState segment : segments) {
+      words += 6 + 2 * segment.tombstones().size();
+    }
+    ByteBuffer out =
+        ByteBuffer.allocate(words * Long.BYTES + Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    out.putLong(IndexCodec.MAGIC).putLong(VERSION).putLong(volumeNumber).putLong(nextSequence);
+    out.putLong(chunkCount).putLong(last.place()).putLong(last.fingerprint());
+    out.putLong(segments.size());
+    for (SegmentState segment : segments) {
+      out.putLong(segment.number()).putLong(segment.nonce()).putLong(segment.lengthBytes());
+      out.putLong(segment.liveBytes());
+      out.putLong((segment.marked() ? MARKED : 0) | (segment.unsettled() ? UNSETTLED : 0));
+      out.putLong(segment.tombstones().size());
+      new TreeMap<>(segment.tombstones())
+          .forEach((target, count) -> out.putLong(target).putLong(count));
+    }
+    out.putLong(runs.size());
+    for (Run run : runs) {
+      out.putLong(run.number()).putLong(run.nonce()).putLong(run.entries());
+      out.putLong(run.firstLocal()).putLong(run.lastLocal());
+    }
+    return out.putInt(Crc.of(out.array(), 0, out.position())).array();
+  }
+
+  /// Empty when the bytes are damaged, or have another format.
+  public static Optional<IndexManifest> decode(byte[] bytes) {
+    int length = bytes.length - Integer.BYTES;
+    ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    if (length < 0 || in.getInt(length) != Crc.of(bytes, 0, length)) {
+      return Optional.empty();
+    }
+    try {
+      boolean known = in.limit(length).getLong() == IndexCodec.MAGIC && in.getLong() == VERSION;
+      return known ? Optional.of(decodeBody(in)) : Optional.empty();
+    } catch (BufferUnderflowException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static IndexManifest decodeBody(ByteBuffer in) {
+    long volume = in.getLong();
+    long nextSequence = in.getLong();
+    long chunkCount = in.getLong();
+    LastRecord last = new LastRecord(in.getLong(), in.getLong());
+    List<SegmentState> segments = new ArrayList<>();
+    for (long left = in.getLong(); left > 0; left--) {
+      segments.add(decodeSegment(in));
+    }
+    List<Run> runs = new ArrayList<>();
+    for (long left = in.getLong(); left > 0; left--) {
+      runs.add(new Run(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong()));
+    }
+    return new IndexManifest(volume, nextSequence, chunkCount, last, segments, runs);
+  }
+
+  private static SegmentState decodeSegment(ByteBuffer in) {
+    long number = in.getLong();
+    long nonce = in.getLong();
+    long length = in.getLong();
+    long live = in.getLong();
+    long flags = in.getLong();
+    Map<Long, Integer> tombstones = new TreeMap<>();
+    for (long left = in.getLong(); left > 0; left--) {
+      tombstones.put(in.getLong(), (int) in.getLong());
+    }
+    return new SegmentState(
+        number, nonce, length, live, (flags & MARKED) != 0, (flags & UNSETTLED) != 0, tombstones);
+  }
+}

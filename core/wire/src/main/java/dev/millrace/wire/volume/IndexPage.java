@@ -1,0 +1,51 @@
+package dev.millrace.wire.volume;
+
+import dev.millrace.wire.Crc;
+import java.nio.ByteBuffer;
+
+/// The format of a run of a volume's index: a file of pages, whose entries are in the unsigned
+/// order of their local ids. A page can be verified alone.
+///
+/// ```
+///     0       127 entries ([IndexEntry]); zeros after the last entry of the run
+///  4064  u64  nonce of the run, as in the [IndexManifest]
+///  4072  u64  number of the page, from 0
+///  4080       zeros
+///  4092  u32  CRC32C of all before
+/// ```
+public final class IndexPage {
+  public static final int BYTES = 4096;
+  public static final int ENTRIES = 127;
+
+  private static final int NONCE = ENTRIES * IndexEntry.BYTES;
+  private static final int NUMBER = NONCE + Long.BYTES;
+  private static final int CRC = BYTES - Integer.BYTES;
+
+  private IndexPage() {}
+
+  private static int crc(ByteBuffer pages, int start) {
+    return Crc.of(pages.array(), pages.arrayOffset() + start, CRC);
+  }
+
+  /// The number of pages of a run.
+  public static long count(long entries) {
+    return Math.ceilDiv(entries, ENTRIES);
+  }
+
+  /// Ends the page to which entries were appended, and moves the position to the next.
+  ///
+  /// @param out a little-endian heap buffer of whole pages
+  public static void finish(ByteBuffer out, long nonce, long number) {
+    int start = out.position() & -BYTES;
+    out.put(new byte[start + BYTES - out.position()]);
+    out.putLong(start + NONCE, nonce).putLong(start + NUMBER, number);
+    out.putInt(start + CRC, crc(out, start));
+  }
+
+  /// Whether the bytes at `start` of a little-endian heap buffer are this page of this run.
+  public static boolean isIntact(ByteBuffer in, int start, long nonce, long number) {
+    return in.getInt(start + CRC) == crc(in, start)
+        && in.getLong(start + NONCE) == nonce
+        && in.getLong(start + NUMBER) == number;
+  }
+}

@@ -1,0 +1,125 @@
+package dev.millrace.volumes;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.HexFormat;
+
+/// A numbered file of a volume that has a handle only while [OpenFiles] keeps one. It is small,
+/// because a node has one for each segment.
+final class CachedFile implements SegmentFile {
+  private static final String NO_HANDLE = "Too many open files";
+
+  private final DiskVolume volume;
+  private final int number;
+  private final String suffix;
+  private volatile boolean closed;
+
+  @FunctionalInterface
+  private interface Operation<T> {
+    T on(OpenFiles.Handle handle) throws IOException;
+  }
+
+  CachedFile(DiskVolume volume, long number, String suffix) {
+    this.volume = volume;
+    this.number = Math.toIntExact(number);
+    this.suffix = suffix;
+  }
+
+  long number() {
+    return number;
+  }
+
+  String name() {
+    return HexFormat.of().toHexDigits(number) + suffix;
+  }
+
+  Path path() {
+    return volume.folder.resolve(name());
+  }
+
+  SegmentFile openOnDisk() throws IOException {
+    return volume.context.io().open(path());
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  private OpenFiles files() {
+    return volume.context.budget().files;
+  }
+
+  private <T> T run(Operation<T> operation) throws IOException {
+    OpenFiles.Handle handle = files().acquire(this);
+    try {
+      return operation.on(handle);
+    } finally {
+      files().release(handle);
+    }
+  }
+
+  @Override
+  public void write(ByteBuffer source, long position) throws IOException {
+    run(handle -> {
+      handle.file.write(source, position);
+      files().wrote(handle);
+      return true;
+    });
+  }
+
+  /// @throws MillraceException BUSY when the process has no handle left, which is no damage
+  @Override
+  public int read(ByteBuffer target, long position) throws IOException {
+    try {
+      return run(handle -> handle.file.read(target, position));
+    } catch (IOException e) {
+      if (IoFailure.text(e).contains(NO_HANDLE)) {
+        throw new MillraceException(
+            ErrorCode.BUSY,
+            "open " + path() + ": " + NO_HANDLE + ": try again, or raise the limit (ulimit -n)",
+            e);
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public void sync() throws IOException {
+    run(handle -> {
+      long writes = files().writes(handle);
+      try {
+        handle.file.sync();
+      } finally {
+        files().synced(handle, writes);
+      }
+      return true;
+    });
+  }
+
+  @Override
+  public long size() throws IOException {
+    return run(handle -> handle.file.size());
+  }
+
+  @Override
+  public void truncate(long size) throws IOException {
+    run(handle -> {
+      handle.file.truncate(size);
+      return true;
+    });
+  }
+
+  @Override
+  public boolean punch(long from, long to) throws IOException {
+    return run(handle -> handle.file.punch(from, to));
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    files().forget(this);
+  }
+}

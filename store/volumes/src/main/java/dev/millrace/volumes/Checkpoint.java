@@ -1,0 +1,179 @@
+package dev.millrace.volumes;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.wire.volume.IndexManifest;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Saves the index of a volume: writes its changes as a run, merged with the small runs, and then
+/// the manifest.
+///
+/// The state is taken while no change is under way, and all records are durable. So the saved index
+/// is exactly what a scan of the segments up to their saved lengths would give. Writers wait only
+/// for that moment, and not for the files.
+final class Checkpoint {
+  private static final Logger LOG = LoggerFactory.getLogger(Checkpoint.class);
+
+  /// Each run is more than this many times as large as the next newer one. So a volume of a million
+  /// chunks has about three.
+  private static final int RUN_RATIO = 4;
+
+  private final DiskVolume volume;
+
+  Checkpoint(DiskVolume volume) {
+    this.volume = volume;
+  }
+
+  /// @param manifest without its runs
+  private record State(VolumeIndex.View view, IndexManifest manifest, boolean sync) {}
+
+  /// Saves the index, if it has changed and the volume is in order. A failure is logged, and leaves
+  /// the changes on the heap. The caller holds none of the volume's locks but `maintenance`.
+  void save() {
+    volume.runLock.lock();
+    try {
+      State state = volume.context.unsaved().contains(volume) ? take() : null;
+      if (state != null) {
+        write(state, true);
+      }
+    } catch (IndexRun.Unreadable e) {
+      var _ = volume.indexDamaged(e);
+    } catch (IOException e) {
+      if (IoFailure.of(e) != IoFailure.FULL) {
+        volume.turnReadOnly("save the index in " + volume.folder + ": " + IoFailure.text(e));
+      }
+      unsaved(IoFailure.text(e));
+    } catch (MillraceException e) {
+      unsaved(String.valueOf(e.getMessage()));
+    } finally {
+      volume.runLock.unlock();
+    }
+  }
+
+  /// As [#save], but leaves out a volume that is being changed. Its writers save it in time.
+  void saveIfIdle() {
+    if (volume.changing.getReadLockCount() == 0) {
+      save();
+    }
+  }
+
+  private void unsaved(String reason) {
+    LOG.warn("event=index-unsaved folder={} reason=\"{}\"", volume.folder, reason);
+    volume.context.unsaved().add(volume, 0);
+  }
+
+  /// Moves the changes from the heap to a run while the volume is opened. Writes no manifest.
+  void spill() throws IOException {
+    write(state(), false);
+  }
+
+  private @Nullable State take() {
+    volume.changing.writeLock().lock();
+    try {
+      volume.context.unsaved().remove(volume);
+      if (!volume.isSound()) {
+        return null;
+      }
+      syncSegments();
+      if (markFullSegments()) {
+        syncSegments();
+      }
+      return state();
+    } finally {
+      volume.changing.writeLock().unlock();
+    }
+  }
+
+  private void syncSegments() {
+    List<Segment> unsynced;
+    volume.lock.lock();
+    try {
+      unsynced = volume.segments.all().stream().filter(segment -> !segment.isDurable()).toList();
+    } finally {
+      volume.lock.unlock();
+    }
+    unsynced.forEach(volume::commit);
+  }
+
+  private boolean markFullSegments() {
+    volume.lock.lock();
+    try {
+      return volume.segments.mark(false);
+    } finally {
+      volume.lock.unlock();
+    }
+  }
+
+  private State state() {
+    volume.lock.lock();
+    try {
+      List<Segment> segments = volume.segments.all();
+      segments.forEach(Segment::rest);
+      IndexManifest manifest =
+          new IndexManifest(
+              volume.id.value(),
+              volume.index.nextSequence(),
+              volume.index.chunkCount(),
+              volume.segments.last(),
+              segments.stream().map(Segment::state).toList(),
+              List.of());
+      long bytes = segments.stream().mapToLong(Segment::usedBytes).sum();
+      boolean sync = bytes >= volume.context.budget().syncedVolumeBytes();
+      return new State(volume.index.view(), manifest, sync);
+    } finally {
+      volume.lock.unlock();
+    }
+  }
+
+  private void write(State state, boolean withManifest) throws IOException {
+    List<IndexRun> old = state.view().runs();
+    List<IndexRun> merged = old.subList(0, runsToMerge(state.view()));
+    List<Entries> sources = new ArrayList<>(List.of(Entries.of(state.view().changes())));
+    merged.forEach(run -> sources.add(run.all()));
+    List<IndexRun> runs = new ArrayList<>(old.subList(merged.size(), old.size()));
+    // A deletion is needed only while an older run may have the chunk.
+    IndexRun made = IndexRun.write(volume, Entries.newest(sources, !runs.isEmpty()), state.sync());
+    if (made != null) {
+      runs.addFirst(made);
+    }
+    try {
+      if (withManifest) {
+        IndexFile.write(volume, state.manifest().with(states(runs)), state.sync());
+      }
+    } catch (IOException e) {
+      if (made != null) {
+        made.delete();
+      }
+      throw e;
+    }
+    volume.lock.lock();
+    try {
+      volume.index.saved(state.view(), runs);
+    } finally {
+      volume.lock.unlock();
+    }
+    merged.forEach(IndexRun::delete);
+  }
+
+  private static List<IndexManifest.Run> states(List<IndexRun> runs) {
+    return runs.stream().map(run -> run.state).toList();
+  }
+
+  private int runsToMerge(VolumeIndex.View view) {
+    long entries = view.changes().size();
+    long small = volume.context.budget().changes / RUN_RATIO;
+    int count = 0;
+    for (IndexRun run : view.runs()) {
+      if (entries == 0 || run.state.entries() > Math.max(small, RUN_RATIO * entries)) {
+        break;
+      }
+      entries += run.state.entries();
+      count++;
+    }
+    return count;
+  }
+}

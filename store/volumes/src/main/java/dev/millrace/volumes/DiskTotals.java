@@ -1,0 +1,99 @@
+package dev.millrace.volumes;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.model.DiskInfo;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// The figures of all volumes of a disk. A reading visits only the volumes that have changed since
+/// the last one. Thread-safe.
+final class DiskTotals {
+  final LongAdder appends = new LongAdder();
+  final LongAdder syncs = new LongAdder();
+
+  /// How often the figures of a volume were computed.
+  final LongAdder surveys = new LongAdder();
+
+  private final Set<DiskVolume> changed = ConcurrentHashMap.newKeySet();
+  private final ReentrantLock lock = new ReentrantLock();
+
+  @GuardedBy("lock")
+  private Sum sum = Sum.ZERO;
+
+  @GuardedBy("lock")
+  private final IdentityHashMap<DiskVolume, Sum> counted = new IdentityHashMap<>();
+
+  private record Sum(
+      long volumes, long chunks, long liveBytes, long garbageBytes, long damagedChunks) {
+    static final Sum ZERO = new Sum(0, 0, 0, 0, 0);
+
+    static Sum of(VolumeUsage it) {
+      return new Sum(1, it.chunks(), it.liveBytes(), it.garbageBytes(), it.damagedChunks());
+    }
+
+    Sum plus(Sum other, int sign) {
+      return new Sum(
+          volumes + sign * other.volumes,
+          chunks + sign * other.chunks,
+          liveBytes + sign * other.liveBytes,
+          garbageBytes + sign * other.garbageBytes,
+          damagedChunks + sign * other.damagedChunks);
+    }
+  }
+
+  /// Call it after the figures of a volume have changed.
+  void changed(DiskVolume volume) {
+    changed.add(volume);
+  }
+
+  void add(DiskVolume volume) {
+    lock.lock();
+    try {
+      counted.put(volume, Sum.ZERO);
+      changed.add(volume);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  void remove(DiskVolume volume) {
+    lock.lock();
+    try {
+      sum = sum.plus(counted.getOrDefault(volume, Sum.ZERO), -1);
+      counted.remove(volume);
+      changed.remove(volume);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  StoreUsage read(DiskInfo disk) {
+    lock.lock();
+    try {
+      for (DiskVolume volume : List.copyOf(changed)) {
+        changed.remove(volume);
+        Sum before = counted.get(volume);
+        if (before != null) {
+          Sum now = Sum.of(volume.usage());
+          counted.put(volume, now);
+          sum = sum.plus(before, -1).plus(now, 1);
+        }
+      }
+      return new StoreUsage(
+          List.of(disk),
+          sum.volumes(),
+          sum.chunks(),
+          sum.liveBytes(),
+          sum.garbageBytes(),
+          sum.damagedChunks(),
+          appends.sum(),
+          syncs.sum());
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,230 @@
+package dev.millrace.volumes;
+
+import dev.millrace.wire.volume.IndexEntry;
+import dev.millrace.wire.volume.IndexManifest;
+import dev.millrace.wire.volume.IndexPage;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// An immutable file of sorted index entries ([IndexPage]). It is read page by page and never
+/// mapped, and each read verifies its page: a damaged one is an [IOException]. Thread-safe.
+final class IndexRun {
+  static final String SUFFIX = ".run";
+
+  private static final Logger LOG = LoggerFactory.getLogger(IndexRun.class);
+  private static final int PAGES_AT_A_TIME = 8;
+
+  /// Random ids are found in two or three steps. Others are left to bisection.
+  private static final int INTERPOLATED_STEPS = 4;
+
+  final IndexManifest.Run state;
+  private final DiskVolume volume;
+  private final CachedFile file;
+
+  IndexRun(DiskVolume volume, IndexManifest.Run state) {
+    this.volume = volume;
+    this.state = state;
+    this.file = new CachedFile(volume, state.number(), SUFFIX);
+  }
+
+  /// Writes a new run. After a failure its file is deleted.
+  ///
+  /// @return null when there are no entries
+  static @Nullable IndexRun write(DiskVolume volume, Entries entries, boolean sync)
+      throws IOException {
+    IndexEntry first = entries.next();
+    if (first == null) {
+      return null;
+    }
+    long number = volume.runNumbers.incrementAndGet();
+    long nonce = volume.context.ids().random64();
+    CachedFile name = new CachedFile(volume, number, SUFFIX);
+    boolean done = false;
+    try (SegmentFile file = volume.context.io().create(name.path())) {
+      ByteBuffer out = pages(PAGES_AT_A_TIME);
+      long count = 0;
+      long position = 0;
+      long last = 0;
+      for (IndexEntry entry = first; entry != null; ) {
+        entry.encode(out);
+        last = entry.local();
+        entry = entries.next();
+        if (++count % IndexPage.ENTRIES == 0 || entry == null) {
+          IndexPage.finish(out, nonce, IndexPage.count(count) - 1);
+        }
+        if (!out.hasRemaining() || entry == null) {
+          int length = out.position();
+          file.write(out.flip(), position);
+          position += length;
+          out.clear();
+        }
+      }
+      if (sync) {
+        Uninterrupted.run(file::sync);
+      }
+      done = true;
+      return new IndexRun(volume, new IndexManifest.Run(number, nonce, count, first.local(), last));
+    } finally {
+      if (!done) {
+        delete(volume, name);
+      }
+    }
+  }
+
+  private static ByteBuffer pages(long count) {
+    return ByteBuffer.allocate((int) count * IndexPage.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  String name() {
+    return file.name();
+  }
+
+  boolean hasItsSize() throws IOException {
+    return file.size() == pageCount() * IndexPage.BYTES;
+  }
+
+  private long pageCount() {
+    return IndexPage.count(state.entries());
+  }
+
+  private int entriesIn(long page) {
+    return (int) Math.min(IndexPage.ENTRIES, state.entries() - page * IndexPage.ENTRIES);
+  }
+
+  /// Fills `target` with pages from `first` on, as far as the run has them.
+  private void read(long first, ByteBuffer target) throws IOException {
+    int count = (int) Math.min(target.capacity() / IndexPage.BYTES, pageCount() - first);
+    int got;
+    try {
+      got = file.read(target.clear().limit(count * IndexPage.BYTES), first * IndexPage.BYTES);
+    } catch (IOException e) {
+      throw new Unreadable(name() + ": " + IoFailure.text(e), e);
+    }
+    for (int i = 0; i < count; i++) {
+      int start = i * IndexPage.BYTES;
+      if (got < start + IndexPage.BYTES
+          || !IndexPage.isIntact(target, start, state.nonce(), first + i)) {
+        throw new Unreadable(name() + ": page " + (first + i) + " is damaged", null);
+      }
+    }
+  }
+
+  /// A page of a run is damaged, or can't be read.
+  static final class Unreadable extends IOException {
+    private static final long serialVersionUID = 1;
+
+    private Unreadable(String message, @Nullable IOException cause) {
+      super(message, cause);
+    }
+  }
+
+  /// The entry of a chunk, which may be a deletion; null when the run has none.
+  @Nullable IndexEntry find(long local) throws IOException {
+    if (below(local, state.firstLocal()) || below(state.lastLocal(), local)) {
+      return null;
+    }
+    ByteBuffer page = pages(1);
+    int low = 0;
+    int high = entriesIn(search(local, page)) - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      long there = page.getLong(middle * IndexEntry.BYTES);
+      if (there == local) {
+        return IndexEntry.decode(page, middle * IndexEntry.BYTES);
+      } else if (below(there, local)) {
+        low = middle + 1;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return null;
+  }
+
+  /// Finds the page of an id by interpolation search, and leaves it in `page`. For an id between
+  /// two pages it is one of these two.
+  private long search(long local, ByteBuffer page) throws IOException {
+    long low = 0;
+    long high = pageCount() - 1;
+    long lowLocal = state.firstLocal();
+    long highLocal = state.lastLocal();
+    for (int step = 0; ; step++) {
+      double share =
+          step < INTERPOLATED_STEPS
+              ? ((local - lowLocal) >>> 1) / (((highLocal - lowLocal) >>> 1) + 1.0)
+              : 0.5;
+      long guess = Math.clamp(low + (long) (share * (high - low + 1)), low, high);
+      read(guess, page);
+      long first = page.getLong(0);
+      long last = page.getLong((entriesIn(guess) - 1) * IndexEntry.BYTES);
+      if (below(local, first) && guess > low) {
+        high = guess - 1;
+        highLocal = first;
+      } else if (below(last, local) && guess < high) {
+        low = guess + 1;
+        lowLocal = last;
+      } else {
+        return guess;
+      }
+    }
+  }
+
+  private static boolean below(long one, long other) {
+    return Long.compareUnsigned(one, other) < 0;
+  }
+
+  Entries all() {
+    return new Cursor(0);
+  }
+
+  /// The entries after an id, and up to a page of those before.
+  Entries near(long local) throws IOException {
+    return new Cursor(below(local, state.firstLocal()) ? 0 : search(local, pages(1)));
+  }
+
+  private final class Cursor implements Entries {
+    private final ByteBuffer buffer = pages(Math.min(PAGES_AT_A_TIME, pageCount()));
+    private final long firstPage;
+    private long index;
+
+    Cursor(long firstPage) {
+      this.firstPage = firstPage;
+      this.index = firstPage * IndexPage.ENTRIES;
+    }
+
+    @Override
+    public @Nullable IndexEntry next() throws IOException {
+      if (index >= state.entries()) {
+        return null;
+      }
+      long page = index / IndexPage.ENTRIES;
+      int inPage = (int) (index++ % IndexPage.ENTRIES);
+      int inBuffer = (int) ((page - firstPage) % PAGES_AT_A_TIME);
+      if (inPage == 0 && inBuffer == 0) {
+        read(page, buffer);
+      }
+      return IndexEntry.decode(buffer, inBuffer * IndexPage.BYTES + inPage * IndexEntry.BYTES);
+    }
+  }
+
+  void close() {
+    file.close();
+  }
+
+  /// Closes and deletes the file. If that fails, the next opening deletes it.
+  void delete() {
+    delete(volume, file);
+  }
+
+  private static void delete(DiskVolume volume, CachedFile file) {
+    file.close();
+    try {
+      volume.context.io().delete(file.path());
+    } catch (IOException e) {
+      LOG.debug("event=run-kept file={} reason=\"{}\"", file.path(), IoFailure.text(e));
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package dev.millrace.volumes;
+
+import dev.millrace.model.ChunkId;
+import dev.millrace.wire.volume.IndexEntry;
+import java.io.IOException;
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the index of a volume in pages, by id or by place. The caller holds none of the volume's
+/// locks but `maintenance`. Fails as [DiskVolume#indexDamaged].
+final class IndexScan {
+  private static final Comparator<IndexEntry> BY_PLACE =
+      Comparator.comparingLong(IndexEntry::place);
+
+  private final DiskVolume volume;
+
+  IndexScan(DiskVolume volume) {
+    this.volume = volume;
+  }
+
+  /// At most `limit` chunks after one, in the order of their ids.
+  List<ChunkId> ids(@Nullable ChunkId after, int limit) {
+    if (after != null && after.local() == -1) {
+      return List.of();
+    }
+    long from = after == null ? 0 : after.local() + 1;
+    return reading(
+        () -> view(from, limit),
+        from,
+        entries -> {
+          List<ChunkId> page = new ArrayList<>();
+          for (IndexEntry entry = entries.next(); entry != null; entry = entries.next()) {
+            if (Long.compareUnsigned(entry.local(), from) >= 0) {
+              page.add(new ChunkId(volume.id.value(), entry.local()));
+              if (page.size() == limit) {
+                break;
+              }
+            }
+          }
+          return page;
+        });
+  }
+
+  /// Gives the chunks of some segments in the order in which they lie. Each page takes one pass
+  /// over the index, which verifies all of it.
+  final class ByPlace {
+    private final long end;
+    private long from;
+
+    /// @param end the place before which they lie
+    ByPlace(long from, long end) {
+      this.from = from;
+      this.end = end;
+    }
+
+    /// The next chunks; none after the last.
+    List<VolumeIndex.Entry> next() {
+      if (from >= end) {
+        return List.of();
+      }
+      int limit = volume.context.budget().sortedEntries();
+      List<IndexEntry> page = reading(() -> view(0, Integer.MAX_VALUE), 0, it -> first(it, limit));
+      from = page.size() < limit ? end : page.getLast().place() + 1;
+      // A view, because the entries take a third of the heap that their locations would.
+      return new AbstractList<>() {
+        @Override
+        public VolumeIndex.Entry get(int index) {
+          IndexEntry entry = page.get(index);
+          return new VolumeIndex.Entry(
+              new ChunkId(volume.id.value(), entry.local()),
+              Objects.requireNonNull(Location.of(entry)));
+        }
+
+        @Override
+        public int size() {
+          return page.size();
+        }
+      };
+    }
+
+    private List<IndexEntry> first(Entries entries, int limit) throws IOException {
+      PriorityQueue<IndexEntry> kept = new PriorityQueue<>(BY_PLACE.reversed());
+      long bound = end;
+      for (IndexEntry entry = entries.next(); entry != null; entry = entries.next()) {
+        if (entry.place() >= from && entry.place() < bound) {
+          kept.add(entry);
+          if (kept.size() > limit) {
+            bound = kept.remove().place();
+          }
+        }
+      }
+      return kept.stream().sorted(BY_PLACE).toList();
+    }
+  }
+
+  ByPlace of(Segment segment) {
+    long number = segment.number();
+    return new ByPlace(IndexEntry.place(number, 0), IndexEntry.place(number + 1, 0));
+  }
+
+  /// The chunks that the volume has at this moment.
+  ByPlace all() {
+    volume.lock.lock();
+    try {
+      return new ByPlace(0, volume.segments.end());
+    } finally {
+      volume.lock.unlock();
+    }
+  }
+
+  private VolumeIndex.View view(long from, int chunks) {
+    volume.lock.lock();
+    try {
+      volume.checkOpen();
+      return volume.index.view(from, chunks);
+    } finally {
+      volume.lock.unlock();
+    }
+  }
+
+  @FunctionalInterface
+  private interface Reading<T> {
+    T from(Entries entries) throws IOException;
+  }
+
+  private <T> T reading(Supplier<VolumeIndex.View> viewer, long from, Reading<T> reading) {
+    volume.runLock.lock();
+    try {
+      VolumeIndex.View view = viewer.get();
+      List<Entries> sources = new ArrayList<>(List.of(Entries.of(view.changes())));
+      for (IndexRun run : view.runs()) {
+        sources.add(from == 0 ? run.all() : run.near(from));
+      }
+      return reading.from(Entries.newest(sources, false));
+    } catch (IOException e) {
+      throw volume.indexDamaged(e);
+    } finally {
+      volume.runLock.unlock();
+    }
+  }
+}

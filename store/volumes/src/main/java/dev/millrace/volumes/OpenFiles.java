@@ -1,0 +1,146 @@
+package dev.millrace.volumes;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps a bounded number of [CachedFile]s open, and closes the least recently used. A file stays
+/// open while a call uses it, and from a write until its sync: the kernel may report a failed write
+/// only to a handle that was open then. Calls no disk under its lock. Thread-safe.
+final class OpenFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(OpenFiles.class);
+  private static final int LEAST_FILES = 16;
+  private static final int MOST_FILES = 1024;
+
+  /// A file that is written takes three handles, and sockets and the catalog need most.
+  private static final int HANDLES_FOR_A_FILE = 16;
+
+  private static final String LIMIT_LINE = "Max open files";
+
+  /// An open file. The lock of [OpenFiles] guards its counts.
+  static final class Handle {
+    final SegmentFile file;
+    private int users = 1;
+    private long writes;
+    private long syncedWrites;
+
+    private Handle(SegmentFile file) {
+      this.file = file;
+    }
+  }
+
+  private final int limit;
+
+  @GuardedBy("this")
+  private final LinkedHashMap<CachedFile, Handle> open = new LinkedHashMap<>(16, 0.75f, true);
+
+  OpenFiles(int limit) {
+    this.limit = limit;
+  }
+
+  /// The number of files that suits the limit of this process.
+  static int defaultLimit() {
+    try {
+      for (String line : Files.readAllLines(Path.of("/proc/self/limits"))) {
+        if (line.startsWith(LIMIT_LINE)) {
+          String soft = line.substring(LIMIT_LINE.length()).strip().split(" ", 2)[0];
+          return Math.clamp(Long.parseLong(soft) / HANDLES_FOR_A_FILE, LEAST_FILES, MOST_FILES);
+        }
+      }
+    } catch (IOException | NumberFormatException e) {
+      LOG.debug("event=file-limit-unknown reason=\"{}\"", e.toString());
+    }
+    return LEAST_FILES;
+  }
+
+  /// Opens a file if need be, and keeps it open until [#release].
+  Handle acquire(CachedFile file) throws IOException {
+    Handle handle = use(file, null);
+    if (handle != null) {
+      return handle;
+    }
+    Handle fresh = new Handle(file.openOnDisk());
+    try {
+      handle = use(file, fresh);
+    } finally {
+      if (!fresh.equals(handle)) {
+        close(fresh);
+      }
+    }
+    evict().forEach(OpenFiles::close);
+    return handle == null ? fresh : handle;
+  }
+
+  private synchronized @Nullable Handle use(CachedFile file, @Nullable Handle fresh)
+      throws ClosedChannelException {
+    if (file.isClosed()) {
+      throw new ClosedChannelException();
+    }
+    Handle handle = open.get(file);
+    if (handle != null) {
+      handle.users++;
+      return handle;
+    }
+    if (fresh != null) {
+      open.put(file, fresh);
+    }
+    return fresh;
+  }
+
+  private synchronized List<Handle> evict() {
+    List<Handle> evicted = new ArrayList<>(1);
+    for (Iterator<Handle> all = open.values().iterator(); open.size() > limit && all.hasNext(); ) {
+      Handle handle = all.next();
+      if (handle.users == 0 && handle.writes == handle.syncedWrites) {
+        all.remove();
+        evicted.add(handle);
+      }
+    }
+    return evicted;
+  }
+
+  synchronized void release(Handle handle) {
+    handle.users--;
+  }
+
+  synchronized void wrote(Handle handle) {
+    handle.writes++;
+  }
+
+  synchronized long writes(Handle handle) {
+    return handle.writes;
+  }
+
+  /// A sync has ended that began after so many writes.
+  synchronized void synced(Handle handle, long writes) {
+    handle.syncedWrites = Math.max(handle.syncedWrites, writes);
+  }
+
+  /// Closes a file, also while it is used.
+  void forget(CachedFile file) {
+    Handle handle;
+    synchronized (this) {
+      handle = open.remove(file);
+    }
+    if (handle != null) {
+      close(handle);
+    }
+  }
+
+  private static void close(Handle handle) {
+    try {
+      handle.file.close();
+    } catch (IOException e) {
+      LOG.info("event=close-failed reason=\"{}\"", IoFailure.text(e));
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package dev.millrace.volumes;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The heap and the file handles that all disks of a process share. Thread-safe.
+final class StoreBudget {
+  private static final Logger LOG = LoggerFactory.getLogger(StoreBudget.class);
+
+  /// The heap that an open volume takes without its segments, and that a segment takes.
+  static final int VOLUME_HEAP_BYTES = 1400;
+
+  static final int SEGMENT_HEAP_BYTES = 160;
+
+  private static final int CHANGES = 16_384;
+  private static final int HELD_CHANGES = 400_000;
+
+  static final StoreBudget PROCESS = defaults();
+
+  /// Changes of all indexes, from which on one index is saved.
+  final int changes;
+
+  final OpenFiles files;
+
+  /// Changes on the heap. There are many only while indexes can't be saved.
+  final Gauge heldChanges;
+
+  /// The heap that all volumes and their segments take.
+  final Gauge volumeHeapBytes;
+
+  final AtomicInteger disks = new AtomicInteger();
+
+  StoreBudget(int changes, int heldChanges, int openFiles, long volumeHeapBytes) {
+    this.changes = changes;
+    this.files = new OpenFiles(openFiles);
+    this.heldChanges =
+        new Gauge("unsaved-index-changes", heldChanges, "free space on the disks, or check them");
+    this.volumeHeapBytes =
+        new Gauge("heap-bytes-of-volumes", volumeHeapBytes, "give the node a larger heap");
+  }
+
+  static StoreBudget defaults() {
+    return new StoreBudget(
+        CHANGES, HELD_CHANGES, OpenFiles.defaultLimit(), Runtime.getRuntime().maxMemory() / 2);
+  }
+
+  /// Each disk saves its own indexes, so that one that hangs holds up no other.
+  int changesOfADisk() {
+    return Math.max(1, changes / Math.max(1, disks.get()));
+  }
+
+  /// Entries that are sorted on the heap at a time.
+  int sortedEntries() {
+    return 2 * changes;
+  }
+
+  /// A volume below this size is scanned quickly, so its index is not synced.
+  long syncedVolumeBytes() {
+    return 2 * ByteUnits.KIB * changes;
+  }
+
+  /// @throws MillraceException DISK_FULL when the heap has no room for a further volume
+  void checkRoomForVolume(Path disk) {
+    if (volumeHeapBytes.isFull()) {
+      throw new MillraceException(
+          ErrorCode.DISK_FULL,
+          "disk "
+              + disk
+              + ": the node has as many volumes as fit into "
+              + ByteUnits.format(volumeHeapBytes.limit)
+              + ", half of its heap: give it a larger heap (-Xmx in MILLRACE_JAVA_OPTS), or add"
+              + " a node");
+    }
+  }
+
+  /// An amount with a limit. Logs a warning when it passes 80 % of it.
+  static final class Gauge {
+    final long limit;
+    private final String name;
+    private final String remedy;
+    private final AtomicLong used = new AtomicLong();
+
+    private Gauge(String name, long limit, String remedy) {
+      this.name = name;
+      this.limit = limit;
+      this.remedy = remedy;
+    }
+
+    void add(long amount) {
+      long now = used.addAndGet(amount);
+      if (now >= warnedFrom() && now - amount < warnedFrom()) {
+        LOG.warn("event=limit-near of={} used={} limit={} remedy=\"{}\"", name, now, limit, remedy);
+      }
+    }
+
+    private long warnedFrom() {
+      return limit / 5 * 4;
+    }
+
+    long used() {
+      return used.get();
+    }
+
+    boolean isFull() {
+      return used.get() >= limit;
+    }
+  }
+}
