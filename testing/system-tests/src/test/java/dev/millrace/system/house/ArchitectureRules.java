@@ -14,6 +14,9 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
@@ -24,6 +27,11 @@ record ArchitectureRules(String root) {
   /// A class uses only its own module and the modules that [Modules] allows.
   ArchRule modulesKeepToTheTable() {
     return classes().should(new KeepToTheTable());
+  }
+
+  /// A class uses no module of a higher [Floor], whatever the table allows.
+  ArchRule modulesKeepToTheirFloors(Repository repository) {
+    return classes().should(new KeepToTheirFloors(repository));
   }
 
   /// Only `owner`, a package under the root, uses `library`.
@@ -116,6 +124,40 @@ record ArchitectureRules(String root) {
           events.add(SimpleConditionEvent.violated(type, message));
         }
       }
+    }
+  }
+
+  private final class KeepToTheirFloors extends ArchCondition<JavaClass> {
+    private final Repository repository;
+    private final Map<String, Optional<Floor>> floors = new HashMap<>();
+
+    KeepToTheirFloors(Repository repository) {
+      super("use only their own floor and lower ones");
+      this.repository = repository;
+    }
+
+    @Override
+    public void check(JavaClass type, ConditionEvents events) {
+      Optional<Floor> own = floor(type);
+      if (own.isEmpty()) {
+        events.add(SimpleConditionEvent.violated(type, type.getName() + " lies on no floor"));
+        return;
+      }
+      for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
+        Optional<Floor> higher = floor(dependency.getTargetClass()).filter(own.get()::isBelow);
+        if (higher.isPresent()) {
+          String message =
+              "%s/ may not use %s/: %s"
+                  .formatted(
+                      own.get().folder(), higher.get().folder(), dependency.getDescription());
+          events.add(SimpleConditionEvent.violated(type, message));
+        }
+      }
+    }
+
+    private Optional<Floor> floor(JavaClass type) {
+      return Optional.ofNullable(module(type))
+          .flatMap(name -> floors.computeIfAbsent(name, _ -> Floor.of(name, repository)));
     }
   }
 

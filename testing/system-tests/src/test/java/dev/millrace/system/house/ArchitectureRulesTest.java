@@ -6,8 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests the architecture rules with the wrong code in the packages under `samples`.
 final class ArchitectureRulesTest {
@@ -31,6 +38,36 @@ final class ArchitectureRulesTest {
   @Test
   void aModuleThatUsesOneAboveItIsFound() {
     assertBreaks(RULES.modulesKeepToTheTable(), "base may not use wire", 1);
+  }
+
+  /// The samples `base` and `wire` use each other, so the one on the lower floor is found.
+  @ParameterizedTest
+  @CsvSource({"core,store", "store,jobs", "jobs,access", "core,access", "access,testing"})
+  void aModuleThatUsesAHigherFloorIsFound(String lower, String higher, @TempDir Path root)
+      throws IOException {
+    ArchRule rule = floors(root, lower + "/wire", higher + "/base", "core/stray");
+    assertBreaks(rule, lower + "/ may not use " + higher + "/", 1);
+    assertThat(rule.evaluate(SAMPLES).getFailureReport().getDetails())
+        .allMatch(detail -> detail.startsWith(lower + "/"));
+  }
+
+  @Test
+  void modulesOfOneFloorMayUseEachOther(@TempDir Path root) throws IOException {
+    floors(root, "jobs/base", "jobs/wire", "core/stray").check(SAMPLES);
+  }
+
+  @Test
+  void aModuleOnNoFloorIsFound(@TempDir Path root) throws IOException {
+    assertBreaks(floors(root, "core/base", "core/wire", "stray"), "Stray lies on no floor", 1);
+  }
+
+  @Test
+  void theModulesAtTheRootAreTheLowestFloorAndTheHighestOfTheProgram() {
+    Repository here = Repository.here();
+    assertThat(
+            Stream.of("plugin", "base", "catalog", "worker", "cli", "node", "bench")
+                .map(module -> Floor.of(module, here).orElseThrow()))
+        .containsExactly(Floor.values());
   }
 
   @Test
@@ -60,6 +97,14 @@ final class ArchitectureRulesTest {
     assertBreaks(RULES.packagesAreNullMarked(), "wire.unmarked.Bare", 1);
     assertThat(RULES.packagesAreNullMarked().evaluate(SAMPLES).getFailureReport().getDetails())
         .hasSize(1);
+  }
+
+  /// The rule of floors for a repository with modules in these folders.
+  private static ArchRule floors(Path root, String... folders) throws IOException {
+    for (String folder : folders) {
+      Files.createFile(Files.createDirectories(root.resolve(folder)).resolve("pom.xml"));
+    }
+    return RULES.modulesKeepToTheirFloors(new Repository(root));
   }
 
   private static void assertBreaks(ArchRule rule, String text, int atLeast) {

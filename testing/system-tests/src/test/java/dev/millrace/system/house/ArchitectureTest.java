@@ -36,6 +36,11 @@ final class ArchitectureTest {
     RULES.modulesKeepToTheTable().check(classes);
   }
 
+  @Test
+  void modulesUseNoHigherFloor() {
+    RULES.modulesKeepToTheirFloors(Repository.here()).check(classes);
+  }
+
   /// `bench` is not among these classes; the node finds `instructions` at run time
   /// (`ServiceLoader`).
   @Test
