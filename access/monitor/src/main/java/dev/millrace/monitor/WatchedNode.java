@@ -22,7 +22,7 @@ final class WatchedNode {
   private final Supplier<ProcessHandle> starter;
 
   @GuardedBy("this")
-  private final BackOff backOff = new BackOff();
+  private final RestartPolicy policy = new RestartPolicy();
 
   @GuardedBy("this")
   private boolean restart;
@@ -59,7 +59,7 @@ final class WatchedNode {
       return;
     }
     if (Processes.runs(process)) {
-      backOff.running(nowNanos);
+      policy.running(nowNanos);
     } else {
       ended(nowNanos, "last line " + output.lastLine());
     }
@@ -69,10 +69,10 @@ final class WatchedNode {
   @GuardedBy("this")
   private void begin(long nowNanos) {
     Optional<ProcessHandle> running = Processes.holding(home, "up");
-    if (running.isPresent() || (restart && backOff.due(nowNanos))) {
+    if (running.isPresent() || (restart && policy.due(nowNanos))) {
       process = running.orElseGet(starter);
       starts++;
-      backOff.started(nowNanos);
+      policy.started(nowNanos);
       LOG.info(
           "event=node-watched home={} pid={} adopted={}", home, process.pid(), running.isPresent());
     }
@@ -82,7 +82,7 @@ final class WatchedNode {
   private void ended(long nowNanos, String how) {
     process = null;
     lastEnd = how;
-    Duration pause = backOff.ended(nowNanos);
+    Duration pause = policy.ended(nowNanos);
     ProcessTable.Entry entry = entry();
     if (entry.state() == State.LOOPING) {
       LOG.error(
@@ -101,7 +101,7 @@ final class WatchedNode {
   }
 
   synchronized ProcessTable.Entry entry() {
-    Optional<String> loop = backOff.loop();
+    Optional<String> loop = policy.loop();
     if (restart && loop.isPresent()) {
       return entry(State.LOOPING, loop.get() + ": " + lastEnd);
     }

@@ -1,6 +1,7 @@
 package dev.millrace.balancer.run;
 
 import dev.millrace.balancer.plan.Estimate.Pace;
+import dev.millrace.base.Backoff;
 import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -17,6 +18,7 @@ import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.program.Combine;
 import dev.millrace.program.InputKind;
 import dev.millrace.program.Piece;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +60,7 @@ public final class JobRun {
   private final AttemptLog attempts = new AttemptLog();
   private final Optional<FilesAnswer> files;
   private final Unrecorded unrecorded = new Unrecorded();
-  private final Backoff backoff = new Backoff();
+  private final Backoff backoff = new Backoff(Duration.ofMillis(200), Duration.ofSeconds(2));
   private final JobMeter meter;
   private final List<TaskFailure> failures = new ArrayList<>();
   private Phase phase;

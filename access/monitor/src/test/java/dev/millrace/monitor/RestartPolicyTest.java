@@ -7,38 +7,38 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-final class BackOffTest {
-  private final BackOff backOff = new BackOff();
+final class RestartPolicyTest {
+  private final RestartPolicy policy = new RestartPolicy();
   private long now = -TimeUnit.SECONDS.toNanos(10);
 
   private long crash() {
-    backOff.started(now);
-    Duration pause = backOff.ended(now);
+    policy.started(now);
+    Duration pause = policy.ended(now);
     now += pause.toNanos();
-    assertThat(backOff.due(now - 1)).isFalse();
-    assertThat(backOff.due(now)).isTrue();
+    assertThat(policy.due(now - 1)).isFalse();
+    assertThat(policy.due(now)).isTrue();
     return pause.toSeconds();
   }
 
   @Test
   void pausesDoubleUpToAMinuteAndALoopStaysOne() {
-    assertThat(backOff.due(now)).isTrue();
+    assertThat(policy.due(now)).isTrue();
     assertThat(Stream.generate(this::crash).limit(10))
         .containsExactly(1L, 2L, 4L, 8L, 16L, 32L, 60L, 60L, 60L, 60L);
-    assertThat(backOff.loop()).contains("crash loop: 10 in 5 min");
+    assertThat(policy.loop()).contains("crash loop: 10 in 5 min");
   }
 
   @Test
   void aMinuteOfRunningEndsALoop() {
-    while (backOff.loop().isEmpty()) {
+    while (policy.loop().isEmpty()) {
       crash();
     }
-    backOff.started(now);
-    now += BackOff.STABLE.toNanos();
-    backOff.running(now - 1);
-    assertThat(backOff.loop()).isPresent();
-    backOff.running(now);
-    assertThat(backOff.loop()).isEmpty();
+    policy.started(now);
+    now += RestartPolicy.STABLE.toNanos();
+    policy.running(now - 1);
+    assertThat(policy.loop()).isPresent();
+    policy.running(now);
+    assertThat(policy.loop()).isEmpty();
     assertThat(crash()).isOne();
   }
 }

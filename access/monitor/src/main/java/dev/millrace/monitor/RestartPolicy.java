@@ -1,5 +1,6 @@
 package dev.millrace.monitor;
 
+import dev.millrace.base.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -7,9 +8,8 @@ import java.util.concurrent.TimeUnit;
 /// Decides when a process that has ended is started again: after 1, 2, 4 … 60 seconds. A process
 /// that runs for a minute begins with one second again. Times are monotonic nanoseconds. Not
 /// thread-safe.
-final class BackOff {
+final class RestartPolicy {
   static final Duration STABLE = Duration.ofSeconds(60);
-  private static final long LONGEST_SECONDS = 60;
 
   /// This many ends in a row are a crash loop.
   private static final int LOOP_ENDS = 6;
@@ -17,8 +17,8 @@ final class BackOff {
   /// The shortest period for which the ends of a loop are reported.
   private static final long LOOP_MINUTES = 2;
 
+  private final Backoff backoff = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(60));
   private int ends;
-  private long pauseSeconds;
   private long firstEndNanos;
   private long lastEndNanos;
   private long startNanos;
@@ -30,6 +30,7 @@ final class BackOff {
   void running(long now) {
     if (now - startNanos >= STABLE.toNanos()) {
       ends = 0;
+      backoff.reset();
     }
   }
 
@@ -37,16 +38,14 @@ final class BackOff {
   Duration ended(long now) {
     if (ends++ == 0) {
       firstEndNanos = now;
-      pauseSeconds = 1;
-    } else {
-      pauseSeconds = Math.min(2 * pauseSeconds, LONGEST_SECONDS);
     }
     lastEndNanos = now;
-    return Duration.ofSeconds(pauseSeconds);
+    backoff.begin(now);
+    return backoff.pause();
   }
 
   boolean due(long now) {
-    return ends == 0 || now - lastEndNanos >= TimeUnit.SECONDS.toNanos(pauseSeconds);
+    return backoff.over(now);
   }
 
   /// For example `crash loop: 6 in 2 min`; absent when the process is not in one.

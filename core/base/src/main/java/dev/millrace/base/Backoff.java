@@ -1,0 +1,39 @@
+package dev.millrace.base;
+
+import java.time.Duration;
+
+/// The pause before another attempt at something that failed. It doubles with each failure, up to a
+/// limit. Times are monotonic nanoseconds. Not thread-safe.
+public final class Backoff {
+  private final long firstNanos;
+  private final long longestNanos;
+
+  private long pauseNanos;
+  private long fromNanos;
+
+  public Backoff(Duration first, Duration longest) {
+    this.firstNanos = first.toNanos();
+    this.longestNanos = longest.toNanos();
+  }
+
+  /// Begins the pause after another failure.
+  public void begin(long now) {
+    pauseNanos = Math.clamp(pauseNanos * 2, firstNanos, longestNanos);
+    fromNanos = now;
+  }
+
+  /// The length of the last pause; zero before the first failure.
+  public Duration pause() {
+    return Duration.ofNanos(pauseNanos);
+  }
+
+  /// Whether the next attempt is due.
+  public boolean over(long now) {
+    return pauseNanos == 0 || now - fromNanos >= pauseNanos;
+  }
+
+  /// Forgets all failures.
+  public void reset() {
+    pauseNanos = 0;
+  }
+}
