@@ -1,5 +1,6 @@
 package dev.millrace.monitor;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Supervision.LocalNode;
@@ -33,8 +34,9 @@ import java.util.function.Function;
 final class LocalCluster {
   private static final Duration POLL = Duration.ofMillis(200);
 
-  /// What is missing is told once in this many polls.
-  private static final int POLLS_BETWEEN_REMARKS = 50;
+  /// What is missing is told after this time, and then again. Polls are not counted, because a
+  /// gateway without a leader searches for one for several seconds before it answers.
+  private static final Duration BETWEEN_REMARKS = Duration.ofSeconds(10);
 
   private static final Duration TOKEN_LIFE = Duration.ofMinutes(10);
 
@@ -42,17 +44,23 @@ final class LocalCluster {
   private final LocalProcesses processes;
   private final Ending ending;
   private final Consumer<String> told;
+  private final Clock clock;
   private final Map<Path, ProcessHandle> nodes = new LinkedHashMap<>();
 
   /// The homes that were members before this start.
   private final List<Path> members;
 
   LocalCluster(
-      LocalRequest request, LocalProcesses processes, Ending ending, Consumer<String> told) {
+      LocalRequest request,
+      LocalProcesses processes,
+      Ending ending,
+      Consumer<String> told,
+      Clock clock) {
     this.request = request;
     this.processes = processes;
     this.ending = ending;
     this.told = told;
+    this.clock = clock;
     this.members =
         processes.homes().stream().filter(home -> Enrollment.isMember(Home.cluster(home))).toList();
   }
@@ -155,7 +163,8 @@ final class LocalCluster {
 
   /// Asks until there is an answer, or a failure that does not pass by itself.
   private <T> T await(Function<ClusterAdmin, T> question) {
-    for (int polls = 1; ; polls++) {
+    long silentSinceNanos = clock.nanoTime();
+    while (true) {
       dropEnded();
       try (RemoteMillrace millrace = HomeApi.connect(nodes.keySet())) {
         return question.apply(millrace.admin().cluster());
@@ -163,7 +172,8 @@ final class LocalCluster {
         if (e.code().kind() != ErrorCode.Kind.RETRYABLE) {
           throw e;
         }
-        if (polls % POLLS_BETWEEN_REMARKS == 0) {
+        if (clock.nanoTime() - silentSinceNanos >= BETWEEN_REMARKS.toNanos()) {
+          silentSinceNanos = clock.nanoTime();
           told.accept("waiting: " + whyNoMasterRuns().orElse(e.getMessage()));
         }
       }

@@ -51,7 +51,7 @@ public final class ProcessSupervision implements Supervision {
         terminal,
         ending -> {
           try (LocalProcesses processes = new LocalProcesses(request, terminal.surroundings())) {
-            new LocalCluster(request, processes, ending, told).run(ready);
+            new LocalCluster(request, processes, ending, told, clock).run(ready);
           }
         });
   }
