@@ -12,7 +12,6 @@ import dev.millrace.content.LocalFiles;
 import dev.millrace.content.PopularReads;
 import dev.millrace.foreign.ClientDesk;
 import dev.millrace.foreign.KnownClients;
-import dev.millrace.foreign.volunteer.VolunteerDesk;
 import dev.millrace.gateway.PeerApi;
 import dev.millrace.home.GatewayList;
 import dev.millrace.model.ChunkId;
@@ -27,9 +26,7 @@ import dev.millrace.net.member.NodeFacts;
 import dev.millrace.node.cluster.GatewayMillrace;
 import dev.millrace.node.cluster.Listeners;
 import dev.millrace.node.cluster.PrimaryLink;
-import dev.millrace.service.Service.Parts;
 import dev.millrace.service.guard.ClientFiles;
-import dev.millrace.service.retention.Requests;
 import dev.millrace.wire.access.TransferCalls;
 import dev.millrace.wire.member.Symptoms;
 import dev.millrace.wire.peer.Service;
@@ -174,9 +171,10 @@ final class ClusterNode implements AutoCloseable {
   }
 
   private ApiListener openGateway(KeyHolder keys) {
-    var requests = new Requests(keys.catalog(), basis.clock(), basis.config().keepResults());
-    var files =
-        new LocalFiles(keys.catalog(), keys.content(), keys.leases(), basis.ids(), requests::count);
+    var store =
+        new ServiceAssembly.Store(keys.catalog(), keys.content(), keys.leases(), keys.masterKeys());
+    var assembly = new ServiceAssembly(store, basis.config(), basis.ids(), basis.clock());
+    LocalFiles files = assembly.files();
     Plans plans = new GatewayPlans(files, keys.content(), storage.nodes(), basis.ids());
     Jobs jobs =
         gateway
@@ -190,24 +188,12 @@ final class ClusterNode implements AutoCloseable {
                 files, () -> plans, jobs, admin, membership(), network.links()::context));
     var service =
         gateway.add(
-            new dev.millrace.service.Service(
-                new Parts(
-                    cluster,
-                    keys.catalog(),
-                    keys.content(),
-                    keys.masterKeys(),
-                    basis.ids(),
-                    basis.clock(),
-                    () -> Optional.ofNullable(api).map(it -> it.publicUrl().toString()),
-                    requests),
+            assembly.newService(
+                cluster,
+                () -> Optional.ofNullable(api).map(it -> it.publicUrl().toString()),
                 new PopularReads(files, keys.content(), storage.nodes(), network.peers())));
     var volunteers =
-        gateway.add(
-            new VolunteerDesk(
-                service.volunteers(),
-                workers.foreignHost(basis.clock()),
-                basis.ids(),
-                basis.clock()));
+        gateway.add(assembly.newVolunteerDesk(service, workers.foreignHost(basis.clock())));
     Listeners listeners = basis.listeners();
     Addresses own = listeners.addresses();
     String host = listeners.apiBind().equals(listeners.bind()) ? own.host() : listeners.apiBind();

@@ -20,7 +20,6 @@ import dev.millrace.client.operation.Operation;
 import dev.millrace.cluster.OpenVolumes;
 import dev.millrace.cluster.alert.AlertDuty;
 import dev.millrace.cluster.alert.AlertRules;
-import dev.millrace.content.LocalFiles;
 import dev.millrace.content.SealedContentStore;
 import dev.millrace.foreign.volunteer.VolunteerDesk;
 import dev.millrace.home.Home;
@@ -35,7 +34,6 @@ import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.recovery.CatalogCopier;
 import dev.millrace.service.Service;
-import dev.millrace.service.retention.Requests;
 import dev.millrace.storage.LocalStorageNodes;
 import dev.millrace.storage.StorageNode;
 import dev.millrace.storage.StorageVolumes;
@@ -62,11 +60,10 @@ public final class EmbeddedNode implements Millrace {
   private final Home home;
   private final NodeConfig config;
   private final Closing closing;
-  private final Files files;
+  private final ServiceAssembly assembly;
   private final Jobs jobs;
   private final NodeAdmin admin;
   private final Catalog records;
-  private final Supplier<Service> newService;
   private final Supplier<VolunteerDesk> newDesk;
   private volatile Optional<String> publicUrl = Optional.empty();
 
@@ -131,15 +128,16 @@ public final class EmbeddedNode implements Millrace {
     ResumeRule underWay = compute.resumeRule();
     Compute.Local local = compute.start(catalog, content, closing);
     Balancer balancer = local.balancer();
-    this.newDesk = () -> new VolunteerDesk(service().volunteers(), local.host(), ids, clock);
+    this.assembly =
+        new ServiceAssembly(
+            new ServiceAssembly.Store(catalog, content, leases, keys), config, ids, clock);
+    this.newDesk = () -> assembly.newVolunteerDesk(service(), local.host());
     if (resume == Resume.AT_ONCE) {
       balancer.resumeAll(underWay);
     } else {
       balancer.resumeWhenAsked(underWay);
     }
     closing.add(upkeep.start());
-    var requests = new Requests(catalog, clock, config.keepResults());
-    this.files = new LocalFiles(catalog, content, leases, ids, requests::count);
     this.jobs = balancer;
     this.records = catalog;
     this.admin =
@@ -153,17 +151,6 @@ public final class EmbeddedNode implements Millrace {
                 new KeyRotationTask(catalog, keys, keys::addKey)::run,
                 compute::checkup),
             compute.slots());
-    this.newService =
-        () ->
-            openService(
-                new Service.Parts(
-                    this, catalog, content, keys, ids, clock, this::publicUrl, requests));
-  }
-
-  private Service openService(Service.Parts parts) {
-    var made = new Service(parts);
-    made.s3IsAt(config.s3Url());
-    return made;
   }
 
   /// Before the node listens, the address at which `up` will.
@@ -233,7 +220,8 @@ public final class EmbeddedNode implements Millrace {
   /// This node for people with accounts. It is made at its first use, which file commands avoid.
   public synchronized Service service() {
     if (service == null) {
-      service = closing.add(newService.get());
+      service = closing.add(assembly.newService(this, this::publicUrl, files()::openChosen));
+      service.s3IsAt(config.s3Url());
     }
     return service;
   }
@@ -256,7 +244,7 @@ public final class EmbeddedNode implements Millrace {
 
   @Override
   public Files files() {
-    return files;
+    return assembly.files();
   }
 
   @Override

@@ -1,0 +1,70 @@
+package dev.millrace.node;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.IdSource;
+import dev.millrace.client.Millrace;
+import dev.millrace.content.ContentStore;
+import dev.millrace.content.LocalFiles;
+import dev.millrace.content.SharedReads;
+import dev.millrace.foreign.ForeignHost;
+import dev.millrace.foreign.volunteer.VolunteerDesk;
+import dev.millrace.home.config.NodeConfig;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.VolumeLeases;
+import dev.millrace.service.Service;
+import dev.millrace.service.retention.Requests;
+import dev.millrace.wire.seal.MasterKeys;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Connects what callers use: the files, the service with its accounts and rights, and the desk for
+/// volunteers. One machine and each gateway of a cluster have the same. The service is made only
+/// when it is asked for, so that a file command does not pay for it. Thread-safe.
+final class ServiceAssembly {
+  /// Where files are kept. The assembly closes none of these.
+  record Store(Catalog catalog, ContentStore content, VolumeLeases leases, MasterKeys keys) {}
+
+  private final Store store;
+  private final IdSource ids;
+  private final Clock clock;
+  private final Requests requests;
+  private final LocalFiles files;
+
+  ServiceAssembly(Store store, NodeConfig config, IdSource ids, Clock clock) {
+    this.store = store;
+    this.ids = ids;
+    this.clock = clock;
+    this.requests = new Requests(store.catalog(), clock, config.keepResults());
+    this.files =
+        new LocalFiles(store.catalog(), store.content(), store.leases(), ids, requests::count);
+  }
+
+  /// The files, without a check of rights. Their downloads count for the rules of retention.
+  LocalFiles files() {
+    return files;
+  }
+
+  /// Makes the service, which the caller closes.
+  ///
+  /// @param engine serves [#files]
+  /// @param publicUrl the address at which people reach this node, once it is known
+  /// @param shared reads the files of share links
+  Service newService(Millrace engine, Supplier<Optional<String>> publicUrl, SharedReads shared) {
+    return new Service(
+        new Service.Parts(
+            engine,
+            store.catalog(),
+            store.content(),
+            store.keys(),
+            ids,
+            clock,
+            publicUrl,
+            requests),
+        shared);
+  }
+
+  /// Makes the desk for volunteers, which the caller closes before the service.
+  VolunteerDesk newVolunteerDesk(Service service, ForeignHost host) {
+    return new VolunteerDesk(service.volunteers(), host, ids, clock);
+  }
+}
