@@ -47,7 +47,7 @@ public final class FolderDownload {
   ///
   /// @param place returns the path in the folder for a key
   void run(BucketName bucket, Iterator<Listed> listing, UnaryOperator<String> place) {
-    try (GetReport report = new GetReport(session);
+    try (TransferReport report = TransferReport.ofGet(session);
         Parallel parallel = new Parallel(session.stop())) {
       while (listing.hasNext()) {
         Listed listed = listing.next();
@@ -63,7 +63,7 @@ public final class FolderDownload {
   ///
   /// @param below its path in the folder
   public void start(
-      BucketName bucket, Listed listed, String below, Parallel parallel, GetReport report) {
+      BucketName bucket, Listed listed, String below, Parallel parallel, TransferReport report) {
     try {
       if (listed.sizeBytes() == 0 && listed.key().value().endsWith("/")) {
         // Other tools create such an object to show an empty folder.
@@ -93,7 +93,7 @@ public final class FolderDownload {
   }
 
   /// Creates the waiting links.
-  void makeLinks(GetReport report) {
+  void makeLinks(TransferReport report) {
     links.forEach((target, ref) -> {
       session.stop().check();
       try {
@@ -119,7 +119,8 @@ public final class FolderDownload {
     SymbolicLink.make(target, leadsTo, object.info().file());
   }
 
-  private void transfer(ObjectRef ref, FileAttributes attributes, Path target, GetReport report) {
+  private void transfer(
+      ObjectRef ref, FileAttributes attributes, Path target, TransferReport report) {
     try (AtomicFile file = AtomicFile.replace(target, attributes);
         OpenObject object = session.millrace().files().open(ref, ByteRange.whole())) {
       GetCommand.read(object, new WatchedOutput(target, file, session.stop(), _ -> {}));
@@ -130,7 +131,7 @@ public final class FolderDownload {
     }
   }
 
-  private static void reportOrThrow(MillraceException failure, GetReport report) {
+  private static void reportOrThrow(MillraceException failure, TransferReport report) {
     switch (failure.code()) {
       case INVALID_KEY,
           INVALID_ARGUMENT,

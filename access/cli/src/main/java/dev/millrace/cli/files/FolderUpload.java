@@ -32,10 +32,10 @@ final class FolderUpload {
 
   private final Session session;
   private final Uploads uploads;
-  private final PutReport report;
+  private final TransferReport report;
   private final How how;
 
-  FolderUpload(Session session, Uploads uploads, PutReport report, How how) {
+  FolderUpload(Session session, Uploads uploads, TransferReport report, How how) {
     this.session = session;
     this.uploads = uploads;
     this.report = report;

@@ -204,7 +204,7 @@ public final class GetCommand implements Command {
 
   private static void reportJson(ObjectInfo found, long total, Path target, Session session) {
     if (session.json()) {
-      try (GetReport report = new GetReport(session)) {
+      try (TransferReport report = TransferReport.ofGet(session)) {
         report.read(found, total, target);
       }
     }
@@ -236,7 +236,7 @@ public final class GetCommand implements Command {
     Files files = session.millrace().files();
     Map<String, String> taken = new HashMap<>();
     FolderDownload download = new FolderDownload(session, new KeyFolder(target));
-    try (GetReport report = new GetReport(session);
+    try (TransferReport report = TransferReport.ofGet(session);
         Parallel parallel = new Parallel(session.stop())) {
       session.each(
           names,

@@ -52,7 +52,7 @@ public final class PutCommand implements Command {
     check(sources, target);
     Links links = LinkOptions.links(arguments);
     KeyFilter filter = SelectionOptions.filter(arguments);
-    try (PutReport report = new PutReport(session)) {
+    try (TransferReport report = TransferReport.ofPut(session)) {
       new Put(session, target, links, filter, arguments.flag("--require-full"), report)
           .run(sources);
       report.summarise();
@@ -82,7 +82,7 @@ public final class PutCommand implements Command {
       Links links,
       KeyFilter filter,
       boolean requireFull,
-      PutReport report) {
+      TransferReport report) {
     void run(List<String> typed) {
       List<PutSource> found = look(typed);
       if (filtered() && found.size() == 1 && !found.getFirst().folder()) {

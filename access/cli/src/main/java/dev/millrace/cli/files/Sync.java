@@ -51,7 +51,8 @@ final class Sync {
   /// @param tree reads the source and leaves out the home
   void up(Function<Path, LocalTree> tree, ObjectName target) {
     LocalTree first = tree.apply(session.home());
-    try (PutReport report = new PutReport(session, "sync", how.dryRun())) {
+    try (TransferReport report =
+        TransferReport.ofSync(session, TransferReport.Direction.UPLOAD, how.dryRun())) {
       var _ =
           new FolderUpload(session, new Uploads(files, session.stop()), report, how)
               .run(first, target.bucket(), target.path());
@@ -73,7 +74,7 @@ final class Sync {
     return delete && failures == 0;
   }
 
-  private void removeStored(LocalTree tree, ObjectName target, PutReport report) {
+  private void removeStored(LocalTree tree, ObjectName target, TransferReport report) {
     SideBySide sides = sides(tree, target, how.filter());
     try (Parallel parallel = new Parallel(session.stop())) {
       while (sides.hasNext()) {
@@ -92,7 +93,7 @@ final class Sync {
     }
   }
 
-  private void remove(ObjectName target, Listed listed, PutReport report) {
+  private void remove(ObjectName target, Listed listed, TransferReport report) {
     if (!how.dryRun()) {
       try {
         var _ = files.delete(target.bucket(), listed.key(), Optional.of(listed.version()));
@@ -122,7 +123,8 @@ final class Sync {
           target + ": no such folder: all objects would be downloaded to it");
     }
     KeyFolder folder = new KeyFolder(target);
-    try (GetReport report = new GetReport(session, "sync", how.dryRun());
+    try (TransferReport report =
+            TransferReport.ofSync(session, TransferReport.Direction.DOWNLOAD, how.dryRun());
         Parallel parallel = new Parallel(session.stop())) {
       FolderDownload download = new FolderDownload(session, folder);
       List<SideBySide.Step.Pair> blocked = new ArrayList<>();
@@ -173,7 +175,7 @@ final class Sync {
   }
 
   private void download(
-      List<SideBySide.Step.Pair> pairs, ObjectName source, Path target, GetReport report) {
+      List<SideBySide.Step.Pair> pairs, ObjectName source, Path target, TransferReport report) {
     if (pairs.isEmpty()) {
       return;
     }
@@ -216,7 +218,7 @@ final class Sync {
       ObjectName source,
       SideBySide.Step.Pair pair,
       Parallel parallel,
-      GetReport report) {
+      TransferReport report) {
     Listed stored = pair.stored().orElseThrow();
     if (pair.local().isEmpty()) {
       if (how.dryRun()) {
@@ -245,7 +247,7 @@ final class Sync {
     }
   }
 
-  private void removeLocal(Path target, ObjectName source, GetReport report) {
+  private void removeLocal(Path target, ObjectName source, TransferReport report) {
     SideBySide sides = sides(local(target), source, how.filter());
     while (sides.hasNext()) {
       session.stop().check();

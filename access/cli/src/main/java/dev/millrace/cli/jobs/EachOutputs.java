@@ -11,8 +11,8 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.StoredListing;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.files.FolderDownload;
-import dev.millrace.cli.files.GetReport;
 import dev.millrace.cli.files.LocalCopy;
+import dev.millrace.cli.files.TransferReport;
 import dev.millrace.cli.local.FileDigest;
 import dev.millrace.cli.local.KeyFolder;
 import dev.millrace.cli.local.LocalFile;
@@ -100,7 +100,7 @@ final class EachOutputs implements RunOutput {
   private void download(String prefix, Session session) {
     FolderDownload download = new FolderDownload(session, target);
     StoredListing listing = StoredListing.all(session.millrace().files(), stored.bucket(), prefix);
-    try (GetReport report = GetReport.ofFailures(session);
+    try (TransferReport report = TransferReport.ofFailures(session);
         Parallel parallel = new Parallel(session.stop())) {
       while (listing.hasNext()) {
         Listed listed = listing.next().listed().orElseThrow();

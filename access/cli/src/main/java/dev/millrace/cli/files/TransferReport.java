@@ -1,0 +1,261 @@
+package dev.millrace.cli.files;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.local.LocalFile;
+import dev.millrace.cli.local.PathNames;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Progress;
+import dev.millrace.cli.show.Shapes;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Reports what `put`, `get` or `sync` does with each file, and the totals at the end. Thread-safe.
+public final class TransferReport implements AutoCloseable {
+  /// Which way the files go, with the words for it.
+  enum Direction {
+    UPLOAD("stored ", "would store "),
+    DOWNLOAD("read ", "would read ");
+
+    private final String done;
+    private final String planned;
+
+    Direction(String done, String planned) {
+      this.done = done;
+      this.planned = planned;
+    }
+  }
+
+  private final Session session;
+  private final Direction direction;
+  private final boolean dryRun;
+  private final Progress progress;
+  private final @Nullable JsonOut json;
+
+  @GuardedBy("this")
+  private long copiedCount;
+
+  @GuardedBy("this")
+  private long copiedBytes;
+
+  @GuardedBy("this")
+  private long unchangedCount;
+
+  @GuardedBy("this")
+  private long updatedCount;
+
+  @GuardedBy("this")
+  private long removedCount;
+
+  @GuardedBy("this")
+  private long failedCount;
+
+  private TransferReport(
+      Session session, String command, Direction direction, boolean dryRun, boolean asJson) {
+    this.session = session;
+    this.direction = direction;
+    this.dryRun = dryRun;
+    this.progress = session.progress(command, false);
+    this.json = asJson ? JsonOut.array(session.out()) : null;
+  }
+
+  static TransferReport ofPut(Session session) {
+    return new TransferReport(session, "put", Direction.UPLOAD, false, session.json());
+  }
+
+  static TransferReport ofGet(Session session) {
+    return new TransferReport(session, "get", Direction.DOWNLOAD, false, session.json());
+  }
+
+  /// @param dryRun whether the command only shows what it would do
+  static TransferReport ofSync(Session session, Direction direction, boolean dryRun) {
+    return new TransferReport(session, "sync", direction, dryRun, session.json());
+  }
+
+  /// For the downloads of a command whose standard output has another use.
+  public static TransferReport ofFailures(Session session) {
+    return new TransferReport(session, "get", Direction.DOWNLOAD, false, false);
+  }
+
+  /// The progress of the single large file that is being sent.
+  void at(long bytes, long totalBytes) {
+    progress.at(bytes, totalBytes, "");
+  }
+
+  synchronized void stored(String source, ObjectInfo version) {
+    copied(version.sizeBytes());
+    newVersion("stored", source, version);
+  }
+
+  synchronized void read(ObjectInfo version, long bytes, Path target) {
+    copied(bytes);
+    progress.at(copiedBytes, -1, Printable.count(copiedCount, "file"));
+    if (json != null) {
+      Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+      fields.put("bucket", version.bucket().value());
+      fields.put("key", version.key().value());
+      fields.put("version", version.id().toString());
+      fields.put("etag", version.etag());
+      fields.put("writtenBytes", bytes);
+      fields.put("target", PathNames.shown(target));
+      json.element(fields);
+    }
+  }
+
+  /// In a dry run: this file would be stored, or would get another time or mode.
+  synchronized void wouldStore(LocalFile file, BucketName bucket, ObjectKey key) {
+    copied(file.sizeBytes());
+    say("wouldStore", direction.planned, bucket, key);
+  }
+
+  /// In a dry run: this object would be downloaded, or a file would get another time or mode.
+  synchronized void wouldRead(BucketName bucket, Listed listed) {
+    copied(listed.sizeBytes());
+    say("wouldRead", direction.planned, bucket + "/" + listed.key());
+  }
+
+  /// The object equals the local file, which is not stored again.
+  synchronized void unchanged(LocalFile file, BucketName bucket, ObjectKey key) {
+    unchangedCount++;
+    showUploads();
+    if (json != null) {
+      Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+      fields.put("action", "unchanged");
+      fields.put("source", PathNames.shown(file.path()));
+      fields.put("bucket", bucket.value());
+      fields.put("key", key.value());
+      fields.put("sizeBytes", file.sizeBytes());
+      json.element(fields);
+    }
+  }
+
+  /// A local file equals its object, which is not downloaded again.
+  synchronized void unchanged() {
+    unchangedCount++;
+  }
+
+  /// The bytes of the file were stored already, and the object got another time or mode.
+  synchronized void updated(LocalFile file, ObjectInfo version) {
+    updatedCount++;
+    newVersion("updated", file.path().toString(), version);
+  }
+
+  /// The bytes of a local file are unchanged, and it got another time or mode.
+  synchronized void updated(Path target) {
+    updatedCount++;
+    if (json != null) {
+      say("updated", "", target.toString());
+    }
+  }
+
+  /// An object was removed from the store, or would be in a dry run.
+  synchronized void removed(BucketName bucket, ObjectKey key) {
+    removedCount++;
+    if (dryRun || json != null) {
+      say(dryRun ? "wouldRemove" : "removed", "would remove ", bucket, key);
+    }
+  }
+
+  /// A local file was removed, or would be in a dry run.
+  synchronized void removed(Path target) {
+    removedCount++;
+    if (dryRun || json != null) {
+      say(dryRun ? "wouldRemove" : "removed", "would remove ", target.toString());
+    }
+  }
+
+  synchronized void failed(MillraceException error) {
+    failedCount++;
+    session.report(error);
+  }
+
+  synchronized long failures() {
+    return failedCount;
+  }
+
+  /// Prints the totals. An upload of which every file failed has none.
+  synchronized void summarise() {
+    progress.close();
+    boolean allFailed =
+        failedCount > 0 && copiedCount + unchangedCount + updatedCount + removedCount == 0;
+    if (json != null || (allFailed && direction == Direction.UPLOAD)) {
+      return;
+    }
+    session
+        .out()
+        .line(
+            (dryRun ? direction.planned : direction.done)
+                + Printable.count(copiedCount, "file")
+                + ", "
+                + ByteUnits.format(copiedBytes)
+                + total(updatedCount, "with another time or mode")
+                + total(unchangedCount, "unchanged")
+                + total(removedCount, dryRun ? "to remove" : "removed")
+                + total(failedCount, "failed"));
+  }
+
+  private static String total(long count, String what) {
+    return count > 0 ? "; " + count + " " + what : "";
+  }
+
+  @GuardedBy("this")
+  private void copied(long bytes) {
+    copiedCount++;
+    copiedBytes += bytes;
+  }
+
+  @GuardedBy("this")
+  private void newVersion(String action, String source, ObjectInfo version) {
+    session.announce(version);
+    showUploads();
+    if (json != null) {
+      Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+      fields.put("action", action);
+      fields.put("source", source);
+      fields.putAll(Shapes.version(version));
+      json.element(fields);
+    }
+  }
+
+  @GuardedBy("this")
+  private void showUploads() {
+    progress.at(copiedBytes, -1, copiedCount + " stored, " + unchangedCount + " unchanged");
+  }
+
+  private void say(String action, String text, BucketName bucket, ObjectKey key) {
+    if (json == null) {
+      session.out().line(text + Printable.of(bucket + "/" + key));
+      return;
+    }
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("action", action);
+    fields.put("bucket", bucket.value());
+    fields.put("key", key.value());
+    json.element(fields);
+  }
+
+  private void say(String action, String text, String target) {
+    if (json == null) {
+      session.out().line(text + Printable.of(target));
+    } else {
+      json.element(Map.of("action", action, "target", target));
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    progress.close();
+    if (json != null) {
+      json.close();
+    }
+  }
+}
