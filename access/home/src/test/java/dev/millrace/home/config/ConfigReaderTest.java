@@ -175,7 +175,7 @@ final class ConfigReaderTest {
               range,
               key.sentence()));
     }
-    Path file = Path.of("..", "docs", "configuration.md");
+    Path file = Path.of("..", "..", "docs", "configuration.md");
     if (Boolean.getBoolean("millrace.write-docs")) {
       Files.writeString(file, page);
     }
