@@ -85,7 +85,8 @@ final class RequestRunner extends Handler.Abstract {
   }
 
   /// Virtual threads have no time slices. A connection whose next request has always arrived would
-  /// keep its carrier, while other connections wait for seconds.
+  /// keep its carrier, while other connections wait for seconds. The yield keeps the slowest
+  /// requests short, and may cost some throughput of large gets.
   @SuppressWarnings("ThreadPriorityCheck") // only fairness depends on it
   private static void letOthersRun() {
     Thread.yield();

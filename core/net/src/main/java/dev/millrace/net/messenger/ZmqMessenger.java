@@ -33,7 +33,9 @@ public final class ZmqMessenger implements Messenger {
 
   /// The pause after a wait that ended with nothing to do. JeroMQ's I/O thread writes a signal to a
   /// pipe and then counts it, and in between every wait ends at once. The woken loop has often
-  /// taken that thread's processor, so without a pause it would spin for its whole time slice.
+  /// taken that thread's processor, so without a pause it would spin for its whole time slice. The
+  /// price is that a message that arrives during the pause waits for its end. JeroMQ's own thread
+  /// can spin in the same way, which can't be changed from outside.
   private static final long BACKOFF_NANOS = 50_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(ZmqMessenger.class);
