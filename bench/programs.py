@@ -113,7 +113,7 @@ class ProgramBench:
             times = [api.seconds(count, **request) for _ in range(RECORDED_ANSWERS)]
             value, remark = millis(times)
             yield at_most(
-                f"answer from a recorded result, {inputs:,} inputs: ms", value, 50, ".1f", remark
+                f"a job whose result is recorded, {inputs:,} inputs: ms", value, 50, ".1f", remark
             )
 
     def many(self, node, count):
@@ -137,7 +137,7 @@ class ProgramBench:
             request = {"objects": [("bench", "text")]}
             times = [api.first_byte_seconds(program, **request) for _ in range(FIRST_BYTES)]
             value, remark = millis(times)
-            what = f"first byte of the answer of a large job, {name}: ms"
+            what = f"first byte of the result of a large job, {name}: ms"
             yield at_most(what, value, 200, ".0f", remark)
 
     def eta(self, node):
