@@ -61,6 +61,7 @@ import dev.millrace.cli.process.StatusCommand;
 import dev.millrace.cli.process.UpCommand;
 import dev.millrace.cli.process.VersionCommand;
 import dev.millrace.cli.process.VolunteerCommand;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -70,86 +71,156 @@ final class Commands {
   /// A line in the list of commands.
   record Summary(String name, String arguments, String text) {}
 
-  static final List<Summary> ALL =
+  /// The commands under one heading of that list.
+  record Subject(String title, List<Summary> commands) {}
+
+  static final List<Subject> SUBJECTS =
       List.of(
-          new Summary("put", "FILE… BUCKET/KEY", "Store files, folders or standard input (-)"),
-          new Summary("get", "BUCKET/KEY", "Download an object, or all under BUCKET/PREFIX/"),
-          new Summary("cat", "BUCKET/KEY…", "Write objects to standard output"),
-          new Summary("sync", "SOURCE TARGET", "Copy the differences between two folders"),
-          new Summary(
-              "import", "s3 URL", "Copy buckets from another S3 server, with their versions"),
-          new Summary("mount", "BUCKET[/PREFIX] DIR", "Show a bucket as a folder, until stopped"),
-          new Summary("ls", "[BUCKET[/PREFIX]]", "List buckets, or objects"),
-          new Summary("stat", "BUCKET/KEY", "Show one object"),
-          new Summary("rm", "BUCKET/KEY…", "Remove objects; for good if unversioned"),
-          new Summary("versions", "BUCKET/KEY", "List all versions of one object"),
-          new Summary("restore", "BUCKET/KEY", "Bring back an earlier version, or a whole folder"),
-          new Summary("du", "[BUCKET[/PREFIX]…]", "Show the total size of each folder"),
-          new Summary("cp", "SOURCE… TARGET", "Copy objects by reference"),
-          new Summary("mv", "SOURCE… TARGET", "Rename or move objects"),
-          new Summary("mb", "BUCKET…", "Create buckets"),
-          new Summary("rb", "BUCKET…", "Remove empty buckets"),
-          new Summary("policy", "BUCKET [POLICY]", "Show or change how many copies a bucket keeps"),
-          new Summary("keep", "BUCKET", "Show or change how long a bucket keeps versions"),
-          new Summary("why", "BUCKET/KEY", "Show how long an object stays, and why"),
-          new Summary(
-              "share", "BUCKET/KEY", "Make, list or revoke links for people without accounts"),
-          new Summary("run", "PROGRAM INPUT…", "Run a program over files or objects"),
-          new Summary(
-              "inputs", "[free]", "List or delete the copies of local files that jobs read"),
-          new Summary("analyse", "INPUT… -o DIR", "Clean and analyse data of patient monitors"),
-          new Summary("analyze", "INPUT… -o DIR", "The same as analyse"),
-          new Summary("templates", "[propose|add …]", "List or change the templates of analyses"),
-          new Summary("explain", "BUCKET/KEY", "Show where a job's answer comes from"),
-          new Summary("verify", "BUCKET/KEY", "Run an answer's job again and compare"),
-          new Summary("jobs", "", "List jobs, newest first"),
-          new Summary("job", "ID", "Show one job"),
-          new Summary("logs", "ID", "Show the standard error of a job's program"),
-          new Summary("retry", "ID", "Run a job again, or its failed tasks"),
-          new Summary("cancel", "ID…", "Cancel jobs"),
-          new Summary("login", "URL", "Send all commands to a server, as one of its users"),
-          new Summary("logout", "", "End that login"),
-          new Summary(
-              "setup", "[--cluster|--join]", "Run the node as a service that starts with the PC"),
-          new Summary("up", "[--detach]", "Run the node until stopped"),
-          new Summary("down", "", "Stop the node"),
-          new Summary("status", "", "Show whether the node runs"),
-          new Summary("users", "[add|grant|token …]", "List or change accounts, rights and tokens"),
-          new Summary("groups", "[add|join|grant …]", "List or change groups of accounts"),
-          new Summary("audit", "", "Show who signed in, changed or downloaded what"),
-          new Summary("records", "export KIND", "Export accounts, links or the audit log"),
-          new Summary("nodes", "", "List nodes, their disks and damage"),
-          new Summary("health", "", "Show what is lost or at risk, and what to do"),
-          new Summary("volunteers", "[add|allow …]", "List or invite PCs that help with jobs"),
-          new Summary("volunteer", "URL", "Lend this PC to a cluster"),
-          new Summary("clients", "[add|revoke …]", "List or change the keys of ZeroMQ programs"),
-          new Summary(
-              "token", "[ls|revoke ID]", "Make a token with which a node joins the cluster"),
-          new Summary("masters", "[add|remove NODE]", "List or change the masters of the cluster"),
-          new Summary("balancers", "", "Show the primary and the auxiliary balancer"),
-          new Summary("drain", "NODE", "Move all data off a node"),
-          new Summary("remove", "NODE", "Take a node out of the cluster"),
-          new Summary("local", "N", "Run a cluster of N nodes on this machine"),
-          new Summary("monitor", "[HOME…]", "Keep this machine's nodes running"),
-          new Summary("monitors", "", "List monitors and their processes"),
-          new Summary("upgrade", "finish", "Use new formats after all nodes were upgraded"),
-          new Summary("disks", "[add PATH]", "List disks, or add one"),
-          new Summary("scrub", "", "Read and verify all stored data"),
-          new Summary("doctor", "", "Check whether programs can run in a sandbox on this machine"),
-          new Summary("key", "rotate", "Create a new master key and wrap all data keys with it"),
-          new Summary("catalog", "restore|rebuild|undo", "Restore or rebuild the catalog"),
-          new Summary("version", "", "Show the program's version"),
-          new Summary("help", "[COMMAND|PROGRAM]", "Explain a command or a program"),
-          new Summary("completion", "bash|zsh", "Print a script that completes command lines"));
+          new Subject(
+              "Files",
+              List.of(
+                  new Summary(
+                      "put", "FILE… BUCKET/KEY", "Store files, folders or standard input (-)"),
+                  new Summary(
+                      "get", "BUCKET/KEY", "Download an object, or all under BUCKET/PREFIX/"),
+                  new Summary("cat", "BUCKET/KEY…", "Write objects to standard output"),
+                  new Summary("ls", "[BUCKET[/PREFIX]]", "List buckets, or objects"),
+                  new Summary("stat", "BUCKET/KEY", "Show one object"),
+                  new Summary("du", "[BUCKET[/PREFIX]…]", "Show the total size of each folder"),
+                  new Summary("cp", "SOURCE… TARGET", "Copy objects by reference"),
+                  new Summary("mv", "SOURCE… TARGET", "Rename or move objects"),
+                  new Summary("rm", "BUCKET/KEY…", "Remove objects; for good if unversioned"),
+                  new Summary("versions", "BUCKET/KEY", "List all versions of one object"),
+                  new Summary(
+                      "restore", "BUCKET/KEY", "Bring back an earlier version, or a whole folder"),
+                  new Summary("sync", "SOURCE TARGET", "Copy the differences between two folders"),
+                  new Summary(
+                      "import",
+                      "s3 URL",
+                      "Copy buckets from another S3 server, with their versions"),
+                  new Summary(
+                      "mount", "BUCKET[/PREFIX] DIR", "Show a bucket as a folder, until stopped"),
+                  new Summary(
+                      "share",
+                      "BUCKET/KEY",
+                      "Make, list or revoke links for people without accounts"))),
+          new Subject(
+              "Buckets",
+              List.of(
+                  new Summary("mb", "BUCKET…", "Create buckets"),
+                  new Summary("rb", "BUCKET…", "Remove empty buckets"),
+                  new Summary(
+                      "policy", "BUCKET [POLICY]", "Show or change how many copies a bucket keeps"),
+                  new Summary("keep", "BUCKET", "Show or change how long a bucket keeps versions"),
+                  new Summary("why", "BUCKET/KEY", "Show how long an object stays, and why"))),
+          new Subject(
+              "Jobs",
+              List.of(
+                  new Summary("run", "PROGRAM INPUT…", "Run a program over files or objects"),
+                  new Summary("jobs", "", "List jobs, newest first"),
+                  new Summary("job", "ID", "Show one job"),
+                  new Summary("logs", "ID", "Show the standard error of a job's program"),
+                  new Summary("retry", "ID", "Run a job again, or its failed tasks"),
+                  new Summary("cancel", "ID…", "Cancel jobs"),
+                  new Summary("explain", "BUCKET/KEY", "Show where a job's result comes from"),
+                  new Summary("verify", "BUCKET/KEY", "Run a result's job again and compare"),
+                  new Summary(
+                      "inputs",
+                      "[free]",
+                      "List or delete the copies of local files that jobs read"))),
+          new Subject(
+              "Patient-monitor data",
+              List.of(
+                  new Summary(
+                      "analyse", "INPUT… -o DIR", "Clean and analyse data of patient monitors"),
+                  new Summary("analyze", "INPUT… -o DIR", "The same as analyse"),
+                  new Summary(
+                      "templates", "[propose|add …]", "List or change the templates of analyses"))),
+          new Subject(
+              "Accounts",
+              List.of(
+                  new Summary("login", "URL", "Send all commands to a server, as one of its users"),
+                  new Summary("logout", "", "End that login"),
+                  new Summary(
+                      "users", "[add|grant|token …]", "List or change accounts, rights and tokens"),
+                  new Summary("groups", "[add|join|grant …]", "List or change groups of accounts"),
+                  new Summary("audit", "", "Show who signed in, changed or downloaded what"),
+                  new Summary(
+                      "records", "export KIND", "Export accounts, links or the audit log"))),
+          new Subject(
+              "Running a node",
+              List.of(
+                  new Summary("up", "[--detach]", "Run the node until stopped"),
+                  new Summary("down", "", "Stop the node"),
+                  new Summary("status", "", "Show whether the node runs"),
+                  new Summary(
+                      "setup",
+                      "[--cluster|--join]",
+                      "Run the node as a service that starts with the PC"),
+                  new Summary("monitor", "[HOME…]", "Keep this machine's nodes running"),
+                  new Summary("monitors", "", "List monitors and their processes"),
+                  new Summary(
+                      "doctor",
+                      "",
+                      "Check whether programs can run in a sandbox on this machine"))),
+          new Subject(
+              "Health and recovery",
+              List.of(
+                  new Summary("health", "", "Show what is lost or at risk, and what to do"),
+                  new Summary("nodes", "", "List nodes, their disks and damage"),
+                  new Summary("disks", "[add PATH]", "List disks, or add one"),
+                  new Summary("scrub", "", "Read and verify all stored data"),
+                  new Summary(
+                      "key", "rotate", "Create a new master key and wrap all data keys with it"),
+                  new Summary(
+                      "catalog", "restore|rebuild|undo", "Restore or rebuild the catalog"))),
+          new Subject(
+              "Cluster",
+              List.of(
+                  new Summary("local", "N", "Run a cluster of N nodes on this machine"),
+                  new Summary(
+                      "token",
+                      "[ls|revoke ID]",
+                      "Make a token with which a node joins the cluster"),
+                  new Summary(
+                      "masters", "[add|remove NODE]", "List or change the masters of the cluster"),
+                  new Summary("balancers", "", "Show the primary and the auxiliary balancer"),
+                  new Summary("drain", "NODE", "Move all data off a node"),
+                  new Summary("remove", "NODE", "Take a node out of the cluster"),
+                  new Summary(
+                      "upgrade", "finish", "Use new formats after all nodes were upgraded"))),
+          new Subject(
+              "Outside computers",
+              List.of(
+                  new Summary(
+                      "volunteers", "[add|allow …]", "List or invite PCs that help with jobs"),
+                  new Summary("volunteer", "URL", "Lend this PC to a cluster"),
+                  new Summary(
+                      "clients", "[add|revoke …]", "List or change the keys of ZeroMQ programs"))),
+          new Subject(
+              "Help",
+              List.of(
+                  new Summary("help", "[COMMAND|PROGRAM]", "Explain a command or a program"),
+                  new Summary("version", "", "Show the program's version"),
+                  new Summary(
+                      "completion", "bash|zsh", "Print a script that completes command lines"))));
 
   private Commands() {}
 
   static List<String> names() {
-    return ALL.stream().map(Summary::name).toList();
+    return all().stream().map(Summary::name).toList();
   }
 
   static Summary summary(String name) {
-    return ALL.stream().filter(entry -> entry.name().equals(name)).findFirst().orElseThrow();
+    return all().stream().filter(entry -> entry.name().equals(name)).findFirst().orElseThrow();
+  }
+
+  private static List<Summary> all() {
+    List<Summary> all = new ArrayList<>();
+    for (Subject subject : SUBJECTS) {
+      all.addAll(subject.commands());
+    }
+    return all;
   }
 
   /// The command with this name, or null.

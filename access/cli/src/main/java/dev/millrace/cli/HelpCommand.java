@@ -76,10 +76,13 @@ final class HelpCommand implements Command {
     StringBuilder text =
         new StringBuilder(
             "Millrace stores files and runs programs over them on the machine that holds"
-                + " them.\n\n");
-    for (Commands.Summary summary : Commands.ALL) {
-      String call = summary.name() + " " + summary.arguments();
-      text.append(String.format("  millrace %-23s %s%n", call, summary.text()));
+                + " them.\n");
+    for (Commands.Subject subject : Commands.SUBJECTS) {
+      text.append('\n').append(subject.title()).append(":\n");
+      for (Commands.Summary summary : subject.commands()) {
+        String call = summary.name() + " " + summary.arguments();
+        text.append(String.format("  millrace %-26s %s%n", call, summary.text()));
+      }
     }
     return text.append("\nOptions of every command:\n")
         .append(PageText.of(Syntax.common()))

@@ -45,6 +45,15 @@ final class HelpTest {
   }
 
   @Test
+  void theListOfCommandsIsGroupedBySubject() {
+    String overview = shell.run("help").out();
+    assertThat(overview)
+        .contains("\n\nFiles:\n  millrace put ", "\n\nJobs:\n  millrace run ")
+        .containsSubsequence("\nBuckets:\n", "  millrace mb ", "\nJobs:\n");
+    assertThat(Commands.names()).doesNotHaveDuplicates();
+  }
+
+  @Test
   void everyProgramIsExplainedWithAnExampleAndWithoutANode() {
     for (String[] asked :
         List.of(

@@ -1,0 +1,78 @@
+package dev.millrace.cli;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.help.CommandPage;
+import dev.millrace.cli.help.OptionLine;
+import dev.millrace.testkit.GeneratedPage;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Makes `docs/commands.md` from the commands' own descriptions.
+final class CommandReferenceTest {
+  private static final String INTRODUCTION =
+      """
+      # Commands
+
+      This page is generated from the code. `millrace help COMMAND` prints the same for one command. \
+      [programs.md](programs.md) describes the programs of `run`, and [names.md](names.md) the names \
+      of files and objects.
+
+      The exit status is 0 for success, 1 for a failure, 2 for a wrong command line, and 128 plus the \
+      number of a signal that stopped the command.
+
+      | subject | commands |
+      |---|---|
+      """;
+
+  private final StringBuilder page = new StringBuilder(INTRODUCTION);
+
+  @Test
+  void theReferencePageIsUpToDate() throws IOException {
+    for (Commands.Subject subject : Commands.SUBJECTS) {
+      String links =
+          subject.commands().stream()
+              .map(command -> "[%1$s](#millrace-%1$s)".formatted(command.name()))
+              .collect(joining(", "));
+      page.append("| %s | %s |\n".formatted(subject.title(), links));
+    }
+    page.append("\n## Options of every command\n");
+    options(Syntax.common());
+    for (Commands.Subject subject : Commands.SUBJECTS) {
+      page.append("\n## ").append(subject.title()).append('\n');
+      subject.commands().forEach(command -> command(CommandPages.syntax(command.name()).page()));
+    }
+    GeneratedPage.check("commands.md", page.toString(), CommandReferenceTest.class);
+  }
+
+  private void command(CommandPage command) {
+    page.append("\n### millrace ").append(command.name()).append("\n\n");
+    page.append(text(command.summary())).append(".\n\n`").append(command.usage()).append("`\n");
+    if (!command.words().isEmpty()) {
+      page.append("\nArguments: ").append(text(command.wordsText())).append(".\n");
+    }
+    for (String group :
+        command.options().stream().map(OptionLine::group).distinct().sorted().toList()) {
+      page.append(group.isEmpty() ? "" : "\n" + text(group) + ":\n");
+      options(command.options().stream().filter(option -> option.group().equals(group)).toList());
+    }
+    if (!command.examples().isEmpty()) {
+      page.append("\n```sh\n").append(String.join("\n", command.examples())).append("\n```\n");
+    }
+  }
+
+  private void options(List<OptionLine> options) {
+    page.append("\n| option | meaning |\n|---|---|\n");
+    for (OptionLine option : options) {
+      String label = option.label().replace("|", "\\|");
+      page.append("| `%s` | %s |\n".formatted(label, text(option.explanation())));
+    }
+  }
+
+  /// Escapes the characters that Markdown would interpret.
+  private static String text(String plain) {
+    return plain.replaceAll("[\\\\*|<\\[`$~]", "\\\\$0");
+  }
+}

@@ -1,0 +1,69 @@
+package dev.millrace.system.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.http.ErrorStatus;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.testkit.GeneratedPage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/// Makes `docs/errors.md` from the comments of [ErrorCode] and the mappings of the front doors.
+final class ErrorReferenceTest {
+  private static final Path SOURCE =
+      Path.of("../../core/base/src/main/java/dev/millrace/base/ErrorCode.java");
+  private static final String INTRODUCTION =
+      """
+      # Error codes
+
+      This page is generated from the code. A failure of [the API](api.md#failures) has one of these \
+      codes, and a message that says what failed, why, and what to do. The numbers and names do not \
+      change. The command line prints the message. The last column has what an \
+      [S3](s3.md) client gets, unless S3 has a more exact code for the case.
+      """;
+
+  @Test
+  void theReferencePageIsUpToDate() throws IOException {
+    String source = Files.readString(SOURCE);
+    StringBuilder page = new StringBuilder(INTRODUCTION);
+    for (ErrorCode.Kind kind : ErrorCode.Kind.values()) {
+      page.append("\n## %s\n\n%s\n\n".formatted(title(kind), comment(source, kind)));
+      page.append("| code | name | meaning | HTTP | S3 |\n|---|---|---|---|---|\n");
+      for (ErrorCode code : ErrorCode.values()) {
+        if (code.kind() == kind) {
+          page.append(
+              "| %s | `%s` | %s | %s | `%s` |\n"
+                  .formatted(
+                      code.number(),
+                      code,
+                      comment(source, code),
+                      ErrorStatus.of(code),
+                      S3Error.of(code).code()));
+        }
+      }
+    }
+    GeneratedPage.check("errors.md", page.toString(), ErrorReferenceTest.class);
+  }
+
+  private static String title(ErrorCode.Kind kind) {
+    return switch (kind) {
+      case USER -> "Wrong requests";
+      case RETRYABLE -> "Temporary failures";
+      case EXHAUSTED -> "Exhausted resources";
+      case CORRUPT -> "Damaged data";
+      case INTERNAL -> "Internal faults";
+    };
+  }
+
+  private static String comment(String source, Enum<?> constant) {
+    Matcher comment =
+        Pattern.compile("(?m)((?:^ +/// .*\n)+) +" + constant.name() + "\\b").matcher(source);
+    assertThat(comment.find()).as("%s needs a comment in %s", constant, SOURCE).isTrue();
+    return comment.group(1).replaceAll("\\s*/// ", " ").strip();
+  }
+}
