@@ -71,7 +71,14 @@ public record Cli(Path home, Path work, List<String> wrapper, Path launcher) {
 
   /// Runs a shell script, with `$MILLRACE` for the command line.
   public Result shell(String script) throws IOException, InterruptedException {
+    return shell(Map.of(), script);
+  }
+
+  /// Runs a shell script with further variables in its environment.
+  public Result shell(Map<String, String> environment, String script)
+      throws IOException, InterruptedException {
     ProcessBuilder builder = builder(List.of("bash", "-o", "pipefail", "-c", script));
+    builder.environment().putAll(environment);
     builder.environment().put("MILLRACE", launcher.toString());
     return run(builder);
   }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.system.cluster.Await;
 import dev.millrace.system.cluster.Server;
+import dev.millrace.system.manual.PageCommands;
 import dev.millrace.system.process.Cli;
 import dev.millrace.testkit.FreePorts;
 import java.nio.file.Files;
@@ -87,6 +88,30 @@ final class ImportTest {
       wrong.put("AWS_SECRET_ACCESS_KEY", "another");
       assertThat(cli.run(wrong, "import", "s3", url).err())
           .contains("SignatureDoesNotMatch", "AWS_SECRET_ACCESS_KEY");
+    } finally {
+      minio.destroyForcibly().waitFor();
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void theTutorialMovesABucketIn() throws Exception {
+    int port = FreePorts.next();
+    Map<String, String> variables =
+        Map.of(
+            "MINIO", "http://127.0.0.1:" + port,
+            "AWS_ACCESS_KEY_ID", "importer",
+            "AWS_SECRET_ACCESS_KEY", "only-for-this-test",
+            "AWS_EC2_METADATA_DISABLED", "true",
+            "AWS_CONFIG_FILE", "/dev/null",
+            "AWS_SHARED_CREDENTIALS_FILE", "/dev/null",
+            "no_proxy", "127.0.0.1",
+            "PATH", OutsideTools.conda() + ":" + System.getenv("PATH"));
+    Process minio = startMinio(port);
+    try (PageCommands reader = new PageCommands(work)) {
+      reader.follow("docs/start-minio.md", variables);
+      assertThat(work.resolve("copy/bed-3.csv"))
+          .hasSameBinaryContentAs(work.resolve("docs/examples/samples/recordings/bed-3.csv"));
     } finally {
       minio.destroyForcibly().waitFor();
     }

@@ -1,0 +1,72 @@
+package dev.millrace.system.manual;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.system.process.Cli;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Runs the commands of a page as its reader types them: in a folder that has the launcher and
+/// `docs`, and with a new home. A node gets free ports, and is stopped by [#close].
+public final class PageCommands implements AutoCloseable {
+  private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+
+  private final Cli cli;
+
+  public PageCommands(Path folder) throws IOException {
+    cli = Cli.of(Files.createDirectory(folder.resolve("home")), folder);
+    Files.writeString(cli.home().resolve("millrace.toml"), "[api]\nport = 0\n[s3]\nport = 0\n");
+    for (String name : List.of("millrace", "docs")) {
+      Files.createSymbolicLink(folder.resolve(name), ROOT.resolve(name));
+    }
+  }
+
+  /// The fenced blocks of a page that are marked with this language.
+  ///
+  /// @param page its path in the repository
+  static List<String> blocks(String page, String language) throws IOException {
+    return Pattern.compile("(?ms)^```" + language + "\n(.*?)^```$")
+        .matcher(Files.readString(ROOT.resolve(page)))
+        .results()
+        .map(block -> block.group(1))
+        .toList();
+  }
+
+  /// Runs all `sh` blocks of a page in one shell. Standard output must have the lines of the page's
+  /// `text` blocks, in their order. In those, `…` stands for any text.
+  public void follow(String page, Map<String, String> variables)
+      throws IOException, InterruptedException {
+    String printed = run(String.join("", blocks(page, "sh")), variables);
+    List<String> shown = blocks(page, "text").stream().flatMap(String::lines).toList();
+    assertThat(shown).as("the output that %s shows", page).isNotEmpty();
+    assertThat(printed)
+        .containsPattern(shown.stream().map(PageCommands::pattern).collect(joining("(?s:.*)")));
+  }
+
+  private static String pattern(String line) {
+    return Stream.of(line.split("…", -1)).map(Pattern::quote).collect(joining(".*", "(?m:^", "$)"));
+  }
+
+  /// Runs commands that must all succeed, and returns their standard output.
+  public String run(String commands, Map<String, String> variables)
+      throws IOException, InterruptedException {
+    Cli.Result result = cli.shell(variables, "set -eu\n" + commands);
+    assertThat(result.status()).as("%s%s%s", commands, result.out(), result.err()).isZero();
+    return result.out();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try {
+      var _ = cli.run("down");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

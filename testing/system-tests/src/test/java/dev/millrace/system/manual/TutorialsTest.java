@@ -1,0 +1,57 @@
+package dev.millrace.system.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The commands of the README and the tutorials. `ImportTest` runs the tutorial that needs MinIO.
+final class TutorialsTest {
+  private static final String LOG = "docs/examples/samples/server.log";
+
+  @TempDir Path folder;
+
+  @Test
+  void theFirstCommandOfTheReadmeCompressesTheSample() throws Exception {
+    List<String> commands = PageCommands.blocks("README.md", "sh").getFirst().lines().toList();
+    assertThat(commands).hasSize(2).last().asString().startsWith("./check ");
+    try (PageCommands reader = new PageCommands(folder)) {
+      reader.run(commands.getFirst(), Map.of());
+      assertThat(reader.run("zstd -dc server.log.zst", Map.of()))
+          .isEqualTo(Files.readString(folder.resolve(LOG)));
+    }
+  }
+
+  @Test
+  void aFileIsCompressedAndShared() throws Exception {
+    try (PageCommands reader = new PageCommands(folder)) {
+      reader.follow("docs/start-compress.md", Map.of());
+      assertThat(reader.run("zstd -dc received.zst", Map.of()))
+          .isEqualTo(Files.readString(folder.resolve(LOG)));
+    }
+  }
+
+  @Test
+  void aFolderOfRecordingsIsAnalysed() throws Exception {
+    try (PageCommands reader = new PageCommands(folder)) {
+      reader.follow("docs/start-analyse.md", Map.of());
+      assertThat(Files.readAllLines(folder.resolve("results/bed-1/cleaned.csv"))).hasSize(1 + 120);
+    }
+  }
+
+  @Test
+  void theIndexLeadsToEveryPage() throws Exception {
+    Path docs = Path.of("../../docs");
+    String index = Files.readString(docs.resolve("README.md"));
+    try (var pages = Files.newDirectoryStream(docs, "[a-z]*.md")) {
+      List<String> links = new ArrayList<>();
+      pages.forEach(page -> links.add("](" + page.getFileName() + ")"));
+      assertThat(index).contains(links);
+    }
+  }
+}
