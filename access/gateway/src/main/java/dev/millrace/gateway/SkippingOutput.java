@@ -44,7 +44,7 @@ final class SkippingOutput extends OutputStream {
     if (expected.isPresent() && (skip > 0 || expected.get() != crc.getValue())) {
       throw new MillraceException(
           ErrorCode.DIGEST_MISMATCH,
-          "answer: a lost piece was computed again, with other bytes: read it from its beginning");
+          "result: a lost piece was computed again, with other bytes: read it from its beginning");
     }
   }
 

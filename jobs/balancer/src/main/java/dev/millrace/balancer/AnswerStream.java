@@ -62,7 +62,7 @@ public final class AnswerStream {
     if (read.size() > whole.size() || !whole.subList(0, read.size()).equals(read)) {
       throw new MillraceException(
           ErrorCode.UNAVAILABLE,
-          "answer of job " + job + ": a piece was computed again after it was read: read it again");
+          "result of job " + job + ": a piece was computed again after it was read: read it again");
     }
   }
 
@@ -84,7 +84,7 @@ public final class AnswerStream {
       throw e;
     } catch (IOException e) {
       throw new MillraceException(
-          ErrorCode.IO_ERROR, "answer of job " + job + ": " + e + ": read it again", e);
+          ErrorCode.IO_ERROR, "result of job " + job + ": " + e + ": read it again", e);
     }
   }
 }

@@ -195,7 +195,7 @@ final class FilesJobsTest {
               MillraceException.class,
               e -> assertThat(e.code()).isEqualTo(ErrorCode.INVALID_ARGUMENT))
           .hasMessageContaining(
-              "answer of job "
+              "result of job "
                   + id
                   + ": it consists of files, not of one stream: read them from mr://files/parts/");
       house.awaitEnd(id);
@@ -248,7 +248,7 @@ final class FilesJobsTest {
     JobProgress end = house.awaitEnd(id);
     assertThat(end.job().state()).isEqualTo(JobState.FAILED);
     assertThat(end.job().failure().orElseThrow())
-        .matches("file 'same' of the answer: pieces \\d+ and \\d+ both wrote it: .*");
+        .matches("file 'same' of the result: pieces \\d+ and \\d+ both wrote it: .*");
     assertNothingPublished();
   }
 
@@ -257,7 +257,7 @@ final class FilesJobsTest {
     Program program = exec("cat > same", Cut.Unit.WHOLE);
     JobId id = submit(program, "out", house.put("a", "1"), house.put("b", "2"));
     assertThat(house.awaitEnd(id).job().failure().orElseThrow())
-        .startsWith("file 'same' of the answer: piece")
+        .startsWith("file 'same' of the result: piece")
         .contains("wrote it");
     assertNothingPublished();
   }

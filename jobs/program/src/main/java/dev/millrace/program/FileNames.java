@@ -28,7 +28,7 @@ public final class FileNames {
       return new ObjectKey(prefix + "/" + name);
     } catch (MillraceException e) {
       throw new MillraceException(
-          e.code(), "file '" + Text.printable(name) + "' of the answer: " + e.getMessage(), e);
+          e.code(), "file '" + Text.printable(name) + "' of the result: " + e.getMessage(), e);
     }
   }
 
@@ -37,7 +37,7 @@ public final class FileNames {
         ErrorCode.INVALID_KEY,
         "file '"
             + Text.printable(name)
-            + "' of the answer: "
+            + "' of the result: "
             + why
             + ": give it a path below the output, such as a/b.txt");
   }

@@ -84,7 +84,7 @@ final class FilesOutput extends TaskOutput {
           ErrorCode.BAD_INPUT,
           "file '"
               + Text.printable(name)
-              + "' of the answer: piece "
+              + "' of the result: piece "
               + order.task()
               + " wrote it twice: give each its own name");
     }

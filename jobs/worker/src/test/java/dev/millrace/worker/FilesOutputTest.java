@@ -229,11 +229,11 @@ final class FilesOutputTest {
             context.beginFile(name);
           },
           ErrorCode.INVALID_KEY,
-          "file '" + name + "' of the answer");
+          "file '" + name + "' of the result");
     }
     for (String name : List.of("a\0b", "\ud800", "ü".repeat(510))) {
       assertFails(
-          (_, context) -> context.beginFile(name), ErrorCode.INVALID_KEY, "' of the answer: key '");
+          (_, context) -> context.beginFile(name), ErrorCode.INVALID_KEY, "' of the result: key '");
     }
   }
 
@@ -248,7 +248,7 @@ final class FilesOutputTest {
           context.beginFile("a");
         },
         ErrorCode.BAD_INPUT,
-        "file 'a' of the answer: piece 3 wrote it twice");
+        "file 'a' of the result: piece 3 wrote it twice");
   }
 
   @Test

@@ -193,7 +193,7 @@ final class ClusterKeysTest {
     cluster.remove(stolen.node().self());
     assertThat(leader.shared().rotate(register)).isEqualTo(2);
     assertThatThrownBy(() -> stolen.keys().unwrap(leader.keys().newDataKey()))
-        .hasMessageContaining("not the key that sealed");
+        .hasMessageContaining("not the key that encrypted");
   }
 
   @Test

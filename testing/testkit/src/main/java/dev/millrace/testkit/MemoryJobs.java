@@ -126,7 +126,7 @@ final class MemoryJobs {
     if (job.state() == JobState.SUCCEEDED) {
       if (job.output().isEmpty()) {
         throw MemoryObjects.failure(
-            ErrorCode.PRECONDITION_FAILED, "job " + job.id() + ": its answer is files");
+            ErrorCode.PRECONDITION_FAILED, "job " + job.id() + ": its result is files");
       }
       return (StoredVersion)
           objects.version(

@@ -35,7 +35,7 @@ public final class ManPage {
     text("\\fBmillrace\\fR \\fICOMMAND\\fR [\\fIOPTION\\fR]... [\\fIWORD\\fR]...");
     macro("SH", "DESCRIPTION");
     text(
-        "Files are immutable, versioned, sealed with AES\\-256\\-GCM and on the disk before a"
+        "Files are immutable, versioned, encrypted with AES\\-256\\-GCM and on the disk before a"
             + " put is"
             + " acknowledged.");
     text("Programs process them piece by piece, on all processors.");

@@ -25,7 +25,7 @@ record Answer(ObjectInfo version, JobId job) {
                 new MillraceException(
                     ErrorCode.NO_SUCH_JOB,
                     Text.printable(name.toString())
-                        + ": it is not the answer of a job: name one that is"));
+                        + ": it is not the result of a job: name one that is"));
     return new Answer(version, job);
   }
 

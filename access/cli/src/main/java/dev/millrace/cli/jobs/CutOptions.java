@@ -34,7 +34,7 @@ final class CutOptions {
             "N",
             "Repeat the first N lines of a file at the beginning of each of its pieces",
             HEADER)
-        .flag("Each run prints the same header, and the answer has it once", KEEP_HEADER);
+        .flag("Each run prints the same header, and the result has it once", KEEP_HEADER);
   }
 
   /// @param option has each run read one whole file

@@ -81,7 +81,7 @@ public final class ExecutableOptions {
             "Run this command over the output of --exec for all pieces, in order",
             "--reduce")
         .flag(
-            "The answer consists of the files in the command's working folder. They become"
+            "The result consists of the files in the command's working folder. They become"
                 + " objects under -o mr://BUCKET/PREFIX/. Each name may occur only once;"
                 + " $MILLRACE_PIECE is the number of the piece",
             "--files")
@@ -117,7 +117,7 @@ public final class ExecutableOptions {
         Syntax.ANY,
         "Local files, - for standard input, mr://BUCKET/KEY, or mr://BUCKET/PREFIX/ for"
             + " everything under it. The command reads a piece from standard input. Its"
-            + " standard output, in the order of the pieces, is the answer");
+            + " standard output, in the order of the pieces, is the result");
     syntax
         .example("millrace run --exec 'sed -n /error/p' mr://lab/logs/ -o errors.txt")
         .example("millrace run --each --exec 'unzip -l {}' mr://lab/zips/ -o mr://lab/lists/")

@@ -17,7 +17,7 @@ public final class ExplainCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .value("VERSION", "Use this version instead of the current one", "--version")
-        .words("BUCKET/KEY", 1, 1, "The answer to explain");
+        .words("BUCKET/KEY", 1, 1, "The result to explain");
   }
 
   @Override

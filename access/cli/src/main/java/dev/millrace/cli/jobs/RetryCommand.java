@@ -42,7 +42,7 @@ public final class RetryCommand implements Command {
       JobSpec spec = ended.job().spec();
       if (spec.outputBucket().equals(BucketName.RESULTS)) {
         session.remark(
-            "get the answer with 'millrace get "
+            "get the result with 'millrace get "
                 + BucketName.RESULTS
                 + "/"
                 + spec.outputKey()

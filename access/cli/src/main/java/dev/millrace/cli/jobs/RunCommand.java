@@ -50,8 +50,8 @@ public final class RunCommand implements Command {
   public void define(Syntax syntax) {
     syntax.value(
         "OUT",
-        "Where to write the answer: a local file or mr://BUCKET/KEY (default: standard"
-            + " output). An answer that consists of files needs mr://BUCKET/PREFIX/, or with --each a local folder",
+        "Where to write the result: a local file or mr://BUCKET/KEY (default: standard"
+            + " output). A result that consists of files needs mr://BUCKET/PREFIX/, or with --each a local folder",
         "-o",
         "--output");
     VolunteerOptions.define(syntax);
@@ -61,7 +61,7 @@ public final class RunCommand implements Command {
             "Give each input an output of its own, with its relative path, in the folder OUT."
                 + " Outputs that are up to date are not computed again",
             RunWords.EACH)
-        .flag("Compute the answer again, even if a result is recorded", "--fresh")
+        .flag("Compute the result again, even if one is recorded", "--fresh")
         .flag("Print the id of the job and leave it running; needs a running node", RunWords.DETACH)
         .value("low|normal|high", "How urgent the job is (default: normal)", "--priority")
         .words(
@@ -296,7 +296,7 @@ public final class RunCommand implements Command {
     if (running.detach()) {
       checkDetached(output, session);
     } else if (running.json() && toStandardOutput) {
-      throw new UsageException("with --json the answer can't go to standard output: add -o OUT");
+      throw new UsageException("with --json the result can't go to standard output: add -o OUT");
     }
     if (words.inputs().stream().filter("-"::equals).count() > 1) {
       throw new UsageException("standard input is given twice: leave one '-' out");
@@ -317,7 +317,7 @@ public final class RunCommand implements Command {
   private static void checkDetached(Optional<String> output, Session session) {
     if (output.isPresent() && !output.get().startsWith(ObjectName.SCHEME)) {
       throw new UsageException(
-          "with --detach this command does not receive the answer: write -o mr://BUCKET/KEY");
+          "with --detach this command does not receive the result: write -o mr://BUCKET/KEY");
     }
     if (!session.millrace().remote()) {
       throw new MillraceException(

@@ -181,7 +181,7 @@ public final class RunInputs {
       throw new MillraceException(
           ErrorCode.INVALID_ARGUMENT,
           word
-              + ": its name is not valid UTF-8, and answers name their inputs: rename it, or write"
+              + ": its name is not valid UTF-8, and results name their inputs: rename it, or write"
               + " '-' and give it on standard input");
     }
     try {

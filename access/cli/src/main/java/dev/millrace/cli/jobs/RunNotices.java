@@ -15,12 +15,12 @@ final class RunNotices {
   static void atStart(Program asked, JobInfo job, Session session) {
     job.reusedFrom()
         .ifPresent(from ->
-            session.remark("reused the answer of job " + from + ": --fresh computes it again"));
+            session.remark("reused the result of job " + from + ": --fresh computes it again"));
     job.provenance()
         .flatMap(Provenance::tookFrom)
         .ifPresent(from ->
             session.remark(
-                "reused the answers of job "
+                "reused the results of job "
                     + from
                     + " for unchanged inputs: --fresh computes them again"));
     if (isAuto(asked) && !isAuto(job.spec().program())) {

@@ -43,7 +43,7 @@ interface RunOutput extends AutoCloseable {
       }
     }
     throw new UsageException(
-        "the answer consists of files"
+        "the result consists of files"
             + typed.map(place -> ", and '" + Text.printable(place) + "' can't hold them").orElse("")
             + ": name a folder for them with -o mr://BUCKET/PREFIX/");
   }
@@ -56,13 +56,13 @@ interface RunOutput extends AutoCloseable {
       return new Folder(folder(typed));
     }
     if (typed.isEmpty() || typed.get().equals("-")) {
-      return new Standard(typed.isEmpty() ? session.outForText("the answer") : session.out());
+      return new Standard(typed.isEmpty() ? session.outForText("the result") : session.out());
     }
     if (typed.get().startsWith(ObjectName.SCHEME)) {
       ObjectName name = ObjectName.parse(typed.get());
       if (name.folder()) {
         throw new UsageException(
-            "the answer is one object, and '"
+            "the result is one object, and '"
                 + typed.get()
                 + "' is a folder: write a complete key");
       }

@@ -43,7 +43,7 @@ public final class VerifyCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .value("VERSION", "Verify this version instead of the current one", "--version")
-        .words("BUCKET/KEY", 1, 1, "The answer to verify");
+        .words("BUCKET/KEY", 1, 1, "The result to verify");
   }
 
   @Override

@@ -24,7 +24,15 @@ public final class ClusterText {
   public static Table nodes(ClusterStatus status) {
     Table table =
         new Table(
-            "NODE", "STATE", "ROLES", "MACHINE", "ADDRESS", ">STORED", ">FREE", ">BUSY", "PULSE",
+            "NODE",
+            "STATE",
+            "ROLES",
+            "MACHINE",
+            "ADDRESS",
+            ">STORED",
+            ">FREE",
+            ">BUSY",
+            "HEARTBEAT",
             "VERSION");
     for (NodeStatus node : status.nodes()) {
       Member member = node.member();

@@ -101,7 +101,7 @@ final class ProvenanceTest {
       Outcome stored = shell.run(command, "box/in/10");
       assertThat(stored.status()).isEqualTo(1);
       assertThat(stored.err())
-          .isEqualTo("millrace: mr://box/in/10: it is not the answer of a job: name one that is\n");
+          .isEqualTo("millrace: mr://box/in/10: it is not the result of a job: name one that is\n");
     }
     shell.millrace.jobs.forget(shell.millrace.jobs.list().getFirst().job().id());
     for (String command : new String[] {"explain", "verify"}) {
@@ -116,7 +116,7 @@ final class ProvenanceTest {
   void anEarlierVersionIsTakenWhenItIsNamed() {
     String first = shell.run("stat", "box/out", "--json").json().get("version").asText();
     shell.store("box", "out", "by hand\n");
-    assertThat(shell.run("explain", "box/out").err()).contains("it is not the answer of a job");
+    assertThat(shell.run("explain", "box/out").err()).contains("it is not the result of a job");
     assertThat(shell.run("explain", "box/out", "--version", first).out())
         .contains("version   " + first + "\n", "program   count -l\n");
     Outcome equal = shell.run("verify", "box/out", "--version", first, "--json");

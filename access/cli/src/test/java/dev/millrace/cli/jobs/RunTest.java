@@ -171,7 +171,7 @@ final class RunTest {
     }
     Outcome noFiles = shell.run("run", "--exec", "cat", "f", "-o", "mr://box/p/");
     assertThat(noFiles.status()).isEqualTo(2);
-    assertThat(noFiles.err()).contains("the answer is one object, and 'mr://box/p/' is a folder");
+    assertThat(noFiles.err()).contains("the result is one object, and 'mr://box/p/' is a folder");
     Outcome reduced =
         shell.run("run", "--exec", "x", "--files", "--reduce", "y", "f", "-o", "mr://box/p/");
     assertThat(reduced.status()).isEqualTo(2);
@@ -189,7 +189,7 @@ final class RunTest {
     Outcome outcome = shell.run(words.toArray(String[]::new));
     assertThat(outcome.status()).as("%s", words).isEqualTo(2);
     assertThat(outcome.err())
-        .contains("the answer consists of files")
+        .contains("the result consists of files")
         .contains("name a folder for them with -o mr://BUCKET/PREFIX/");
   }
 

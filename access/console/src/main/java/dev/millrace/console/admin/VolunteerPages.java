@@ -83,7 +83,7 @@ public final class VolunteerPages {
   /// Why it takes no work.
   public static Optional<String> reason(Volunteer volunteer) {
     return switch (volunteer.state()) {
-      case SUSPENDED -> Optional.of("one of its answers was wrong");
+      case SUSPENDED -> Optional.of("one of its results was wrong");
       case PAUSED -> volunteer.connection().flatMap(Connection::pause);
       case OFFLINE, READY, WORKING -> Optional.empty();
     };

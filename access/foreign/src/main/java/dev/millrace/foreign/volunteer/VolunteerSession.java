@@ -161,7 +161,7 @@ final class VolunteerSession {
       end("its token was revoked: ask an administrator for a new one", false);
     } else if (reputation.get().suspended()) {
       end(
-          "it is suspended, because one of its answers was wrong: check this PC, and ask an administrator for a new token",
+          "it is suspended, because one of its results was wrong: check this PC, and ask an administrator for a new token",
           false);
     }
     return !hasEnded();

@@ -144,7 +144,7 @@ public final class VolunteerRecords implements VolunteerLedger {
           changes.add(REPUTATIONS.replace(row, now));
         }
         if (now.suspended() && !row.value().suspended()) {
-          LOG.warn("event=volunteer-suspended volunteer={} reason=\"an answer was wrong\"", id);
+          LOG.warn("event=volunteer-suspended volunteer={} reason=\"a result was wrong\"", id);
         }
       }
       if (!changes.isEmpty()) {

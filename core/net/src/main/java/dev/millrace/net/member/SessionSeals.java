@@ -64,6 +64,6 @@ public final class SessionSeals {
         ErrorCode.UNAVAILABLE,
         "job "
             + job
-            + ": its keys are not sealed for a session of this worker: order the task again");
+            + ": its keys are not encrypted for a session of this worker: order the task again");
   }
 }

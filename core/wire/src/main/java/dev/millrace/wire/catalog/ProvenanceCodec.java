@@ -194,7 +194,7 @@ public final class ProvenanceCodec {
     try {
       return noun(PartsRow.parseFrom(bytes));
     } catch (InvalidProtocolBufferException e) {
-      throw NounCodec.corrupt("the row of an answer's parts can't be read", e);
+      throw NounCodec.corrupt("the row of a result's parts can't be read", e);
     }
   }
 

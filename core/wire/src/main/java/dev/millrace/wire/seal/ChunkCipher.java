@@ -135,7 +135,7 @@ public final class ChunkCipher {
               + chunk
               + " frame "
               + frame
-              + ": its seal is broken, these are not the bytes that were written: read another copy"
+              + ": it fails authentication, these are not the bytes that were written: read another copy"
               + " or restore the file from a backup",
           e);
     } catch (GeneralSecurityException e) {

@@ -347,7 +347,7 @@ public final class MasterKeys {
           ErrorCode.KEY_WRONG,
           "master key "
               + number
-              + ": it is not the key that sealed this data: put back this home's own key file");
+              + ": it is not the key that encrypted this data: put back this home's own key file");
     }
     return master;
   }

@@ -73,6 +73,6 @@ public record ReducedAnswer(long sizeBytes, String md5, Content content) {
   private static MillraceException damaged() {
     return new MillraceException(
         ErrorCode.CORRUPT_DATA,
-        "answer: the result of its last task can't be read: run the job again");
+        "result: the output of its last task can't be read: run the job again");
   }
 }

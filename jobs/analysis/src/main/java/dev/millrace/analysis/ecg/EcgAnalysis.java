@@ -36,7 +36,7 @@ public final class EcgAnalysis {
     if (!(hertz >= MIN_HERTZ && hertz <= MAX_HERTZ)) {
       throw new BadRecording(
           name,
-          "it has " + CsvWriter.plain(Figures.round(hertz)) + " samples a second",
+          "it has " + CsvWriter.plain(Figures.round(hertz)) + " samples per second",
           "give an ECG with 50 to 100,000");
     }
     this.findings = findings;

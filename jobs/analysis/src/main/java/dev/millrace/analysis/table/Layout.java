@@ -152,7 +152,7 @@ record Layout(
     if (asked && !usable) {
       throw new BadRecording(
           file,
-          "no column has a lead of an ECG with 50 or more samples a second",
+          "no column has a lead of an ECG with 50 or more samples per second",
           "name it with --answer algorithm.lead=NAME, or use the template 'vitals'");
     }
     return usable ? lead.orElseThrow() : -1;

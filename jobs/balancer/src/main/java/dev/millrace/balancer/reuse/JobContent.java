@@ -57,7 +57,7 @@ public interface JobContent {
       @Override
       public ContentReader open(Stored stored) {
         throw new MillraceException(
-            ErrorCode.KEY_MISSING, "answer: a balancer has no keys: read it at a gateway");
+            ErrorCode.KEY_MISSING, "result: a balancer has no keys: read it at a gateway");
       }
     };
   }

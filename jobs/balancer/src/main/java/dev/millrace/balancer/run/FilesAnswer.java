@@ -75,7 +75,7 @@ public final class FilesAnswer {
             ErrorCode.BAD_INPUT,
             "file '"
                 + Text.printable(file.name())
-                + "' of the answer: pieces "
+                + "' of the result: pieces "
                 + first
                 + " and "
                 + Math.max(other, result.task())
@@ -95,7 +95,7 @@ public final class FilesAnswer {
   private static MillraceException tooLarge(String what, String most) {
     return new MillraceException(
         ErrorCode.TOO_LARGE,
-        "answer: "
+        "result: "
             + what
             + " are more than the "
             + most

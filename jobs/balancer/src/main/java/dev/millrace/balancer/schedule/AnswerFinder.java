@@ -68,7 +68,7 @@ public final class AnswerFinder {
   private static MillraceException files(Job job) {
     return new MillraceException(
         ErrorCode.INVALID_ARGUMENT,
-        "answer of job "
+        "result of job "
             + job.id()
             + ": it consists of files, not of one stream: read them from mr://"
             + job.spec().outputBucket()

@@ -249,7 +249,7 @@ final class JobDriver implements Runnable {
       LOG.error("event=job-answer-failed job={}", id, e);
       notPublished(
           new MillraceException(
-              ErrorCode.BUG, "job " + id + ": its answer: " + e + ": report this", e));
+              ErrorCode.BUG, "job " + id + ": its result: " + e + ": report this", e));
       return Optional.empty();
     }
   }

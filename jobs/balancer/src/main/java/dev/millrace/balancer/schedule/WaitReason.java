@@ -14,7 +14,7 @@ final class WaitReason {
   /// Absent when the job does not wait.
   static Optional<String> of(LiveJob live, WorkerPool pool, long now) {
     if (live.outputInDoubt(pool, now)) {
-      return Optional.of("a part of its answer is only on nodes that don't answer");
+      return Optional.of("a part of its result is only on nodes that don't answer");
     }
     List<LiveAttempt> attempts = live.allAttempts();
     if (attempts.stream().anyMatch(attempt -> !attempt.worker.suspect)) {

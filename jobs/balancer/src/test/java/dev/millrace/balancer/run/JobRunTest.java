@@ -408,7 +408,7 @@ final class JobRunTest {
             end -> {
               assertThat(end.state()).isEqualTo(JobState.FAILED);
               assertThat(end.failure())
-                  .startsWith("file 'file 0' of the answer: pieces 0 and 1 both wrote it: ");
+                  .startsWith("file 'file 0' of the result: pieces 0 and 1 both wrote it: ");
               assertThat(end.keepTasks()).isFalse();
             });
   }

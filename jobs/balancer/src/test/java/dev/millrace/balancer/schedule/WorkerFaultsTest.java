@@ -197,7 +197,7 @@ final class WorkerFaultsTest {
     victim.silent = true;
     cluster.run(10 * SECOND);
     assertThat(cluster.waiting(job))
-        .contains("a part of its answer is only on nodes that don't answer");
+        .contains("a part of its result is only on nodes that don't answer");
     List<TaskId> its =
         job.live.run.stage().results().stream()
             .filter(result -> result.node().equals(victim.node))

@@ -133,7 +133,7 @@ final class FolderFiles implements ProgramRun.Sink {
           what
               + ": file '"
               + Text.printable(entry.name())
-              + "' of the answer: its name is not UTF-8: rename it");
+              + "' of the result: its name is not UTF-8: rename it");
     }
     context.beginFile(entry.name());
     byte[] buffer = new byte[Math.clamp(entry.sizeBytes(), 1, BUFFER_BYTES)];

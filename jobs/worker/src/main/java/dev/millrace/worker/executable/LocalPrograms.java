@@ -182,7 +182,7 @@ public final class LocalPrograms implements Programs {
     boolean keepHeader = executable.settings().keepHeader();
     InputCutter cutter = new InputCutter(executable.cut(), keepHeader);
     if (keepHeader && (executable.files() || executable.settings().each())) {
-      throw invalid("--keep-header", "it is for an answer that is one file");
+      throw invalid("--keep-header", "it is for a result that is one file");
     }
     checkLength("command", executable.command());
     executable.reduce().ifPresent(reduce -> checkLength("reduce command", reduce));

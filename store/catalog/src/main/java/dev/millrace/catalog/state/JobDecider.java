@@ -148,7 +148,7 @@ final class JobDecider {
       if (job.output().isEmpty()) {
         throw new MillraceException(
             ErrorCode.PRECONDITION_FAILED,
-            "job " + job.id() + ": its answer was published as files: get those");
+            "job " + job.id() + ": its result was published as files: get those");
       }
       return versions.source(
           new ObjectRef(job.spec().outputBucket(), job.spec().outputKey(), job.output()));
@@ -283,7 +283,7 @@ final class JobDecider {
           ErrorCode.CANCELLED,
           "job "
               + job.id()
-              + ": it has ended without an answer ("
+              + ": it has ended without a result ("
               + job.failure().orElse(job.state().name())
               + "): run it again");
     }
@@ -384,7 +384,7 @@ final class JobDecider {
     if (rows.inUse(job.id())) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
-          "job " + job.id() + ": it made an answer that is still there: remove that answer first");
+          "job " + job.id() + ": it made a result that is still there: remove that result first");
     }
     // What a failed job kept; nothing for any other.
     records.add(new CatalogRecord.JobReleased(job.id()));

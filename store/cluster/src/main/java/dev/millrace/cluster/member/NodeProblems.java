@@ -58,7 +58,7 @@ final class NodeProblems {
         if (!status.contact().byPulse()) {
           problems.add(
               new Problem(
-                  "the pulses of " + node + " do not arrive",
+                  "the heartbeats of " + node + " do not arrive",
                   "let UDP pass between the nodes",
                   true));
         }

@@ -148,7 +148,7 @@ final class MembershipTest {
 
     assertThat(node.membership().seals().open(job, sealed)).isEqualTo(keys);
     assertThatThrownBy(() -> first.membership().seals().open(job, sealed))
-        .hasMessageContaining("not sealed for a session of this worker");
+        .hasMessageContaining("not encrypted for a session of this worker");
   }
 
   @Test

@@ -93,7 +93,7 @@ final class ReuseTest {
     assertThat(folder.lines().map(String::strip)).contains("5000 mr://lab/text");
     Cli.Result stored = cli.run("verify", "lab/text");
     assertThat(stored.status()).isEqualTo(1);
-    assertThat(stored.errorLine()).contains("lab/text: it is not the answer of a job");
+    assertThat(stored.errorLine()).contains("lab/text: it is not the result of a job");
   }
 
   @Test

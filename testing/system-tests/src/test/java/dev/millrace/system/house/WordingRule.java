@@ -38,6 +38,10 @@ final class WordingRule implements JavaRule {
           phrase("without a word\\b", "without a message"),
           phrase("it is there already", "it exists already"),
           phrase("have room\\b", "has the space: name the head-room"),
+          phrase("job's answer|answers? of (?:a )?job|of the answer\\b", "result"),
+          phrase("sealed (?:with|under|chunks)|key that sealed", "encrypted"),
+          phrase("pulses of\\b", "heartbeats"),
+          phrase("(?:times|samples|rows) a second", "per second"),
           phrase("use matching programs", "say what must be of one version"));
 
   /// Only a key of the log says so: `event=plugin-left-behind`.
