@@ -121,11 +121,6 @@ public final class Accounts {
         : directory.caller(id, "").map(outsideS3);
   }
 
-  /// The same by the name of an account.
-  public Optional<Caller> callerNamed(String name) {
-    return directory.find(name).flatMap(row -> caller(row.key()));
-  }
-
   /// The caller of an access key with the rights that it has at this moment.
   public Caller latestWithAccessKey(Caller caller) {
     return byAccessKey

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 /// are published after the analysis has ended. Not thread-safe.
 public final class Output implements Closeable {
   private final Runnable check;
-  private final SortedMap<String, Spool> files = new TreeMap<>();
-  private final List<Spool> spools = new ArrayList<>();
+  private final SortedMap<String, EncryptedSpool> files = new TreeMap<>();
+  private final List<EncryptedSpool> spools = new ArrayList<>();
 
   /// @param check throws when the work is cancelled
   public Output(Runnable check) {
@@ -25,7 +25,7 @@ public final class Output implements Closeable {
   ///
   /// @param name a relative path such as `beats.csv` or `charts/0.levels`
   public OutputStream create(String name) {
-    Spool spool = scratch();
+    EncryptedSpool spool = scratch();
     Check.that(files.put(name, spool) == null, "two results are named %s", name);
     return spool;
   }
@@ -41,8 +41,8 @@ public final class Output implements Closeable {
   }
 
   /// Temporary bytes, which are discarded with this object at the latest.
-  public Spool scratch() {
-    Spool spool = new Spool();
+  public EncryptedSpool scratch() {
+    EncryptedSpool spool = new EncryptedSpool();
     spools.add(spool);
     return spool;
   }
@@ -54,13 +54,13 @@ public final class Output implements Closeable {
   }
 
   /// The files so far, by name. Removing one withdraws it from the result.
-  public SortedMap<String, Spool> files() {
+  public SortedMap<String, EncryptedSpool> files() {
     return files;
   }
 
   @Override
   public void close() throws IOException {
-    for (Spool spool : spools) {
+    for (EncryptedSpool spool : spools) {
       spool.discard();
     }
   }

@@ -1,5 +1,6 @@
 package dev.millrace.analysis.io;
 
+import dev.millrace.base.BlockInput;
 import dev.millrace.base.Check;
 import java.io.BufferedInputStream;
 import java.io.InputStream;
@@ -28,23 +29,23 @@ public interface Source {
     return bytes;
   }
 
-  /// The bytes from a position to the end, buffered.
+  /// Returns a buffered stream of the bytes from a position to the end.
   default InputStream stream(long position) {
     return new BufferedInputStream(
         new BlockInput() {
           private long at = position;
 
           @Override
-          int readBlock(byte[] target, int offset, int length) {
+          public int read(byte[] target, int offset, int length) {
             int n = Source.this.read(at, target, offset, length);
             at += n;
-            return n;
+            return n == 0 && length > 0 ? -1 : n;
           }
         },
         Math.clamp(sizeBytes() - position, 1, 1 << 18));
   }
 
-  /// A file in memory.
+  /// Returns a source whose bytes are in memory.
   static Source of(String name, byte[] content) {
     return new Source() {
       @Override

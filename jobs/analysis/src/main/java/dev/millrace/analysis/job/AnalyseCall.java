@@ -1,9 +1,9 @@
 package dev.millrace.analysis.job;
 
+import dev.millrace.analysis.io.EncryptedSpool;
 import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.io.Recording;
 import dev.millrace.analysis.io.Source;
-import dev.millrace.analysis.io.Spool;
 import dev.millrace.analysis.signal.Signals;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.base.Bytes;
@@ -58,7 +58,7 @@ record AnalyseCall(Template template) implements Call {
     }
     try (Output output = new Output(context::check)) {
       Pipeline.run(Recording.of(files), template, output);
-      for (Map.Entry<String, Spool> file : output.files().entrySet()) {
+      for (Map.Entry<String, EncryptedSpool> file : output.files().entrySet()) {
         context.beginFile(file.getKey());
         file.getValue().read().transferTo(answer);
       }

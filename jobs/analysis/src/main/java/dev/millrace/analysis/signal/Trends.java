@@ -2,8 +2,8 @@ package dev.millrace.analysis.signal;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.millrace.analysis.io.EncryptedSpool;
 import dev.millrace.analysis.io.Output;
-import dev.millrace.analysis.io.Spool;
 import dev.millrace.analysis.report.Findings;
 import dev.millrace.analysis.table.Rows;
 import java.io.BufferedReader;
@@ -22,7 +22,7 @@ final class Trends implements SignalReader.Frames, Rows.Opener {
   private final int timeDecimals;
   private final int[] decimals;
   private final List<String> headings = new ArrayList<>(List.of("Time [s]"));
-  private final Spool spool;
+  private final EncryptedSpool spool;
   private final NumberRows table;
 
   /// Reads all frames.

@@ -1,7 +1,7 @@
 package dev.millrace.analysis.table;
 
+import dev.millrace.analysis.io.EncryptedSpool;
 import dev.millrace.analysis.io.Output;
-import dev.millrace.analysis.io.Spool;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -33,7 +33,7 @@ final class ExternalSort {
 
   /// Sorted readings in blocks, each after its length. It is written first, and then read once.
   private final class Run implements Sink {
-    final Spool spool = output.scratch();
+    final EncryptedSpool spool = output.scratch();
     final int level;
     private ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
     private @Nullable DataInputStream in;

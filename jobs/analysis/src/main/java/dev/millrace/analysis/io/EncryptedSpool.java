@@ -1,5 +1,6 @@
 package dev.millrace.analysis.io;
 
+import dev.millrace.base.BlockInput;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Up to 64 KiB stay in memory. More go to a temporary file, which has no name while it is open.
 /// The file is encrypted under a key that only this object has, because it holds patients' data.
-public final class Spool extends OutputStream {
+public final class EncryptedSpool extends OutputStream {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final int KEY_BYTES = 32;
 
@@ -36,7 +37,7 @@ public final class Spool extends OutputStream {
 
   private record Spill(FileChannel file, SecretKeySpec key, Cipher writing) {}
 
-  Spool() {}
+  EncryptedSpool() {}
 
   public long sizeBytes() {
     return spilledBytes + buffered;
@@ -70,9 +71,9 @@ public final class Spool extends OutputStream {
     if (spill == null) {
       spill = open();
     }
-    ByteBuffer sealed = crypt(spill.writing(), buffer);
-    while (sealed.hasRemaining()) {
-      spill.file().write(sealed);
+    ByteBuffer encrypted = crypt(spill.writing(), buffer);
+    while (encrypted.hasRemaining()) {
+      spill.file().write(encrypted);
     }
     spilledBytes += buffered;
     buffered = 0;
@@ -115,7 +116,7 @@ public final class Spool extends OutputStream {
     }
   }
 
-  /// All bytes from the beginning. Nothing may be written after this call.
+  /// Returns all bytes from the beginning. Nothing may be written after this call.
   public InputStream read() {
     Spill from = spill;
     if (from == null) {
@@ -127,24 +128,24 @@ public final class Spool extends OutputStream {
       private ByteBuffer block = ByteBuffer.allocate(0);
 
       @Override
-      int readBlock(byte[] target, int offset, int length) throws IOException {
+      public int read(byte[] target, int offset, int length) throws IOException {
         if (!block.hasRemaining() && position < sizeBytes()) {
-          block = position < spilledBytes ? unseal() : ByteBuffer.wrap(buffer, 0, buffered);
+          block = position < spilledBytes ? decrypt() : ByteBuffer.wrap(buffer, 0, buffered);
           position += block.remaining();
         }
         int n = Math.min(length, block.remaining());
         block.get(target, offset, n);
-        return n;
+        return n == 0 && length > 0 ? -1 : n;
       }
 
-      private ByteBuffer unseal() throws IOException {
-        ByteBuffer sealed = ByteBuffer.allocate(BUFFER_BYTES);
-        while (sealed.hasRemaining()) {
-          if (from.file().read(sealed, position + sealed.position()) < 0) {
+      private ByteBuffer decrypt() throws IOException {
+        ByteBuffer encrypted = ByteBuffer.allocate(BUFFER_BYTES);
+        while (encrypted.hasRemaining()) {
+          if (from.file().read(encrypted, position + encrypted.position()) < 0) {
             throw new EOFException("a temporary file has become shorter");
           }
         }
-        return crypt(cipher, sealed.array());
+        return crypt(cipher, encrypted.array());
       }
     };
   }
