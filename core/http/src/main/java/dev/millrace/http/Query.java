@@ -38,12 +38,13 @@ public final class Query {
   private static void add(Map<String, String> values, String pair) {
     int equals = pair.indexOf('=');
     String name =
-        PercentCoding.decode("parameter name", equals < 0 ? pair : pair.substring(0, equals));
+        PercentCoding.decodeStrictly(
+            "parameter name", equals < 0 ? pair : pair.substring(0, equals));
     String raw = equals < 0 ? "" : pair.substring(equals + 1);
     if (raw.indexOf('+') >= 0) {
       throw invalid(name, "a bare '+' means two things: write %2B for it, or %20 for a space");
     }
-    String value = PercentCoding.decode("parameter '" + Text.printable(name) + "'", raw);
+    String value = PercentCoding.decodeStrictly("parameter '" + Text.printable(name) + "'", raw);
     if (values.putIfAbsent(name, value) != null) {
       throw invalid(name, "given twice: give it once");
     }

@@ -107,7 +107,7 @@ public final class Router implements HttpHandler {
     for (int i = 0; i < template.size(); i++) {
       if (isName(template.get(i))) {
         String name = template.get(i).substring(1, template.get(i).length() - 1);
-        values.put(name, PercentCoding.decode("path segment " + name, segments.get(i)));
+        values.put(name, PercentCoding.decodeStrictly("path segment " + name, segments.get(i)));
       }
     }
     return values;

@@ -5,16 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
+import dev.millrace.http.PercentCoding;
 import java.util.Optional;
 
 /// A request target: path and query. All characters except letters, digits and `-._~` are
 /// percent-encoded (RFC 3986), so that no proxy or server can read it in another way.
 public final class Target {
-  private static final String HEX = "0123456789ABCDEF";
-
   private final StringBuilder text;
   private boolean hasQuery;
 
@@ -44,33 +40,12 @@ public final class Target {
   }
 
   private void encode(String value) {
-    ByteBuffer bytes;
-    try {
-      bytes = UTF_8.newEncoder().encode(CharBuffer.wrap(value));
-    } catch (CharacterCodingException e) {
+    if (!UTF_8.newEncoder().canEncode(value)) {
       throw new MillraceException(
           ErrorCode.INVALID_ARGUMENT,
-          "'" + Text.printable(value) + "': not valid Unicode: correct it",
-          e);
+          "'" + Text.printable(value) + "': not valid Unicode: correct it");
     }
-    while (bytes.hasRemaining()) {
-      int b = bytes.get() & 0xff;
-      if (isUnreserved(b)) {
-        text.append((char) b);
-      } else {
-        text.append('%').append(HEX.charAt(b >> 4)).append(HEX.charAt(b & 0xf));
-      }
-    }
-  }
-
-  private static boolean isUnreserved(int b) {
-    return (b >= 'a' && b <= 'z')
-        || (b >= 'A' && b <= 'Z')
-        || (b >= '0' && b <= '9')
-        || b == '-'
-        || b == '.'
-        || b == '_'
-        || b == '~';
+    text.append(PercentCoding.encode(value));
   }
 
   @Override
