@@ -13,15 +13,15 @@ import java.util.Optional;
 /// @param epoch of the volume when it was counted
 /// @param fingerprint the [Demand#fingerprint] before it was counted
 /// @param named chunks that versions and jobs name
-/// @param nowhere named chunks of which the nodes that answered have no good copy, or too few
-///   shards
+/// @param unreadableCount named chunks of which the nodes that answered have no good copy, or too
+///   few shards
 /// @param settled whether the volume is fenced and has no chunk that a writer may still commit
 record Count(
     long epoch,
     long fingerprint,
     long takenNanos,
     int named,
-    int nowhere,
+    int unreadableCount,
     boolean settled,
     Map<NodeId, Copy> copies) {
   /// What one node has of the named chunks.

@@ -166,8 +166,8 @@ final class Departures {
   private boolean keepsShards(Site site) {
     Sites sites = fleet.sites();
     return book.all().stream()
-        .filter(
-            facts -> book.isClaimed(facts.id()) || facts.count().isEmpty() || facts.nowhere() > 0)
+        .filter(facts ->
+            book.isClaimed(facts.id()) || facts.count().isEmpty() || facts.unreadableCount() > 0)
         .flatMap(facts ->
             (facts.row().striped() ? sites.parts(facts.id()) : sites.shards(facts.id())).stream())
         .anyMatch(part -> part.node().equals(site.id()));
@@ -176,8 +176,8 @@ final class Departures {
   /// Whether a member has all chunks that are left, so that no stray is needed.
   private boolean sufficient(VolumeFacts facts) {
     return fleet.sites().members(facts.row()).stream()
-        .anyMatch(
-            member -> facts.copy(member).isPresent() && facts.lacking(member) <= facts.nowhere());
+        .anyMatch(member ->
+            facts.copy(member).isPresent() && facts.lacking(member) <= facts.unreadableCount());
   }
 
   private static List<Site> draining(Sites sites) {

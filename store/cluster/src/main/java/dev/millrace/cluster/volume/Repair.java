@@ -77,7 +77,7 @@ final class Repair {
       Volume row = close();
       if (move.stripes().isPresent()) {
         new StripeRepair(move.stripes().get(), catalog, book, fleet, throttle, clock, copiedBytes)
-            .run(row, move.facts().nowhere());
+            .run(row, move.facts().unreadableCount());
         logEnd();
         return;
       }
@@ -151,7 +151,7 @@ final class Repair {
     }
     Survey after = Survey.take(row, involved, catalog, fleet);
     require(
-        after.named().minus(after.anywhere()).size() <= move.facts().nowhere(),
+        after.named().minus(after.anywhere()).size() <= move.facts().unreadableCount(),
         "more chunks are damaged than was known");
     for (Site site : move.dropped().isEmpty() ? filled : move.members()) {
       ChunkSet due =

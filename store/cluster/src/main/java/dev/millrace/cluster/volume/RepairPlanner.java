@@ -195,7 +195,7 @@ final class RepairPlanner {
         members.stream()
             .filter(site ->
                 !facts.row().members().contains(site.id())
-                    || (facts.lacking(site) > facts.nowhere() && canStay(facts, site)))
+                    || (facts.lacking(site) > facts.unreadableCount() && canStay(facts, site)))
             .toList();
     long bytes = receivers.stream().mapToLong(site -> missingBytes(site, facts.id())).sum();
     return new Move(
@@ -250,7 +250,7 @@ final class RepairPlanner {
     return member.serving()
         && member.presence() != Site.Presence.GONE
         && !member.failing(facts.id())
-        && (facts.lacking(member) <= facts.nowhere() || hasRoom(member, facts.id()));
+        && (facts.lacking(member) <= facts.unreadableCount() || hasRoom(member, facts.id()));
   }
 
   /// Whether another copy may be given up for this one. A new member is verified when it is filled.
@@ -261,7 +261,7 @@ final class RepairPlanner {
 
   /// Whether a node may have all that is left of a chunk, even if damaged.
   private static boolean mayHaveLastCopy(VolumeFacts facts, Site site) {
-    return facts.nowhere() > 0
+    return facts.unreadableCount() > 0
         && (site.lost() || site.holding(facts.id()).filter(held -> held.damaged() > 0).isPresent());
   }
 

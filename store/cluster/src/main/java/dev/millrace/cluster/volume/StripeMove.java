@@ -12,8 +12,9 @@ import java.util.List;
 /// @param dropped the parts that are deleted at the end
 record StripeMove(
     Volume next, List<VolumePart> filled, List<VolumePart> sources, List<VolumePart> dropped) {
-  /// The parts of [#next] that make a dropped one needless: those of its own position, or else all.
-  List<VolumePart> replacing(VolumePart part) {
+  /// Returns the parts of `next` that make a stray needless: those of its own position, or else
+  /// all.
+  static List<VolumePart> replacing(Volume next, VolumePart part) {
     List<VolumePart> members = VolumePart.of(next);
     List<VolumePart> alike =
         members.stream().filter(member -> member.stored().equals(part.stored())).toList();

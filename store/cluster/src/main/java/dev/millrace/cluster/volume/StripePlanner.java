@@ -10,6 +10,7 @@ import dev.millrace.wire.volume.VolumePart;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,13 +36,15 @@ final class StripePlanner {
   private final Sites sites;
   private final ToLongFunction<Site> roomBytes;
 
-  /// @param roomBytes of a node, less what other moves will take
+  /// Makes a planner.
+  ///
+  /// @param roomBytes gives the free space of a node, less what other moves will take
   StripePlanner(Sites sites, ToLongFunction<Site> roomBytes) {
     this.sites = sites;
     this.roomBytes = roomBytes;
   }
 
-  /// What a volume needs. Absent also while too little is known to decide.
+  /// Returns the move that a volume needs. It is also absent while too little is known to decide.
   Optional<Move> move(VolumeFacts facts) {
     Volume row = facts.row();
     Optional<StoragePolicy> conversion =
@@ -65,7 +68,7 @@ final class StripePlanner {
   private boolean mayConvert(VolumeFacts facts, StoragePolicy next) {
     StoragePolicy now = facts.row().policy();
     boolean lower = sites.target(next) - next.needed() < sites.target(now) - now.needed();
-    return facts.nowhere() == 0
+    return facts.unreadableCount() == 0
         && !awaitsMember(facts.row())
         && (!lower || facts.demand().settledEpoch().equals(OptionalLong.of(facts.row().epoch())));
   }
@@ -91,9 +94,8 @@ final class StripePlanner {
         }
         continue;
       }
-      Optional<Site> successor =
-          successor(row, shard, members).filter(_ -> canSupply(facts, shard));
-      if (successor.isPresent()) {
+      Optional<Site> successor = successor(row, shard, members);
+      if (successor.isPresent() && canSupply(facts, shard)) {
         filled.add(new VolumePart(successor.get().id(), shard.stored()));
         if (index < members.size()) {
           members.set(index, successor.get().id());
@@ -110,7 +112,7 @@ final class StripePlanner {
   private boolean canStay(VolumeFacts facts, Shard shard, Site member, List<NodeId> members) {
     // While files can't be read, a stray with the shards of a lost member does not wait for it.
     boolean awaited =
-        member.presence() == Site.Presence.LOST && (facts.nowhere() == 0 || !isHeld(shard));
+        member.presence() == Site.Presence.LOST && (facts.unreadableCount() == 0 || !isHeld(shard));
     return member.serving()
         && (member.ready() || awaited)
         && !member.failing(shard.stored())
@@ -125,7 +127,7 @@ final class StripePlanner {
     Count.Copy own = facts.copy(member).orElseThrow();
     List<Count.Copy> all =
         sites.members(facts.row()).stream().flatMap(site -> facts.copy(site).stream()).toList();
-    return own.lacking() > facts.nowhere()
+    return own.lacking() > facts.unreadableCount()
         || own.missing()
             .locals()
             .anyMatch(local ->
@@ -138,14 +140,14 @@ final class StripePlanner {
     long ready = sites.members(facts.row()).stream().filter(Site::ready).count();
     return isHeld(shard)
         || (ready >= shard.policy().data()
-            && (facts.unused() || facts.nowhere() < facts.count().orElseThrow().named()));
+            && (facts.unused() || facts.unreadableCount() < facts.count().orElseThrow().named()));
   }
 
   private boolean isHeld(Shard shard) {
     return !sites.where(site -> site.ready() && site.holding(shard.stored()).isPresent()).isEmpty();
   }
 
-  /// The node that could take over a member's shards.
+  /// Returns the node that could take over a member's shards.
   Optional<Site> successor(Volume row, NodeId member) {
     return successor(row, Shard.in(row.storedAs(member)).orElseThrow(), row.members());
   }
@@ -161,8 +163,8 @@ final class StripePlanner {
         .findFirst();
   }
 
-  /// The nodes that could take a part, first those that have some of it. They are drawn by the
-  /// volume's number, so that one plan after the other makes the same choice.
+  /// Returns the nodes that could take a part, first those that have some of it. They are drawn by
+  /// the volume's number, so that one plan after the other makes the same choice.
   private List<Site> candidates(Volume next, VolumeId stored) {
     return sites.byRoom(new SplittableRandom(next.id().value())).stream()
         .filter(site -> !site.failing(stored) && hasRoom(site, next, stored))
@@ -186,7 +188,7 @@ final class StripePlanner {
         0, partBytes(next) - sites.holding(part).map(Inventory.Holding::bytes).orElse(0L));
   }
 
-  /// About how much each member of this row holds.
+  /// Returns about how many bytes each member of this row holds.
   long partBytes(Volume next) {
     long whole = 0;
     for (VolumePart part : sites.parts(next.id())) {
@@ -210,8 +212,8 @@ final class StripePlanner {
         : Optional.of(move(facts, next, VolumePart.of(next)));
   }
 
-  /// A node for each position, as far as there are any. Nodes keep the shards that they got in an
-  /// earlier try.
+  /// Returns a node for each position, as far as there are any. Nodes keep the shards that they got
+  /// in an earlier try.
   private List<NodeId> place(Volume next, StoragePolicy.Erasure policy) {
     Map<Integer, NodeId> members = new TreeMap<>();
     Set<String> taken = new HashSet<>();
@@ -230,33 +232,43 @@ final class StripePlanner {
     return List.copyOf(members.values());
   }
 
-  /// Strays of another policy remain of a conversion, or are all that a restored catalog finds.
+  /// Plans the deletion of strays: parts of the volume that belong to none of its members.
+  ///
+  /// A stray may hold the last good bytes of a chunk. So the members that replace it are filled and
+  /// verified first, in the same move.
+  ///
+  /// For example, a volume has shards 0, 1 and 2 on the nodes A, B and C.
+  /// - D comes back with an old shard 1. The move fills B, and then deletes the shard of D.
+  /// - E still has a whole copy from before a conversion. The move fills A, B and C, and then
+  ///   deletes the copy of E. While one of the three is lost, the copy stays.
   private Optional<Move> clear(VolumeFacts facts) {
     Volume row = facts.row();
     Volume next = row.next(row.state(), row.members());
-    StripeMove all = new StripeMove(next, List.of(), List.of(), List.of());
+    // RepairPlanner clears the stray copies of a volume that is not striped.
     List<VolumePart> strays =
         strays(row).stream()
             .filter(part -> row.striped() || Shard.in(part.stored()).isPresent())
             .toList();
-    List<VolumePart> filled =
-        strays.stream()
-            .map(all::replacing)
-            .filter(members -> !members.isEmpty() && members.stream().allMatch(this::isSound))
-            .flatMap(List::stream)
-            .distinct()
-            .toList();
-    Optional<Move> move =
-        Optional.of(filled)
-            .filter(parts -> !parts.isEmpty())
-            .map(parts -> move(facts, next, parts))
-            .filter(it -> !it.dropped().isEmpty());
-    if (move.isPresent()) {
-      return move;
+    Set<VolumePart> filled = new LinkedHashSet<>();
+    for (VolumePart stray : strays) {
+      List<VolumePart> replacements = StripeMove.replacing(next, stray);
+      if (replacements.stream().allMatch(this::isSound)) {
+        filled.addAll(replacements);
+      }
     }
-    return facts.nowhere() > 0 && strays.stream().anyMatch(part -> !isOf(part, row.policy()))
-        ? convert(facts, row.policy())
-        : Optional.empty();
+    if (!filled.isEmpty()) {
+      Move move = move(facts, next, List.copyOf(filled));
+      if (!move.dropped().isEmpty()) {
+        return Optional.of(move);
+      }
+    }
+    // A restored catalog may know the volume by an old policy, and find only parts of a newer one.
+    // The members are then built again from those strays.
+    boolean ofAnotherPolicy = strays.stream().anyMatch(part -> !isOf(part, row.policy()));
+    if (facts.unreadableCount() > 0 && ofAnotherPolicy) {
+      return convert(facts, row.policy());
+    }
+    return Optional.empty();
   }
 
   private static boolean isOf(VolumePart part, StoragePolicy policy) {
@@ -265,7 +277,7 @@ final class StripePlanner {
         .orElse(!(policy instanceof StoragePolicy.Erasure));
   }
 
-  /// The parts that are not those of a row's members, and can be deleted.
+  /// Returns the parts that are not those of a row's members, and can be deleted.
   private List<VolumePart> strays(Volume row) {
     List<VolumePart> members = VolumePart.of(row);
     return sites.parts(row.id()).stream()
@@ -304,7 +316,24 @@ final class StripePlanner {
         : Optional.empty();
   }
 
-  /// A stray is dropped when all members that replace it are filled, which verifies them.
+  /// Whether a move may delete a stray at its end. All parts that replace the stray must be filled
+  /// in this move, because that verifies them.
+  ///
+  /// For example, with `erasure(2,1)` an old shard 1 goes when the member at position 1 is filled.
+  /// A whole copy goes when all three members are filled. It stays while the volume has only two
+  /// members.
+  private boolean mayDrop(VolumePart stray, Volume next, List<VolumePart> filled) {
+    List<VolumePart> replacements = StripeMove.replacing(next, stray);
+    if (!filled.containsAll(replacements)) {
+      return false;
+    }
+    boolean needsAllMembers = replacements.equals(VolumePart.of(next));
+    boolean hasAllMembers = next.members().size() >= sites.target(next.policy());
+    return hasAllMembers || !needsAllMembers;
+  }
+
+  /// Makes the move that fills these parts of `next` from all readable parts, and then deletes the
+  /// strays that [#mayDrop] allows.
   private Move move(VolumeFacts facts, Volume next, List<VolumePart> filled) {
     Volume row = facts.row();
     List<VolumePart> sources =
@@ -312,14 +341,8 @@ final class StripePlanner {
             .distinct()
             .filter(part -> sites.site(part.node()).filter(Site::ready).isPresent())
             .toList();
-    StripeMove kept = new StripeMove(next, filled, sources, List.of());
-    boolean whole = next.members().size() >= sites.target(next.policy());
     List<VolumePart> dropped =
-        strays(next).stream()
-            .filter(part ->
-                filled.containsAll(kept.replacing(part))
-                    && (whole || !kept.replacing(part).equals(VolumePart.of(next))))
-            .toList();
+        strays(next).stream().filter(stray -> mayDrop(stray, next, filled)).toList();
     List<Site> receivers = sitesOf(filled);
     List<Site> members = sites.members(row).stream().filter(Site::ready).toList();
     long bytes = filled.stream().mapToLong(part -> missingBytes(part, next)).sum();

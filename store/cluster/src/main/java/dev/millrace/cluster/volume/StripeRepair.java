@@ -50,8 +50,8 @@ final class StripeRepair {
   }
 
   /// @param row closed in a new epoch
-  /// @param nowhere how many named chunks were known to have too few shards
-  void run(Volume row, int nowhere) {
+  /// @param knownUnreadable how many named chunks were known to have too few shards
+  void run(Volume row, int knownUnreadable) {
     move.sources().forEach(part -> Repair.fence(fleet, part, row.epoch()));
     List<VolumePart> parts =
         Stream.concat(move.sources().stream(), move.filled().stream()).distinct().toList();
@@ -63,7 +63,8 @@ final class StripeRepair {
     StripeSurvey after = StripeSurvey.take(row.id(), parts, catalog, fleet);
     int unreadable = after.named().minus(after.readable()).size();
     boolean converts = !move.next().policy().equals(row.policy());
-    require(unreadable <= (converts ? 0 : nowhere), "more chunks are damaged than was known");
+    require(
+        unreadable <= (converts ? 0 : knownUnreadable), "more chunks are damaged than was known");
     failed.forEach((part, chunks) -> {
       ChunkSet due = wanted.plus(after.named()).within(after.obtainable(part));
       // A disk that fails only at times may list a chunk again that it could not read.
@@ -158,7 +159,7 @@ final class StripeRepair {
 
   /// Makes sure that nothing needs a part. A chunk that only it has is condemned.
   private void release(VolumePart part, Volume next, StripeSurvey before, StripeSurvey after) {
-    ChunkSet replaced = after.atAll(move.replacing(part));
+    ChunkSet replaced = after.atAll(StripeMove.replacing(move.next(), part));
     boolean damaged =
         fleet.sites().holding(part).filter(held -> held.damaged() > 0).isPresent()
             || !before.at(part).minus(after.at(part)).isEmpty();

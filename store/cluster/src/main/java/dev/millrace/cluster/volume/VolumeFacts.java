@@ -55,8 +55,9 @@ record VolumeFacts(Volume row, Optional<Count> count, Demand demand) {
     return count.filter(known -> known.named() > 0 && lacking(site) == known.named()).isPresent();
   }
 
-  int nowhere() {
-    return count.map(Count::nowhere).orElse(0);
+  /// Returns how many named chunks have no good copy, or too few shards; 0 before a census.
+  int unreadableCount() {
+    return count.map(Count::unreadableCount).orElse(0);
   }
 
   /// Whether it is known that nothing names a chunk of it.
@@ -120,7 +121,7 @@ record VolumeFacts(Volume row, Optional<Count> count, Demand demand) {
     for (Site member : sites.members(row)) {
       if (member.lost() || member.presence() == Site.Presence.AWAY) {
         reason = member.obstacle();
-      } else if (lacking(member) <= nowhere()) {
+      } else if (lacking(member) <= unreadableCount()) {
         good.add(member);
       }
     }
