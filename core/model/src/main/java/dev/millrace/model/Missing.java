@@ -5,22 +5,46 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Nearest;
 import dev.millrace.base.Text;
 import java.util.Collection;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Makes the failures for missing things. Each has the same wording everywhere: `what: no such …:
 /// what to do`.
 public final class Missing {
+  private static final String NO_BUCKET = "no such bucket";
+  private static final String SUGGESTION = "did you mean ";
+  private static final String LIST_OR_MAKE = "'millrace ls' lists them, ";
+
   private Missing() {}
 
-  /// NO_SUCH_BUCKET.
+  /// Returns NO_SUCH_BUCKET.
   ///
   /// @param others existing buckets; the message suggests one with a similar name
   public static MillraceException bucket(BucketName name, Collection<String> others) {
-    String remedy =
+    return bucket(
+        name,
         Nearest.of(name.value(), others)
-            .map(near -> "did you mean '" + near + "'?")
-            .orElse("'millrace ls' lists them, 'millrace mb " + name + "' makes it");
-    return new MillraceException(
-        ErrorCode.NO_SUCH_BUCKET, "bucket '" + name + "': no such bucket: " + remedy);
+            .map(near -> SUGGESTION + "'" + near + "'?")
+            .orElse(LIST_OR_MAKE + "'millrace mb " + name + "' makes it"));
+  }
+
+  /// Returns NO_SUCH_BUCKET with the caller's own remedy.
+  public static MillraceException bucket(BucketName name, String remedy) {
+    return MillraceException.of(
+        ErrorCode.NO_SUCH_BUCKET, "bucket '" + name + "': " + NO_BUCKET, remedy);
+  }
+
+  /// Replaces the remedy of each missing bucket in a text. This is for failures that exist only as
+  /// text: those that another process has sent, and those that are stored with a job. The text may
+  /// end in the middle of a suggested name.
+  public static String withBucketRemedy(String text, String remedy) {
+    String start = NO_BUCKET + ": ";
+    if (!text.contains(start)) {
+      return text;
+    }
+    String suggestion = Pattern.quote(start + SUGGESTION) + "'[^']*('\\??)?";
+    String advice = Pattern.quote(start + LIST_OR_MAKE) + "'[^']*' makes it";
+    return text.replaceAll(suggestion + "|" + advice, Matcher.quoteReplacement(start + remedy));
   }
 
   /// NO_SUCH_KEY: no object has this key, and no version of one.

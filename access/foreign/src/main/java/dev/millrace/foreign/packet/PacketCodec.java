@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Packets as JSON: one object, in which the envelope's `type` and `id` stand beside the fields.
+/// Writes and reads packets. A packet is one JSON object, in which the envelope's `type` and `id`
+/// stand beside the fields.
 final class PacketCodec {
   static final String ACK = "ack";
   static final String ERROR = "error";
@@ -50,6 +51,8 @@ final class PacketCodec {
     return type.getSimpleName().toLowerCase(Locale.ROOT);
   }
 
+  /// Returns the text of a packet.
+  ///
   /// @throws MillraceException TOO_LARGE
   static String write(long id, Packet packet) {
     if (packet instanceof Packet.Data(long attempt, byte[] data)) {
@@ -113,6 +116,8 @@ final class PacketCodec {
     return type == null || id <= 0 ? Optional.empty() : Optional.of(new Envelope(type, id));
   }
 
+  /// Reads the packet whose envelope is known.
+  ///
   /// @throws MillraceException UNSUPPORTED for an unknown type, INVALID_ARGUMENT
   static Packet read(Envelope envelope, String text) {
     String what = "packet '" + Text.printable(envelope.type(), 40) + "'";
@@ -124,7 +129,7 @@ final class PacketCodec {
     try {
       return RecordJson.read(text.getBytes(UTF_8), type);
     } catch (MillraceException e) {
-      String why = String.valueOf(e.getMessage()).replaceFirst(": /api/.*", "");
+      String why = e.problem().orElseGet(e::getMessage);
       throw new MillraceException(
           ErrorCode.INVALID_ARGUMENT, what + ": " + why + ": see docs/protocol.md", e);
     }

@@ -5,24 +5,21 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.access.Right;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.Missing;
 import java.util.Locale;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /// The failures that a user is told. None names anything that the user has not named.
 final class Refusals {
-  private static final String NO_BUCKET = "no such bucket: 'millrace ls' lists yours";
-
-  /// The remedies of `Missing.bucket`. One suggests the name of another bucket.
-  private static final Pattern BUCKET_REMEDY =
-      Pattern.compile(
-          "no such bucket: (did you mean '[^']*('\\??)?|'millrace ls' lists them, '[^']*' makes it)");
+  /// The remedy for a missing bucket. That for administrators may suggest the bucket of another
+  /// user.
+  private static final String LIST_YOURS = "'millrace ls' lists yours";
 
   private Refusals() {}
 
-  /// For a bucket that is missing, and for one on which the user has no right.
+  /// Returns the failure for a bucket that is missing, and for one on which the user has no right.
   static MillraceException noSuchBucket(BucketName bucket) {
-    return new MillraceException(ErrorCode.NO_SUCH_BUCKET, "bucket '" + bucket + "': " + NO_BUCKET);
+    return Missing.bucket(bucket, LIST_YOURS);
   }
 
   static MillraceException lacking(Right right, BucketName bucket, String key) {
@@ -50,13 +47,17 @@ final class Refusals {
         throw new MillraceException(
             e.code(), "node: it is too busy for this request: try again later");
       }
+      if (e.code() == ErrorCode.NO_SUCH_BUCKET && e.problem().isPresent()) {
+        throw MillraceException.of(e.code(), e.problem().get(), LIST_YOURS);
+      }
       String message = String.valueOf(e.getMessage());
       String shown = censored(message);
       throw shown.equals(message) ? e : new MillraceException(e.code(), shown);
     }
   }
 
+  /// Returns what a user may see of a failure that exists only as text, such as that of a job.
   static String censored(String message) {
-    return BUCKET_REMEDY.matcher(message).replaceAll(NO_BUCKET);
+    return Missing.withBucketRemedy(message, LIST_YOURS);
   }
 }

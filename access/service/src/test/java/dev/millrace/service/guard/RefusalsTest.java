@@ -16,9 +16,17 @@ final class RefusalsTest {
   @Test
   void aMissingBucketLooksLikeOneWithoutARight() {
     for (List<String> others : List.of(List.of("wards"), List.<String>of())) {
-      assertThat(shown(Missing.bucket(NAME, others)))
-          .isEqualTo(Refusals.noSuchBucket(NAME).getMessage());
+      MillraceException local = Missing.bucket(NAME, others);
+      var ofAnotherProcess =
+          new MillraceException(local.code(), String.valueOf(local.getMessage()));
+      assertThat(List.of(shown(local), shown(ofAnotherProcess), shown(Refusals.noSuchBucket(NAME))))
+          .containsOnly("bucket 'ward': no such bucket: 'millrace ls' lists yours");
     }
+  }
+
+  @Test
+  void aRemedyInOtherWordsIsHiddenToo() {
+    assertThat(shown(Missing.bucket(NAME, "try 'wards'"))).doesNotContain("wards");
   }
 
   @Test

@@ -182,7 +182,7 @@ public final class RecordJson {
                   ? "': unknown"
                   : "': missing or not valid");
     }
-    return new MillraceException(
-        ErrorCode.INVALID_ARGUMENT, what + ": /api/v1/openapi.json describes the request");
+    return MillraceException.of(
+        ErrorCode.INVALID_ARGUMENT, what, "/api/v1/openapi.json describes the request");
   }
 }
