@@ -21,6 +21,7 @@ import dev.millrace.model.Provenance;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.program.Instructions;
+import dev.millrace.testkit.TunnelProxy;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
@@ -265,6 +266,7 @@ final class VolunteersTest {
       var _ = lab.start(lab.invite("pc"), Instructions.load(), Optional.of(proxy.address()));
       proxy.nextTunnel().close();
       proxy.nextTunnel();
+      assertThat(proxy.targets()).containsOnly(lab.url().getAuthority());
       while (lab.listed("pc").checkedPieces() == 0) {
         assertThat(lab.answer(count())).isEqualTo(counted);
       }

@@ -10,21 +10,15 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.client.login.Login;
-import dev.millrace.http.Hosts;
 import dev.millrace.http.client.ClientSocket;
+import dev.millrace.http.client.ProxyChoice;
 import dev.millrace.http.tls.Fingerprint;
-import dev.millrace.model.Endpoint;
 import dev.millrace.model.VolunteerLimits;
-import java.net.InetSocketAddress;
 import java.net.URI;
-import java.util.Locale;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Lends this PC to a cluster.
 public final class VolunteerCommand implements Command {
   private static final String TOKEN_VARIABLE = "MILLRACE_VOLUNTEER_TOKEN";
-  private static final int USUAL_PROXY_PORT = 80;
 
   @Override
   public void define(Syntax syntax) {
@@ -79,8 +73,8 @@ public final class VolunteerCommand implements Command {
             arguments.value("--fingerprint").map(Fingerprint::parse),
             arguments
                 .value("--proxy")
-                .or(() -> usualProxy(url, session))
-                .map(VolunteerCommand::proxy));
+                .map(text -> ProxyChoice.parse(text, "proxy", "write --proxy HOST:PORT"))
+                .or(() -> ProxyChoice.forTunnel(url, session.terminal().surroundings()::variable)));
     return new NodeAccess.VolunteerRequest(
         gateway, token, limits, !arguments.flag("--no-control-group"));
   }
@@ -91,38 +85,5 @@ public final class VolunteerCommand implements Command {
           "--cores '" + Text.printable(text) + "': not a number: write one such as 1.5");
     }
     return Double.parseDouble(text);
-  }
-
-  /// The proxy that curl would use.
-  private static Optional<String> usualProxy(URI url, Session session) {
-    String host = Endpoint.of(url).host();
-    boolean direct =
-        Hosts.isLoopback(host)
-            || Stream.of(variable("no_proxy", session).orElse("").split(",", -1))
-                .map(name -> name.strip().replaceFirst("^\\.", ""))
-                .anyMatch(name -> name.equals("*") || ("." + host).endsWith("." + name));
-    return direct ? Optional.empty() : variable("https_proxy", session);
-  }
-
-  private static Optional<String> variable(String name, Session session) {
-    var surroundings = session.terminal().surroundings();
-    return surroundings
-        .variable(name)
-        .or(() -> surroundings.variable(name.toUpperCase(Locale.ROOT)));
-  }
-
-  private static InetSocketAddress proxy(String text) {
-    try {
-      URI url = URI.create(text.contains("://") ? text : "http://" + text);
-      if (url.getScheme().equals("http") && url.getHost() != null && url.getUserInfo() == null) {
-        return InetSocketAddress.createUnresolved(
-            url.getHost(), url.getPort() < 0 ? USUAL_PROXY_PORT : url.getPort());
-      }
-    } catch (IllegalArgumentException _) {
-      // refused below
-    }
-    // The text is not repeated, because it may have a password.
-    throw new UsageException(
-        "proxy: not an HTTP proxy without a password: write --proxy HOST:PORT");
   }
 }

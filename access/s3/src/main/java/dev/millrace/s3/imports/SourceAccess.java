@@ -3,28 +3,21 @@ package dev.millrace.s3.imports;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.http.client.OutsideClient;
+import dev.millrace.http.client.ProxyChoice;
+import dev.millrace.http.tls.ServerTrust;
 import dev.millrace.s3.auth.RequestSigner;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 
-/// The credentials for the source, and whom to trust. Both come from the variables of the AWS
-/// tools, and from nowhere else.
-///
-/// @param trust absent for the certificates of the JDK
-public record SourceAccess(RequestSigner signer, Optional<SSLSocketFactory> trust) {
+/// The credentials for the source, and the client that reaches it. They come from the variables of
+/// the AWS tools and of the proxy, and from nowhere else.
+public record SourceAccess(RequestSigner signer, OutsideClient client) {
   /// Reads the variables. It fails with CONFIGURATION when one is missing or wrong.
   public static SourceAccess of(
       SourceAddress address, Function<String, Optional<String>> variables) {
@@ -39,10 +32,11 @@ public record SourceAccess(RequestSigner signer, Optional<SSLSocketFactory> trus
                 .apply("AWS_REGION")
                 .or(() -> words.apply("AWS_DEFAULT_REGION"))
                 .orElse("us-east-1")),
-        variables
-            .apply("AWS_CA_BUNDLE")
-            .filter(_ -> address.server().getScheme().equals("https"))
-            .map(SourceAccess::trusting));
+        new OutsideClient(
+            ProxyChoice.forRequests(address.server(), variables),
+            address.server().getScheme().equals("https")
+                ? variables.apply("AWS_CA_BUNDLE").map(SourceAccess::trusting)
+                : Optional.empty()));
   }
 
   /// Checks a value that goes into a header.
@@ -62,21 +56,9 @@ public record SourceAccess(RequestSigner signer, Optional<SSLSocketFactory> trus
             + " server");
   }
 
-  private static SSLSocketFactory trusting(String file) {
-    try (InputStream pem = Files.newInputStream(Path.of(file))) {
-      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-      store.load(null, null);
-      for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
-        store.setCertificateEntry(Integer.toString(store.size()), one);
-      }
-      if (store.size() == 0) {
-        throw new CertificateException("it is empty");
-      }
-      var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(store);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context.getSocketFactory();
+  private static SSLContext trusting(String file) {
+    try {
+      return ServerTrust.ofBundle(Path.of(file));
     } catch (IOException | GeneralSecurityException | InvalidPathException e) {
       throw new MillraceException(
           ErrorCode.CONFIGURATION,

@@ -3,6 +3,7 @@ package dev.millrace.s3.imports;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.http.client.RetryPolicy;
 import dev.millrace.s3.protocol.S3Exception;
 import dev.millrace.s3.protocol.XmlElement;
 import java.util.Optional;
@@ -28,11 +29,6 @@ record SourceRefusal(int status, String code, String message, Optional<String> r
   /// Whether the source does not have this operation at all.
   boolean notImplemented() {
     return status == 501 || status == 405 || code.equals("NotImplemented");
-  }
-
-  /// Whether the same request may succeed a moment later.
-  boolean temporary() {
-    return status == 429 || status == 408 || (status >= 500 && !notImplemented());
   }
 
   /// The failure for the user. It is BAD_INPUT when it may concern only what was asked for, and
@@ -63,7 +59,7 @@ record SourceRefusal(int status, String code, String message, Optional<String> r
       default ->
           failure(
               ErrorCode.BAD_INPUT,
-              code.isEmpty() && !temporary()
+              code.isEmpty() && !RetryPolicy.temporary(status)
                   ? "check that the URL has the scheme and port of its S3 endpoint"
                   : "correct that at the source, and run the import again");
     };

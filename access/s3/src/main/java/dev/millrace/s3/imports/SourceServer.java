@@ -5,24 +5,23 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.http.client.OutsideClient;
+import dev.millrace.http.client.RetryPolicy;
 import dev.millrace.s3.auth.RequestSigner;
 import dev.millrace.s3.protocol.S3Exception;
 import dev.millrace.s3.protocol.UriCoding;
 import dev.millrace.s3.protocol.XmlElement;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 
 /// The S3 server that an import reads. It gets only GET and HEAD, with the bucket in the path, and
@@ -31,12 +30,10 @@ import javax.net.ssl.SSLException;
 /// A failure is BAD_INPUT when it may concern only the bucket or version that was asked for. The
 /// caller adds that name to the message.
 public final class SourceServer {
-  /// Of a request that fails in a way that may pass.
+  /// A request that fails in a way that may pass is sent this many times.
   static final int ATTEMPTS = 5;
 
-  private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
-  private static final int CONNECT_MILLIS = 10_000;
-  private static final int SILENCE_MILLIS = 60_000;
+  private static final Duration SILENCE = Duration.ofSeconds(60);
 
   /// This limit is enough for a listing of 1,000 percent-encoded keys of 1,024 bytes.
   private static final int DOCUMENT_BYTES = (int) (16 * ByteUnits.MIB);
@@ -44,7 +41,7 @@ public final class SourceServer {
   private final URI server;
   private final SourceAccess access;
   private final Clock clock;
-  private final Consumer<Duration> pause;
+  private final RetryPolicy retries;
 
   /// Makes no connection yet.
   ///
@@ -53,7 +50,7 @@ public final class SourceServer {
     this.server = server;
     this.access = access;
     this.clock = clock;
-    this.pause = pause;
+    this.retries = new RetryPolicy(ATTEMPTS, pause);
   }
 
   /// A request without a body.
@@ -164,80 +161,52 @@ public final class SourceServer {
 
   /// Sends a request, and repeats it after a failure that may pass.
   Reply send(Request request) {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        Reply reply = sendOnce(request);
-        if (attempt == ATTEMPTS || reply.refusal().filter(SourceRefusal::temporary).isEmpty()) {
-          return reply;
-        }
-        pause(attempt);
-      } catch (IOException e) {
-        await(attempt, e);
+    try {
+      OutsideClient.Reply reply = access.client().send(() -> signed(request), SILENCE, retries);
+      if (reply.success()) {
+        return new Reply(reply.headers(), reply.body(), Optional.empty());
       }
+      Optional<String> region = Optional.ofNullable(reply.headers().get("x-amz-bucket-region"));
+      var refusal = SourceRefusal.of(reply.status(), reply.body().readAllBytes(), region);
+      return new Reply(reply.headers(), InputStream.nullInputStream(), Optional.of(refusal));
+    } catch (IOException e) {
+      throw unreached(e);
     }
   }
 
-  /// Pauses after a broken connection. UNAVAILABLE after the last attempt.
+  /// Pauses after a body has broken off. After the last attempt it fails with UNAVAILABLE.
   void await(int attempt, IOException failure) {
-    if (attempt >= ATTEMPTS) {
-      String remedy =
-          failure instanceof SSLException
-              ? "check that it speaks HTTPS, and name its certificate in AWS_CA_BUNDLE"
-              : "check the URL and that the server runs, and run the import again";
-      String reason = failure.getClass().getSimpleName() + " " + failure.getMessage();
-      throw new MillraceException(
-          ErrorCode.UNAVAILABLE,
-          "the connection to " + server + " fails (" + Text.printable(reason) + "): " + remedy,
-          failure);
+    if (!retries.pauseAfter(attempt)) {
+      throw unreached(failure);
     }
-    pause(attempt);
   }
 
-  private void pause(int attempt) {
-    pause.accept(FIRST_PAUSE.multipliedBy(1L << (attempt - 1)));
+  private MillraceException unreached(IOException failure) {
+    String through = access.client().through();
+    String remedy;
+    if (failure instanceof SSLException) {
+      remedy = "check that it speaks HTTPS, and name its certificate in AWS_CA_BUNDLE";
+    } else if (through.isEmpty()) {
+      remedy = "check the URL and that the server runs, and run the import again";
+    } else {
+      remedy = "check the URL and https_proxy, or name this server in no_proxy";
+    }
+    String reason = Text.printable(failure.getClass().getSimpleName() + " " + failure.getMessage());
+    return new MillraceException(
+        ErrorCode.UNAVAILABLE,
+        "the connection to " + server + through + " fails (" + reason + "): " + remedy,
+        failure);
   }
 
-  /// Unlike `HttpClient`, this client has a time limit for each read of a body.
-  private Reply sendOnce(Request request) throws IOException {
+  private OutsideClient.Request signed(Request request) {
     String path = "/" + UriCoding.encodePath(request.path());
     String query = RequestSigner.query(request.query());
-    URI target = URI.create(server + path + (query.isEmpty() ? "" : "?" + query));
-    var connection = (HttpURLConnection) target.toURL().openConnection();
-    if (connection instanceof HttpsURLConnection secure) {
-      access.trust().ifPresent(secure::setSSLSocketFactory);
-    }
-    connection.setRequestMethod(request.method());
-    connection.setInstanceFollowRedirects(false);
-    connection.setConnectTimeout(CONNECT_MILLIS);
-    connection.setReadTimeout(SILENCE_MILLIS);
-    connection.setRequestProperty("Accept", "*/*");
-    connection.setRequestProperty("Accept-Encoding", "identity");
-    request.headers().forEach(connection::setRequestProperty);
-    access
-        .signer()
-        .sign(request.method(), server.getRawAuthority(), path, query, clock.currentMillis())
-        .forEach(connection::setRequestProperty);
-
-    int status = connection.getResponseCode();
-    Map<String, String> headers = new HashMap<>();
-    connection
-        .getHeaderFields()
-        .forEach((name, values) -> {
-          if (name != null) {
-            headers.put(name.toLowerCase(Locale.ROOT), String.join(",", values));
-          }
-        });
-    if (status / 100 == 2) {
-      return new Reply(headers, connection.getInputStream(), Optional.empty());
-    }
-    boolean redirect = status / 100 == 3;
-    try (InputStream error = redirect ? connection.getInputStream() : connection.getErrorStream()) {
-      byte[] body = error == null ? new byte[0] : error.readNBytes(DOCUMENT_BYTES);
-      Optional<String> region = Optional.ofNullable(headers.get("x-amz-bucket-region"));
-      return new Reply(
-          headers,
-          InputStream.nullInputStream(),
-          Optional.of(SourceRefusal.of(status, body, region)));
-    }
+    Map<String, String> headers = new HashMap<>(request.headers());
+    headers.putAll(
+        access
+            .signer()
+            .sign(request.method(), server.getRawAuthority(), path, query, clock.currentMillis()));
+    URI url = URI.create(server + path + (query.isEmpty() ? "" : "?" + query));
+    return new OutsideClient.Request(request.method(), url, headers, Optional.empty());
   }
 }

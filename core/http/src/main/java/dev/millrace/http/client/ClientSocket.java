@@ -4,15 +4,13 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.http.TextSocket;
 import dev.millrace.http.tls.Fingerprint;
-import dev.millrace.http.tls.PinnedTrust;
+import dev.millrace.http.tls.ServerTrust;
 import java.net.InetSocketAddress;
-import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
 import java.security.cert.CertificateException;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The client's end of a WebSocket, by the JDK's own client.
 public final class ClientSocket implements WebSocket.Listener, TextSocket {
-  private static final Duration CONNECT = Duration.ofSeconds(10);
-
   /// How to reach a server.
   ///
   /// @param url with `http` or `https`
@@ -46,21 +42,19 @@ public final class ClientSocket implements WebSocket.Listener, TextSocket {
   /// is refused, CONFIGURATION for a certificate or an address that is wrong, else UNAVAILABLE.
   public static CompletableFuture<TextSocket> open(
       Address address, String token, int limitChars, TextSocket.Listener listener) {
-    HttpClient client =
-        HttpClient.newBuilder()
-            .sslContext(PinnedTrust.context(address.fingerprint()))
-            .proxy(address.proxy().map(ProxySelector::of).orElse(HttpClient.Builder.NO_PROXY))
-            .build();
+    var outside =
+        new OutsideClient(address.proxy(), Optional.of(ServerTrust.pinned(address.fingerprint())));
+    HttpClient client = outside.forWebSocket();
     var end = new ClientSocket(client, limitChars, listener);
     return client
         .newWebSocketBuilder()
-        .connectTimeout(CONNECT)
+        .connectTimeout(OutsideClient.CONNECT)
         .header("Authorization", "Bearer " + token)
         .buildAsync(URI.create(address.url().toString().replaceFirst("^http", "ws")), end)
         .handle((opened, failure) -> {
           if (failure != null) {
             client.shutdownNow();
-            throw refusal(address.url().getAuthority(), failure);
+            throw refusal(address.url().getAuthority() + outside.through(), failure);
           }
           end.socket = opened;
           return end;

@@ -1,11 +1,17 @@
 package dev.millrace.http.tls;
 
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertPathValidator;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.PKIXParameters;
@@ -27,6 +33,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /// Lets a client judge the certificate of a server during the handshake.
 public final class ServerTrust extends X509ExtendedTrustManager {
@@ -41,36 +48,77 @@ public final class ServerTrust extends X509ExtendedTrustManager {
   /// @param judge refuses with a [MillraceException], which becomes a cause of the handshake's
   ///   failure
   public static SSLContext context(Consumer<Shown> judge) {
+    return context(new ServerTrust(judge));
+  }
+
+  /// A context that accepts a certificate with this fingerprint, and one that an authority of the
+  /// JDK has issued for the server's name.
+  public static SSLContext pinned(Optional<Fingerprint> pinned) {
+    return context(shown -> {
+      if (!pinned.equals(Optional.of(shown.fingerprint())) && !shown.publiclyTrusted()) {
+        throw new MillraceException(
+            ErrorCode.CONFIGURATION,
+            "its certificate can't be verified, and has the fingerprint " + shown.fingerprint());
+      }
+    });
+  }
+
+  /// A context that trusts the certificates in a PEM file, in place of the authorities of the JDK.
+  public static SSLContext ofBundle(Path file) throws IOException, GeneralSecurityException {
+    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+    store.load(null, null);
+    try (InputStream pem = Files.newInputStream(file)) {
+      for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+        store.setCertificateEntry(Integer.toString(store.size()), one);
+      }
+    }
+    if (store.size() == 0) {
+      throw new CertificateException("it is empty");
+    }
+    return context(trusting(store));
+  }
+
+  private static SSLContext context(TrustManager trust) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(new KeyManager[0], new TrustManager[] {new ServerTrust(judge)}, null);
+      context.init(new KeyManager[0], new TrustManager[] {trust}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("bug: every JDK has TLS", e);
     }
   }
 
-  /// What a server shows in a handshake that is under way.
+  /// @param authorities null for those of the JDK
+  private static X509ExtendedTrustManager trusting(@Nullable KeyStore authorities)
+      throws GeneralSecurityException {
+    var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    factory.init(authorities);
+    return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+  }
+
+  /// A handshake that is under way, on a socket or in an engine.
+  @FunctionalInterface
+  public interface Handshake {
+    /// Lets `trust` check the server's certificate and its name.
+    void checkBy(X509ExtendedTrustManager trust) throws CertificateException;
+  }
+
+  /// What a server shows in a handshake.
   ///
   /// @param chain its own certificate first
-  public record Shown(List<X509Certificate> chain, String authType, SSLSocket socket) {
+  public record Shown(List<X509Certificate> chain, Handshake handshake) {
     public Fingerprint fingerprint() {
       return Fingerprint.of(chain.getFirst());
     }
 
     /// Whether an authority that the JDK trusts has certified it for the host that is called.
     public boolean publiclyTrusted() {
-      SSLParameters parameters = socket.getSSLParameters();
-      parameters.setEndpointIdentificationAlgorithm("HTTPS");
-      socket.setSSLParameters(parameters);
       try {
-        var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init((KeyStore) null);
-        var trust = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        X509ExtendedTrustManager trust = trusting(null);
         if (trust.getAcceptedIssuers().length == 0) {
           return false;
         }
-        trust.checkServerTrusted(chain.toArray(new X509Certificate[0]), authType, socket);
+        handshake.checkBy(trust);
         return true;
       } catch (GeneralSecurityException _) {
         return false;
@@ -104,17 +152,37 @@ public final class ServerTrust extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
       throws CertificateException {
-    try {
-      judge.accept(new Shown(List.of(chain), authType, (SSLSocket) socket));
-    } catch (MillraceException e) {
-      throw new CertificateException(e.getMessage(), e);
-    }
+    judge(
+        chain,
+        trust -> {
+          var secure = (SSLSocket) socket;
+          secure.setSSLParameters(checkingName(secure.getSSLParameters()));
+          trust.checkServerTrusted(chain, authType, socket);
+        });
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    throw unsupported();
+    judge(
+        chain,
+        trust -> {
+          engine.setSSLParameters(checkingName(engine.getSSLParameters()));
+          trust.checkServerTrusted(chain, authType, engine);
+        });
+  }
+
+  private static SSLParameters checkingName(SSLParameters parameters) {
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    return parameters;
+  }
+
+  private void judge(X509Certificate[] chain, Handshake handshake) throws CertificateException {
+    try {
+      judge.accept(new Shown(List.of(chain), handshake));
+    } catch (MillraceException e) {
+      throw new CertificateException(e.getMessage(), e);
+    }
   }
 
   @Override
@@ -147,6 +215,6 @@ public final class ServerTrust extends X509ExtendedTrustManager {
   }
 
   private static CertificateException unsupported() {
-    return new CertificateException("only the sockets of clients use this context");
+    return new CertificateException("only the sockets and engines of clients use this context");
   }
 }

@@ -15,6 +15,10 @@ import dev.millrace.http.client.Links;
 import dev.millrace.http.client.TlsChoice;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -28,6 +32,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
@@ -110,6 +115,26 @@ class ServerCertificatesTest {
       }
     }
     return Fingerprint.of(certificate);
+  }
+
+  @Test
+  void aPinnedCertificateIsAcceptedOnSocketsAndInEnginesAndAnotherIsNamed() throws Exception {
+    ServerCertificates certificates = certificates(Optional.empty());
+    Fingerprint right = certificates.fingerprint();
+    SSLContext pinned = ServerTrust.pinned(Optional.of(right));
+    SSLContext other = ServerTrust.pinned(Optional.of(Fingerprint.parse("0".repeat(64))));
+    try (HttpServer server = serve(certificates);
+        HttpClient accepting = HttpClient.newBuilder().sslContext(pinned).build();
+        HttpClient refusing = HttpClient.newBuilder().sslContext(other).build()) {
+      var get = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + server.port())).build();
+
+      assertThat(status(server, TlsChoice.of(pinned, Optional.empty()))).isEqualTo(200);
+      assertThat(accepting.send(get, BodyHandlers.discarding()).statusCode()).isEqualTo(200);
+      assertThatThrownBy(() -> status(server, TlsChoice.of(other, Optional.empty())))
+          .hasStackTraceContaining("has the fingerprint " + right);
+      assertThatThrownBy(() -> refusing.send(get, BodyHandlers.discarding()))
+          .hasStackTraceContaining("has the fingerprint " + right);
+    }
   }
 
   @Test

@@ -20,7 +20,6 @@ import java.util.concurrent.FutureTask;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.Test;
 
 /// Real handshakes over loopback.
@@ -83,15 +82,13 @@ final class TrustTest {
   }
 
   @Test
-  void aCommandWithALateClockAcceptsAGatewayButNoneAcceptsAnExpiredOne() throws IOException {
-    try (var socket = (SSLSocket) SSLSocketFactory.getDefault().createSocket()) {
-      X509Certificate authority = root.credential().certificate();
-      aheadMillis = Duration.ofDays(30).toMillis();
-      var shown = new ServerTrust.Shown(masters.newCredential(node(1)).chain(), "EC", socket);
-      assertThat(shown.problemUnder(authority, Clock.system())).isEmpty();
-      aheadMillis += 2 * Authority.NODE_LIFE.toMillis();
-      assertThat(shown.problemUnder(authority, clock)).isPresent();
-    }
+  void aCommandWithALateClockAcceptsAGatewayButNoneAcceptsAnExpiredOne() {
+    X509Certificate authority = root.credential().certificate();
+    aheadMillis = Duration.ofDays(30).toMillis();
+    var shown = new ServerTrust.Shown(masters.newCredential(node(1)).chain(), _ -> {});
+    assertThat(shown.problemUnder(authority, Clock.system())).isEmpty();
+    aheadMillis += 2 * Authority.NODE_LIFE.toMillis();
+    assertThat(shown.problemUnder(authority, clock)).isPresent();
   }
 
   /// A node's key signs no further certificates.

@@ -22,17 +22,21 @@ import dev.millrace.model.cluster.Redundancy;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.Standing;
 import dev.millrace.testkit.MemoryCatalog;
+import dev.millrace.testkit.TunnelProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -142,6 +146,40 @@ final class AlertsTest {
 
     broken = false;
     assertThat(told(duty)).hasSize(1);
+  }
+
+  /// The tunnel leads to a socket that never speaks TLS, so the notice can't arrive.
+  @Test
+  void aWebhookIsCalledThroughTheProxyOfTheEnvironment() throws IOException {
+    var notice = new AlertChannel.Notice("key", "text", true);
+    URI hook = URI.create("https://chat.invalid/hooks/secret");
+    try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        var proxy = new TunnelProxy(server.getLocalPort())) {
+      Thread.ofVirtual().start(() -> hangUp(server));
+
+      assertThatThrownBy(() -> new Webhook(hook, proxyIs(proxy.url())).send(notice))
+          .isInstanceOf(IOException.class);
+      assertThat(proxy.targets()).containsOnly("chat.invalid:443");
+    }
+    assertThatThrownBy(
+            () -> new Webhook(hook, proxyIs("http://me:secret@127.0.0.1:1")).send(notice))
+        .isInstanceOf(IOException.class)
+        .hasMessageContainingAll("https_proxy", "no_proxy")
+        .hasMessageNotContaining("secret");
+  }
+
+  private static Function<String, Optional<String>> proxyIs(String url) {
+    return name -> name.equals("https_proxy") ? Optional.of(url) : Optional.empty();
+  }
+
+  private static void hangUp(ServerSocket server) {
+    try {
+      while (true) {
+        server.accept().close();
+      }
+    } catch (IOException _) {
+      // Closed.
+    }
   }
 
   @Test

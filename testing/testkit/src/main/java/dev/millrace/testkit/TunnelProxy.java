@@ -1,4 +1,4 @@
-package dev.millrace.node;
+package dev.millrace.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,15 +8,19 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/// An HTTP proxy that answers each CONNECT with a tunnel to one port of this machine.
-final class TunnelProxy implements AutoCloseable {
+/// An HTTP proxy that answers each CONNECT with a tunnel to one port of this machine, whatever host
+/// it names.
+public final class TunnelProxy implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
   private final BlockingQueue<Socket> tunnels = new LinkedBlockingQueue<>();
+  private final List<String> targets = new CopyOnWriteArrayList<>();
 
-  TunnelProxy(int port) throws IOException {
+  public TunnelProxy(int port) throws IOException {
     Thread.ofVirtual()
         .start(() -> {
           try {
@@ -34,7 +38,8 @@ final class TunnelProxy implements AutoCloseable {
     while (head.indexOf("\r\n\r\n") < 0 && head.length() < 4096) {
       head.append((char) client.getInputStream().read());
     }
-    assertThat(head).startsWith("CONNECT 127.0.0.1:" + port);
+    assertThat(head).startsWith("CONNECT ");
+    targets.add(head.substring("CONNECT ".length(), head.indexOf(" HTTP/")));
     var server = new Socket(InetAddress.getLoopbackAddress(), port);
     client.getOutputStream().write("HTTP/1.1 200 OK\r\n\r\n".getBytes(UTF_8));
     pump(client, server);
@@ -54,12 +59,22 @@ final class TunnelProxy implements AutoCloseable {
         });
   }
 
-  InetSocketAddress address() {
+  /// The `HOST:PORT` of each CONNECT so far.
+  public List<String> targets() {
+    return List.copyOf(targets);
+  }
+
+  /// The value of `https_proxy` that names it.
+  public String url() {
+    return "http://127.0.0.1:" + listener.getLocalPort();
+  }
+
+  public InetSocketAddress address() {
     return InetSocketAddress.createUnresolved("127.0.0.1", listener.getLocalPort());
   }
 
   /// The client's side of the next tunnel.
-  Socket nextTunnel() throws InterruptedException {
+  public Socket nextTunnel() throws InterruptedException {
     return tunnels.take();
   }
 

@@ -1,0 +1,152 @@
+package dev.millrace.http.client;
+
+import dev.millrace.base.Bytes;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.URL;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+
+/// The client for a server outside the cluster: the source of an import, a webhook, or the gateway
+/// of a volunteer. It follows no redirect. Thread-safe.
+public final class OutsideClient {
+  static final Duration CONNECT = Duration.ofSeconds(10);
+
+  /// The body of a refusal is cut at this size.
+  private static final int REFUSAL_BYTES = 64 << 10;
+
+  /// One request.
+  public record Request(
+      String method, URI url, Map<String, String> headers, Optional<Bytes> body) {}
+
+  /// What the server answers.
+  ///
+  /// @param headers names in lower case; each character of a value is one byte
+  /// @param body must be closed after a success. The body of a refusal is in memory
+  public record Reply(int status, Map<String, String> headers, InputStream body) {
+    public boolean success() {
+      return status / 100 == 2;
+    }
+  }
+
+  private final Optional<InetSocketAddress> proxy;
+  private final Optional<SSLContext> trust;
+
+  /// The JDK reuses a connection only for the same instance of this factory.
+  private final Optional<SSLSocketFactory> sockets;
+
+  /// Makes no connection yet.
+  ///
+  /// @param proxy as [ProxyChoice] gives it. It is asked for a tunnel, so it sees no request
+  /// @param trust from [dev.millrace.http.tls.ServerTrust]; absent for the authorities of the JDK
+  public OutsideClient(Optional<InetSocketAddress> proxy, Optional<SSLContext> trust) {
+    this.proxy = proxy;
+    this.trust = trust;
+    this.sockets = trust.map(SSLContext::getSocketFactory);
+  }
+
+  /// The words that name the proxy in a message, such as ` through the proxy gate:3128`. They are
+  /// empty without one.
+  public String through() {
+    return proxy
+        .map(it -> " through the proxy " + it.getHostString() + ":" + it.getPort())
+        .orElse("");
+  }
+
+  /// Sends a request, and repeats it after a broken connection or a [RetryPolicy#temporary] status.
+  /// The outcome is that of the last attempt.
+  ///
+  /// @param request is asked for each attempt, because a signature gets old
+  /// @param silence how long each read may wait, also of the body
+  public Reply send(Supplier<Request> request, Duration silence, RetryPolicy retries)
+      throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        Reply reply = sendOnce(request.get(), silence);
+        if (!RetryPolicy.temporary(reply.status) || !retries.pauseAfter(attempt)) {
+          return reply;
+        }
+      } catch (IOException e) {
+        if (!retries.pauseAfter(attempt)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /// `HttpClient` has no time limit for the reads of a body, so requests use `HttpURLConnection`.
+  private Reply sendOnce(Request request, Duration silence) throws IOException {
+    URL url = request.url.toURL();
+    var connection =
+        (HttpURLConnection)
+            (proxy.isPresent()
+                ? url.openConnection(new Proxy(Proxy.Type.HTTP, proxy.get()))
+                : url.openConnection());
+    if (connection instanceof HttpsURLConnection secure) {
+      sockets.ifPresent(secure::setSSLSocketFactory);
+    }
+    connection.setRequestMethod(request.method);
+    connection.setInstanceFollowRedirects(false);
+    connection.setConnectTimeout((int) CONNECT.toMillis());
+    connection.setReadTimeout((int) silence.toMillis());
+    connection.setRequestProperty("Accept", "*/*");
+    connection.setRequestProperty("Accept-Encoding", "identity");
+    request.headers.forEach(connection::setRequestProperty);
+    try {
+      if (request.body.isPresent()) {
+        connection.setDoOutput(true);
+        try (OutputStream body = connection.getOutputStream()) {
+          body.write(request.body.get().toArray());
+        }
+      }
+      return reply(connection);
+    } catch (IOException e) {
+      connection.disconnect();
+      throw e;
+    }
+  }
+
+  private static Reply reply(HttpURLConnection connection) throws IOException {
+    int status = connection.getResponseCode();
+    Map<String, String> headers = new HashMap<>();
+    connection
+        .getHeaderFields()
+        .forEach((name, values) -> {
+          if (name != null) {
+            headers.put(name.toLowerCase(Locale.ROOT), String.join(",", values));
+          }
+        });
+    if (status / 100 == 2) {
+      return new Reply(status, headers, connection.getInputStream());
+    }
+    boolean redirect = status / 100 == 3;
+    try (InputStream error = redirect ? connection.getInputStream() : connection.getErrorStream()) {
+      byte[] body = error == null ? new byte[0] : error.readNBytes(REFUSAL_BYTES);
+      return new Reply(status, headers, new ByteArrayInputStream(body));
+    }
+  }
+
+  /// A client of the JDK with the same proxy and trust, for a WebSocket. The caller shuts it down.
+  HttpClient forWebSocket() {
+    HttpClient.Builder builder =
+        HttpClient.newBuilder()
+            .proxy(proxy.map(ProxySelector::of).orElse(HttpClient.Builder.NO_PROXY));
+    trust.ifPresent(builder::sslContext);
+    return builder.build();
+  }
+}

@@ -1,0 +1,94 @@
+package dev.millrace.http.client;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.http.Hosts;
+import dev.millrace.http.Proxies;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/// Chooses the HTTP proxy for a server by the variables `https_proxy` and `no_proxy`, in lower or
+/// in upper case. Loopback is always reached directly. It never asks the DNS.
+///
+/// `no_proxy` is a list with commas. An entry is `*`, a domain with all names below it, an address,
+/// or a network such as `10.0.0.0/8`.
+public final class ProxyChoice {
+  private static final int USUAL_PORT = 80;
+
+  private ProxyChoice() {}
+
+  /// The proxy for requests to a URL. Requests without TLS use none.
+  ///
+  /// @throws MillraceException CONFIGURATION when the proxy is needed and can't be used
+  public static Optional<InetSocketAddress> forRequests(
+      URI url, Function<String, Optional<String>> variables) {
+    return url.getScheme().equals("https") ? forTunnel(url, variables) : Optional.empty();
+  }
+
+  /// The proxy for a connection that needs a tunnel whatever its scheme, as a WebSocket does.
+  ///
+  /// @throws MillraceException CONFIGURATION when the proxy is needed and can't be used
+  public static Optional<InetSocketAddress> forTunnel(
+      URI url, Function<String, Optional<String>> variables) {
+    String host = url.getHost().toLowerCase(Locale.ROOT);
+    boolean direct =
+        Hosts.isLoopback(host)
+            || Stream.of(variable("no_proxy", variables).orElse("").split(",", -1))
+                .anyMatch(entry -> covers(entry.strip().toLowerCase(Locale.ROOT), host));
+    if (direct) {
+      return Optional.empty();
+    }
+    return variable("https_proxy", variables)
+        .map(
+            text -> parse(text, "https_proxy", "write HOST:PORT, or name this server in no_proxy"));
+  }
+
+  /// Reads `HOST[:PORT]` or `http://HOST[:PORT]`. The failure does not repeat the text, because it
+  /// may have a password.
+  ///
+  /// @param source names where the text comes from
+  /// @throws MillraceException CONFIGURATION
+  public static InetSocketAddress parse(String text, String source, String remedy) {
+    try {
+      URI url = URI.create(text.contains("://") ? text : "http://" + text);
+      if ("http".equals(url.getScheme()) && url.getHost() != null && url.getUserInfo() == null) {
+        return InetSocketAddress.createUnresolved(
+            url.getHost(), url.getPort() < 0 ? USUAL_PORT : url.getPort());
+      }
+    } catch (IllegalArgumentException _) {
+      // refused below
+    }
+    throw new MillraceException(
+        ErrorCode.CONFIGURATION, source + ": not an HTTP proxy without a password: " + remedy);
+  }
+
+  private static boolean covers(String entry, String host) {
+    if (entry.equals("*")) {
+      return true;
+    }
+    Optional<InetAddress> address = Hosts.literal(host);
+    if (address.isEmpty()) {
+      String domain = entry.replaceFirst("^\\*?\\.", "");
+      return !domain.isEmpty() && ("." + host).endsWith("." + domain);
+    }
+    try {
+      return Proxies.parse(List.of(entry)).contains(address.get());
+    } catch (MillraceException _) {
+      return false; // The entry is a name.
+    }
+  }
+
+  private static Optional<String> variable(
+      String name, Function<String, Optional<String>> variables) {
+    return variables
+        .apply(name)
+        .or(() -> variables.apply(name.toUpperCase(Locale.ROOT)))
+        .filter(value -> !value.isBlank());
+  }
+}
