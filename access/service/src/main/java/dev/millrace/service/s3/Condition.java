@@ -5,6 +5,7 @@ import dev.millrace.base.Text;
 import dev.millrace.client.s3.Wildcards;
 import dev.millrace.http.Hosts;
 import dev.millrace.http.Proxies;
+import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
 import java.util.List;
@@ -95,11 +96,18 @@ record Condition(
         && ((key.equals("aws:sourceip")
                 && operator.equals("IpAddress")
                 && values.stream()
-                    .allMatch(value ->
-                        network(value).orElseThrow().networks().getFirst().bits() >= Byte.SIZE))
+                    .allMatch(value -> narrow(network(value).orElseThrow().networks().getFirst())))
             || (key.equals("aws:username")
                 && operator.equals("StringEquals")
                 && values.stream().noneMatch(value -> value.contains("$"))));
+  }
+
+  /// As at AWS, a network is public when it is wider than /8 of IPv4 or /32 of IPv6. The private
+  /// addresses of IPv6, in `fc00::/7`, count like those of IPv4.
+  private static boolean narrow(Proxies.Network network) {
+    byte[] address = network.address().getAddress();
+    boolean global6 = address.length > Integer.BYTES && (address[0] & 0xfe) != 0xfc;
+    return network.bits() >= (global6 ? 32 : 8);
   }
 
   private boolean test(String actual, String value) {
@@ -120,13 +128,14 @@ record Condition(
     };
   }
 
-  /// A whole number, or a time as seconds since 1970.
-  private static Optional<Long> number(String text) {
+  /// Reads a decimal number, or a time as seconds since 1970. A day begins at midnight UTC.
+  private static Optional<BigDecimal> number(String text) {
+    if (text.matches("[-+]?\\d{1,100}(\\.\\d{1,100})?")) {
+      return Optional.of(new BigDecimal(text));
+    }
     try {
-      return Optional.of(
-          text.matches("[-+]?\\d{1,18}")
-              ? Long.parseLong(text)
-              : OffsetDateTime.parse(text).toEpochSecond());
+      String time = text.matches("\\d{4}-\\d\\d-\\d\\d") ? text + "T00:00Z" : text;
+      return Optional.of(BigDecimal.valueOf(OffsetDateTime.parse(time).toEpochSecond()));
     } catch (DateTimeException _) {
       return Optional.empty();
     }

@@ -13,13 +13,16 @@ public final class Wildcards {
       if (p < pattern.length() && pattern.charAt(p) == '*') {
         star = p++;
         resume = t;
-      } else if (p < pattern.length()
-          && (pattern.charAt(p) == '?' || pattern.charAt(p) == text.charAt(t))) {
+      } else if (p < pattern.length() && pattern.charAt(p) == '?') {
+        p++;
+        t = text.offsetByCodePoints(t, 1);
+      } else if (p < pattern.length() && pattern.charAt(p) == text.charAt(t)) {
         p++;
         t++;
       } else if (star >= 0) {
         p = star + 1;
-        t = ++resume;
+        resume = text.offsetByCodePoints(resume, 1);
+        t = resume;
       } else {
         return false;
       }
