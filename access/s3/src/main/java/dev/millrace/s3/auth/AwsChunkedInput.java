@@ -73,7 +73,7 @@ final class AwsChunkedInput extends BlockInput {
     leftInChunk -= count;
     if (leftInChunk == 0) {
       verifyChunk();
-      if (!line().equals(Optional.of(""))) {
+      if (source.read() != '\r' || source.read() != '\n') {
         throw malformed();
       }
     }
