@@ -240,7 +240,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
           Found.File current = file(path);
           FileAttributes changed = change.apply(current.attributes());
           if (!changed.equals(current.attributes())) {
-            store.copy(current, path, changed);
+            copy(current, path, changed);
             lookups.forget(path);
           }
         };
@@ -344,8 +344,13 @@ public final class BucketTree implements FileTree, AutoCloseable {
   private void move(List<Found.File> files, String from, String to) {
     UnaryOperator<String> moved = path -> to + path.substring(from.length());
     files.forEach(file -> store.key(moved.apply(store.path(file))));
-    files.forEach(file -> store.copy(file, moved.apply(store.path(file)), file.attributes()));
+    files.forEach(file -> copy(file, moved.apply(store.path(file)), file.attributes()));
     files.forEach(store::delete);
+  }
+
+  private void copy(Found.File file, String to, FileAttributes attributes) {
+    Found.File copy = store.copy(file, to, attributes);
+    local.file(store.path(file)).ifPresent(open -> open.copied(file, copy));
   }
 
   @Override

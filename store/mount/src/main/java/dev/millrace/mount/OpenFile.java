@@ -5,9 +5,11 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.mount.StoredFolder.Found;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -47,26 +49,29 @@ final class OpenFile {
   /// Null for a new file.
   private final FileTree.@Nullable Handle version;
 
+  /// The stored version from which `version` reads. Null for a new file.
+  private volatile Found.@Nullable File source;
+
   private volatile @Nullable Spool spool;
 
   @GuardedBy("this")
   private int writers;
 
-  private OpenFile(Tools tools, String path, Facts facts, FileTree.@Nullable Handle version) {
+  private OpenFile(Tools tools, String path, Facts facts, Found.@Nullable File stored) {
     this.tools = tools;
     this.path = path;
     this.facts = facts;
-    this.version = version;
+    this.source = stored;
+    this.version = stored == null ? null : tools.cache().open(stored.sizeBytes(), this::fetch);
+  }
+
+  private void fetch(long offset, long length, OutputStream sink) {
+    tools.store().read(Objects.requireNonNull(source), offset, length, sink);
   }
 
   static OpenFile of(Tools tools, String path, Found.File file) {
-    BlockCache.Source source =
-        (offset, length, sink) -> tools.store().read(file, offset, length, sink);
-    return new OpenFile(
-        tools,
-        path,
-        new Facts(file.sizeBytes(), file.createdMillis(), file.attributes()),
-        tools.cache().open(file.sizeBytes(), source));
+    var facts = new Facts(file.sizeBytes(), file.createdMillis(), file.attributes());
+    return new OpenFile(tools, path, facts, file);
   }
 
   /// A file that the store does not have yet. The caller calls [#empty].
@@ -101,6 +106,15 @@ final class OpenFile {
   /// Absent after the file was removed.
   Optional<String> path() {
     return Optional.ofNullable(path);
+  }
+
+  /// Reads from a copy of its version from now on. In an unversioned bucket, a rename or a change
+  /// of attributes destroys the original.
+  void copied(Found.File original, Found.File copy) {
+    Found.File known = source;
+    if (known != null && known.ref().equals(original.ref())) {
+      source = copy;
+    }
   }
 
   void moveTo(String other) {
