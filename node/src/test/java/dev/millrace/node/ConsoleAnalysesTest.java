@@ -10,6 +10,7 @@ import dev.millrace.node.ConsoleUser.Answer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jsoup.nodes.Element;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -150,12 +151,21 @@ final class ConsoleAnalysesTest {
     String view = chart.attr("data-chart") + "&from=0&to=2";
     String delete = page.replace("/result", "/delete-one");
 
-    for (String url : List.of("/analyses/emil", page, view, view.replace("/chart?", "/table?"))) {
-      assertThat(fred.get(url).status()).as(url).isIn(403, 404);
-    }
-    assertThat(fred.post("/analyses/emil/start", "file", "a.csv").status()).isIn(403, 404);
-    assertThat(fred.post(delete).status()).isIn(403, 404);
-    assertThat(fred.post("/analyses/emil/delete-data", "file", "a.csv").status()).isIn(403, 404);
+    List<String> urls = List.of("/analyses/emil", page, view, view.replace("/chart?", "/table?"));
+    assertThat(urls).allMatch(url -> emil.get(url).status() == 200);
+    assertThat(
+            Stream.concat(
+                urls.stream().map(fred::get),
+                Stream.of(
+                    fred.post("/analyses/emil/start", "file", "a.csv"),
+                    fred.post("/analyses/emil/delete-data", "file", "a.csv"))))
+        .allSatisfy(refusal -> {
+          assertThat(refusal.status()).isEqualTo(404);
+          assertThat(refusal.body()).contains("no such bucket");
+        });
+    var deletion = fred.post(delete);
+    assertThat(deletion.status()).isEqualTo(404);
+    assertThat(deletion.body()).contains("no such analysis");
 
     assertThat(emil.get(view).body()).contains("[1.0,61.0,61.0,0]");
     emil.post(delete);

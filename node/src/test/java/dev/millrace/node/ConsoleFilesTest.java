@@ -316,11 +316,18 @@ final class ConsoleFilesTest {
         .containsExactly("guest", "ward/guests/");
     assertThat(guest.get(Folder.urlOf(open.ref())).html().select("main button").eachText())
         .containsExactly("Run");
-    for (String action : List.of("", "/view", "/compare", "/download", "/image")) {
-      assertThat(guest.get(Folder.urlOf(secret.ref(), action)).status()).as(action).isIn(403, 404);
+    var details = guest.get(Folder.urlOf(secret.ref()));
+    assertThat(details.status()).isEqualTo(404);
+    assertThat(details.body()).contains("private/secret.png: no such object");
+    for (String action : List.of("/view", "/compare", "/download", "/image")) {
+      var refusal = guest.get(Folder.urlOf(secret.ref(), action));
+      assertThat(refusal.status()).as(action).isEqualTo(403);
+      assertThat(refusal.body()).as(action).contains("private/secret.png: you lack the right");
     }
     assertThat(guest.get(url("", "") + "&find=e").body()).doesNotContain("secret");
-    assertThat(guest.get(url("private/", "/zip")).status()).isIn(403, 404);
+    var zip = guest.get(url("private/", "/zip"));
+    assertThat(zip.status()).isEqualTo(404);
+    assertThat(zip.body()).contains("private/: no such objects");
     assertThat(guest.post(url("", "/existing"), "file", "private/secret.png").body())
         .doesNotContain("true");
     assertThat(guest.post(url("", "/delete"), "file", "guests/open").status()).isEqualTo(403);
