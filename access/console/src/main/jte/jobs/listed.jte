@@ -14,6 +14,6 @@
     </ul>
   @endif
   @if(view.total() > view.jobs().size())
-    <p class="small muted">These are ${view.jobs().size()} of ${visit.formats().number(view.total())} jobs. <code>millrace jobs</code> lists the older ones.</p>
+    <p class="small muted">These are ${view.jobs().size()} of ${visit.formats().number(view.total())} jobs. <code>millrace jobs --all</code> lists the older ones.</p>
   @endif
 </div>

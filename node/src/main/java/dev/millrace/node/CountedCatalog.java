@@ -58,10 +58,14 @@ final class CountedCatalog implements Catalog {
   }
 
   private <R> R count(CatalogCommand<R> command) {
+    boolean sent = true;
     try {
       return catalog.execute(command);
+    } catch (MillraceException e) {
+      sent = e.code() != ErrorCode.UNSUPPORTED; // It waits for the end of an upgrade.
+      throw e;
     } finally {
-      changes.incrementAndGet();
+      changes.addAndGet(sent ? 1 : 0);
     }
   }
 

@@ -8,11 +8,13 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.login.Login;
 import dev.millrace.home.Home;
 import dev.millrace.home.HomeFiles;
+import dev.millrace.model.JobFilter;
 import dev.millrace.node.EmbeddedNode.Resume;
 import dev.millrace.node.HomeEntry.Found;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /// Makes sure that a login hides no data of a home.
 final class LoginHome {
@@ -37,7 +39,8 @@ final class LoginHome {
       throw refusal(folder, "a node runs on it");
     }
     try (Millrace node = EmbeddedNode.over(own, Map.of(), Resume.WHEN_ASKED, clock)) {
-      if (!node.files().buckets().isEmpty() || !node.jobs().list().isEmpty()) {
+      if (!node.files().buckets().isEmpty()
+          || !node.jobs().list(JobFilter.ALL, Optional.empty(), 1).entries().isEmpty()) {
         throw refusal(folder, "it has buckets or jobs of its own");
       }
     }

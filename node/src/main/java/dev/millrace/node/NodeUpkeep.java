@@ -37,6 +37,7 @@ final class NodeUpkeep {
   private static final Logger LOG = LoggerFactory.getLogger(NodeUpkeep.class);
   private static final Duration RETENTION_PAUSE = Duration.ofHours(1);
   private static final Duration EXPIRY_PAUSE = Duration.ofMinutes(1);
+  private static final Duration INDEX_PAUSE = Duration.ofSeconds(5);
   private static final Duration COPY_LOOK = Duration.ofSeconds(1);
 
   /// The day of lifecycle rules. Only tests set the property.
@@ -110,6 +111,10 @@ final class NodeUpkeep {
             "lifecycle",
             Collections.min(List.of(RETENTION_PAUSE, LIFECYCLE_DAY.dividedBy(4))),
             new LifecycleExpiry(catalog, time, ids, LIFECYCLE_DAY)::step),
+        new Periodic(
+            "job-index",
+            INDEX_PAUSE,
+            new Retention(catalog, time, config.keepResults())::indexJobs),
         new Periodic("expiry", EXPIRY_PAUSE, () -> expire(catalog, time, config, ids)),
         new Periodic("retention", RETENTION_PAUSE, () -> retain(catalog, time, config, ids)));
   }
@@ -122,8 +127,9 @@ final class NodeUpkeep {
   }
 
   private static void retain(Catalog catalog, HomeTime time, NodeConfig config, IdSource ids) {
-    boolean indexed = expire(catalog, time, config, ids);
-    var _ = new Retention(catalog, time, config.keepResults()).step(!indexed);
+    var retention = new Retention(catalog, time, config.keepResults());
+    retention.indexJobs();
+    var _ = retention.step(!expire(catalog, time, config, ids));
   }
 
   /// The last round, at the end of the node. It first shuts the catalog, so that no writer can

@@ -72,6 +72,7 @@ final class RouteRightsTest {
       Set.of(
           "GET /buckets",
           "GET /jobs",
+          "GET /jobs/counts",
           "GET /instructions",
           "GET /me",
           "GET /health",

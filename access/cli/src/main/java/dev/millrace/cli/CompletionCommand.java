@@ -1,5 +1,6 @@
 package dev.millrace.cli;
 
+import dev.millrace.base.Id128;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ObjectName;
@@ -11,7 +12,10 @@ import dev.millrace.cli.help.BashCompletion;
 import dev.millrace.cli.help.ZshCompletion;
 import dev.millrace.client.Files;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.JobFilter;
+import dev.millrace.model.JobId;
 import dev.millrace.model.ListRequest;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,10 +50,14 @@ final class CompletionCommand implements Command {
               .filter(name -> name.chars().noneMatch(Character::isISOControl))
               .forEach(session.out()::line);
       case JOBS ->
-          session.millrace().jobs().list().stream()
+          session
+              .millrace()
+              .jobs()
+              .list(JobFilter.ALL, idAfter(beginning), MOST_NAMES)
+              .entries()
+              .stream()
               .map(job -> job.job().id().toString())
               .filter(id -> id.startsWith(beginning))
-              .limit(MOST_NAMES)
               .forEach(session.out()::line);
       default -> {
         String shell = SubWords.oneOf(words.getFirst(), "bash", "zsh");
@@ -62,6 +70,17 @@ final class CompletionCommand implements Command {
                     .stripTrailing());
       }
     }
+  }
+
+  /// The first id after all that begin with the typed text, if there is one.
+  private static Optional<JobId> idAfter(String beginning) {
+    if (!beginning.matches("[0-9a-f]{1,32}") || beginning.matches("f+")) {
+      return Optional.empty();
+    }
+    BigInteger next =
+        new BigInteger(beginning, 16).add(BigInteger.ONE).shiftLeft(4 * (32 - beginning.length()));
+    return Optional.of(
+        new JobId(new Id128(next.shiftRight(Long.SIZE).longValue(), next.longValue())));
   }
 
   /// The names that begin with the typed text: buckets with a slash after them, and keys up to the

@@ -2,6 +2,7 @@ package dev.millrace.gateway;
 
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Millrace;
+import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobState;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Liveness;
@@ -9,11 +10,11 @@ import dev.millrace.model.cluster.Redundancy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The ledger, the repairs, the nodes and the jobs, for Prometheus. A figure that is not known is
@@ -32,15 +33,13 @@ final class ClusterMetrics {
     gauges.values().forEach(gauge -> gauge.register(List.of(), true));
     millrace.admin().cluster().status().ifPresent(this::show);
     try {
-      List<JobState> states =
-          millrace.jobs().list().stream().map(job -> job.job().state()).toList();
+      JobCounts counts = millrace.jobs().count(Optional.empty());
       show(
           "millrace.jobs",
           Stream.of(JobState.values())
               .map(state ->
                   MultiGauge.Row.of(
-                      Tags.of("state", state.name().toLowerCase(Locale.ROOT)),
-                      Collections.frequency(states, state))));
+                      Tags.of("state", state.name().toLowerCase(Locale.ROOT)), counts.of(state))));
     } catch (MillraceException _) {
       // No balancer answers, which makes the cluster unhealthy.
     }

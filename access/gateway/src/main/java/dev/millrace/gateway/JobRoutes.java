@@ -12,8 +12,10 @@ import dev.millrace.gateway.RouteSchema.Answer;
 import dev.millrace.gateway.RouteSchema.Body;
 import dev.millrace.gateway.schema.JobSchemas;
 import dev.millrace.http.Exchange;
+import dev.millrace.http.Query;
 import dev.millrace.http.Route;
 import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import java.time.Duration;
@@ -25,6 +27,7 @@ import java.util.OptionalLong;
 
 /// The routes for jobs.
 final class JobRoutes {
+  private static final String OWNER = "Only the jobs of the account with this id";
   private static final String JOB = ApiNames.ROOT + "/jobs/{job}";
 
   static final List<CustomRoute<JobRoutes>> ROUTES =
@@ -34,8 +37,16 @@ final class JobRoutes {
               .answers(JobSchemas.Progress.class)
               .handledBy(JobRoutes::submit),
           RouteSchema.of("list-jobs", "GET /jobs", "Lists the jobs, newest first")
+              .query("owner", String.class, OWNER)
+              .query("unfinished", boolean.class, "Only jobs that have not ended")
+              .query("limit", int.class, "Asks for a page of at most so many jobs")
+              .query("before", String.class, "The last job of the page before")
               .answers(JobSchemas.JobList.class)
               .handledBy(JobRoutes::list),
+          RouteSchema.of("count-jobs", "GET /jobs/counts", "Counts the jobs in each state")
+              .query("owner", String.class, OWNER)
+              .answers(JobSchemas.JobCounts.class)
+              .handledBy(JobRoutes::count),
           RouteSchema.of("get-job", "GET /jobs/{job}", "Shows the progress of a job")
               .query("revision", long.class, "The revision that the caller knows")
               .query("wait", long.class, "Milliseconds to wait for a larger revision")
@@ -124,7 +135,19 @@ final class JobRoutes {
   }
 
   private void list(Exchange exchange, Map<String, String> path) {
-    Json.respond(exchange, new JsonObject().withObjects("jobs", jobs.list(), JobJson::of));
+    Query query = exchange.query();
+    var filter = new JobFilter(query.optional("owner"), query.flag("unfinished"));
+    Json.respondList(
+        exchange,
+        "jobs",
+        "before",
+        limit -> jobs.list(filter, query.optional("before").map(JobId::parse), limit),
+        () -> jobs.stream(filter),
+        JobJson::of);
+  }
+
+  private void count(Exchange exchange, Map<String, String> path) {
+    Json.respond(exchange, JobJson.of(jobs.count(exchange.query().optional("owner"))));
   }
 
   /// With `wait`, it answers when the revision is larger than `revision`, or the time is over.

@@ -1,14 +1,27 @@
 package dev.millrace.gateway;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
 import dev.millrace.client.api.AdminJson;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.http.Exchange;
 import dev.millrace.http.Response;
+import dev.millrace.model.catalog.Page;
+import java.io.BufferedOutputStream;
+import java.io.OutputStream;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Reads the JSON of requests, and sends JSON as answers.
 final class Json {
@@ -22,6 +35,46 @@ final class Json {
 
   static void respond(Exchange exchange, JsonObject json) {
     exchange.respond(Response.of(200, ApiNames.JSON, json.bytes()));
+  }
+
+  /// Answers with a page of a list, when the request has `limit` or the cursor. Otherwise it
+  /// answers with the whole list, which is sent while it is read.
+  ///
+  /// @param name of the list in the answer
+  /// @param cursor the parameter that says where a page begins
+  /// @param page reads a page with this limit
+  static <E> void respondList(
+      Exchange exchange,
+      String name,
+      String cursor,
+      IntFunction<Page<E>> page,
+      Supplier<Stream<E>> all,
+      Function<E, JsonObject> write) {
+    Optional<Long> limit = exchange.query().number("limit", 1, Limits.PAGE_ENTRIES);
+    if (limit.isPresent() || exchange.query().optional(cursor).isPresent()) {
+      Page<E> part = page.apply(limit.map(Long::intValue).orElse(Limits.PAGE_ENTRIES));
+      respond(
+          exchange,
+          new JsonObject().withObjects(name, part.entries(), write).with("last", part.last()));
+      return;
+    }
+    Iterator<E> entries = all.get().iterator();
+    exchange.respond(
+        200,
+        Map.of("Content-Type", ApiNames.JSON),
+        OptionalLong.empty(),
+        body -> {
+          OutputStream out = new BufferedOutputStream(body, REQUEST_BYTES);
+          out.write(("{\"" + name + "\":[").getBytes(UTF_8));
+          for (boolean first = true; entries.hasNext(); first = false) {
+            if (!first) {
+              out.write(',');
+            }
+            out.write(write.apply(entries.next()).bytes());
+          }
+          out.write("]}".getBytes(UTF_8));
+          out.flush();
+        });
   }
 
   static Response error(int status, ErrorCode code, String message) {

@@ -113,6 +113,8 @@ final class ObjectRoutes {
               .handledBy(ObjectRoutes::stat),
           RouteSchema.of("list-versions", "GET /versions/{bucket}", "Lists the versions of a key")
               .requiredQuery("key", KEY)
+              .query("limit", int.class, "Asks for a page of at most so many versions")
+              .query("after", String.class, "The last version of the page before")
               .answers(FileSchemas.Versions.class)
               .handledBy(ObjectRoutes::versions),
           RouteSchema.of("copy-object", "POST /copy", "Copies a version to a key")
@@ -244,10 +246,14 @@ final class ObjectRoutes {
 
   private void versions(Exchange exchange, Map<String, String> path) {
     ObjectRef ref = ref(exchange, path);
-    Json.respond(
+    Optional<VersionId> after = exchange.query().optional("after").map(VersionId::parse);
+    Json.respondList(
         exchange,
-        new JsonObject()
-            .withObjects("versions", files.versions(ref.bucket(), ref.key()), VersionJson::of));
+        "versions",
+        "after",
+        limit -> files.versions(ref.bucket(), ref.key(), after, limit),
+        () -> files.streamVersions(ref.bucket(), ref.key()),
+        VersionJson::of);
   }
 
   private void copy(Exchange exchange, Map<String, String> path) {

@@ -129,6 +129,7 @@ final class RouteSchemasTest {
                 + "'bucket':'data','key':'c','file':{}}"));
     String marker = api.call("DELETE /objects/data?key=a").get("version").asText();
     api.call("GET /versions/data?key=a");
+api.call("GET /versions/data?key=a&limit=1");
     api.call("POST /restore/data?key=a&version=" + version + "&current=" + marker);
     api.call("GET /list/data");
     api.call("GET /list/data?versions=true&limit=2");
@@ -191,6 +192,8 @@ final class RouteSchemasTest {
     api.call("POST /jobs " + text(JobJson.of(request)));
     String job = "/jobs/" + id;
     api.call("GET /jobs");
+api.call("GET /jobs?limit=1");
+api.call("GET /jobs/counts");
     api.call("GET " + job + "/provenance");
     api.call("GET " + job + "/pieces");
     api.call("POST " + job + "/again");

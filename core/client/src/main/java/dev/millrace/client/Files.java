@@ -2,6 +2,7 @@ package dev.millrace.client;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
@@ -17,6 +18,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /// Buckets and the objects in them.
 public interface Files {
@@ -235,8 +238,40 @@ public interface Files {
 
   ListPage list(ListRequest request);
 
-  /// All versions of exactly one key, newest first. NO_SUCH_KEY when there is none.
+  /// All versions of exactly one key, newest first. NO_SUCH_KEY when there is none. The list holds
+  /// them all in memory, and [#streamVersions] does not.
   List<VersionInfo> versions(BucketName bucket, ObjectKey key);
+
+  /// A page of the versions of one key, newest first. NO_SUCH_KEY when a first page would be empty.
+  ///
+  /// @param after the last version of the page before. When it was destroyed meanwhile, the page
+  ///   begins with the newest version again
+  /// @param limit 1 to 1,000
+  default Page<VersionInfo> versions(
+      BucketName bucket, ObjectKey key, Optional<VersionId> after, int limit) {
+    List<VersionInfo> all = versions(bucket, key);
+    int passed = after.map(all.stream().map(VersionInfo::id).toList()::indexOf).orElse(-1);
+    return Page.first(all.stream().skip(passed + 1L), limit);
+  }
+
+  /// The versions of one key, newest first, each once. The stream reads one page at a time.
+  /// NO_SUCH_KEY when there is none.
+  default Stream<VersionInfo> streamVersions(BucketName bucket, ObjectKey key) {
+    return Page.<VersionInfo>stream(last -> {
+      Page<VersionInfo> page =
+          versions(bucket, key, last.map(VersionInfo::id), Limits.PAGE_ENTRIES);
+      while (last.isPresent()) {
+        List<VersionInfo> older =
+            page.entries().stream().filter(one -> one.sequence() < last.get().sequence()).toList();
+        if (page.last() || !older.isEmpty()) {
+          return new Page<>(older, page.last());
+        }
+        page =
+            versions(bucket, key, Optional.of(page.entries().getLast().id()), Limits.PAGE_ENTRIES);
+      }
+      return page;
+    });
+  }
 
   /// Adds a delete marker. NO_SUCH_KEY when there is no such key, or it is deleted already. In an
   /// unversioned bucket it removes the version for good, and the marker is not stored.

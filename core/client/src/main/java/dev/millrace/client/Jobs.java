@@ -1,7 +1,10 @@
 package dev.millrace.client;
 
+import dev.millrace.base.Limits;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.JobCounts;
+import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobOptions;
 import dev.millrace.model.JobOwner;
@@ -10,11 +13,13 @@ import dev.millrace.model.KeySelection;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Programs run over stored files.
 public interface Jobs {
@@ -150,8 +155,32 @@ public interface Jobs {
   /// destroyed, NO_SUCH_PROGRAM when the program is gone.
   JobProgress again(JobId id);
 
-  /// Newest first.
+  /// All jobs, newest first. The list holds them all in memory, and [#stream] does not.
   List<JobProgress> list();
+
+  /// A page of the selected jobs, newest first.
+  ///
+  /// @param before the last job of the page before
+  /// @param limit 1 to 1,000
+  default Page<JobProgress> list(JobFilter filter, Optional<JobId> before, int limit) {
+    return Page.first(
+        list().stream()
+            .filter(one -> filter.matches(one.job().spec(), one.job().state()))
+            .filter(one -> before.isEmpty() || one.job().id().compareTo(before.get()) < 0),
+        limit);
+  }
+
+  /// The selected jobs, newest first. The stream reads one page at a time.
+  default Stream<JobProgress> stream(JobFilter filter) {
+    return Page.stream(last -> list(filter, last.map(one -> one.job().id()), Limits.PAGE_ENTRIES));
+  }
+
+  /// How many jobs there are.
+  ///
+  /// @param owner the id of an account, for its jobs alone
+  default JobCounts count(Optional<String> owner) {
+    return JobCounts.count(stream(JobFilter.ofOwner(owner)).map(one -> one.job().state()));
+  }
 
   /// Runs the tasks again that a failed job set aside; the others are kept. NO_SUCH_JOB;
   /// PRECONDITION_FAILED when it has none, or has not failed.

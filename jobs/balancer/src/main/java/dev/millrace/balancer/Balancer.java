@@ -26,6 +26,8 @@ import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.PrimaryJobs;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.Job;
+import dev.millrace.model.JobCounts;
+import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
@@ -61,13 +63,15 @@ import org.slf4j.LoggerFactory;
 /// jobs that had not ended, from their recorded tasks. Thread-safe.
 public final class Balancer implements PrimaryJobs, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
-  private static final int PAGE = 1000;
-  private static final int RESUME_PAGE = 50;
+
+  /// The newest jobs from which a new primary learns what programs cost.
+  private static final int RECALLED_JOBS = 1000;
 
   /// How often those who wait for a postponed job look at it again.
   private static final Duration POSTPONED_PAUSE = Duration.ofMillis(250);
 
   private final Catalog catalog;
+  private final StoredJobs stored;
   private final JobContent content;
   private final OfferedPrograms programs;
   private final IdSource ids;
@@ -101,6 +105,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
       IdSource ids,
       Clock clock) {
     this.catalog = catalog;
+    this.stored = new StoredJobs(catalog);
     this.content = content;
     this.inCluster = epoch > 0;
     this.programs = new OfferedPrograms(programs, workers, inCluster);
@@ -135,21 +140,13 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   public int resumeAll(ResumeRule rule) {
     this.rule = rule;
     live.askWorkers();
-    int resumed = 0;
-    Optional<JobId> before = Optional.empty();
-    Page<Job> page;
-    do { // not all at once: records are kept as long as answers
-      page = catalog.query(new CatalogQuery.ListJobs(before, RESUME_PAGE));
-      for (Job job : page.entries()) {
-        if (inCluster) {
-          pastCosts.add(job);
-        }
-        if (!job.state().ended() && resumeOrPostpone(job.id())) {
-          resumed++;
-        }
-      }
-      before = page.last() ? before : Optional.of(page.entries().getLast().id());
-    } while (!page.last());
+    if (inCluster) {
+      stored
+          .find(JobFilter.ALL, Optional.empty(), StoredJobs.PAGE_JOBS)
+          .limit(RECALLED_JOBS)
+          .forEach(pastCosts::add);
+    }
+    int resumed = stored.unfinished().mapToInt(job -> resumeOrPostpone(job.id()) ? 1 : 0).sum();
     live.resumed();
     rule.allAsked();
     return resumed;
@@ -467,13 +464,19 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
 
   @Override
   public List<JobProgress> list() {
-    return allJobs().stream()
-        .map(job -> live.progress(job.id()).orElseGet(() -> JobViews.recorded(job, 0)))
-        .toList();
+    return stream(JobFilter.ALL).toList();
   }
 
-  private List<Job> allJobs() {
-    return Pages.all(catalog, before -> new CatalogQuery.ListJobs(before, PAGE), Job::id);
+  @Override
+  public Page<JobProgress> list(JobFilter filter, Optional<JobId> before, int limit) {
+    return stored
+        .page(filter, before, limit)
+        .map(job -> live.progress(job.id()).orElseGet(() -> JobViews.recorded(job, 0)));
+  }
+
+  @Override
+  public JobCounts count(Optional<String> owner) {
+    return stored.count(owner);
   }
 
   @Override

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 
 /// Removes the remains of old jobs, as [RetentionRule] defines. One thread must call [#step]
 /// regularly.
@@ -33,9 +34,6 @@ public final class Retention {
           BucketName.PIECES,
           BucketName.PROGRAMS,
           BucketName.LOGS);
-
-  /// Jobs that are in memory at once.
-  private static final int PAGE_JOBS = 50;
 
   private final RetentionRule rule;
   private final Catalog catalog;
@@ -51,8 +49,23 @@ public final class Retention {
   /// What a step removed.
   public record Removed(int versions, int jobs) {}
 
-  /// Reads all jobs twice, and the buckets with their remains once. Answers are removed before the
-  /// jobs that computed them.
+  /// Completes the catalog's index of jobs, in short steps. Only a catalog from release 0.2 or
+  /// earlier needs that. Does nothing on a full disk, or in a cluster whose upgrade is not
+  /// finished.
+  public void indexJobs() {
+    try {
+      while (catalog.query(new CatalogQuery.CountJobs(Optional.empty())).isEmpty()) {
+        catalog.execute(new CatalogCommand.IndexJobs());
+      }
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.UNSUPPORTED && e.code() != ErrorCode.DISK_FULL) {
+        throw e;
+      }
+    }
+  }
+
+  /// Reads the jobs that have not ended, those without an answer, and the buckets with the remains
+  /// of jobs. Answers are removed before the jobs that computed them.
   ///
   /// @param results whether answers are removed too. Not where their requests are counted
   public Removed step(boolean results) {
@@ -66,12 +79,17 @@ public final class Retention {
     for (BucketName bucket : SWEPT) {
       versions += results || !bucket.equals(BucketName.RESULTS) ? sweep(bucket, inUse) : 0;
     }
-    int[] forgotten = {0};
-    eachPage(jobs -> forgotten[0] += forget(jobs));
-    return new Removed(versions, forgotten[0]);
+    int forgotten =
+        Page.<Job>stream(last ->
+                catalog.query(
+                    new CatalogQuery.FindUnusedJobs(last.map(Job::id), StoredJobs.PAGE_JOBS)))
+            .gather(Gatherers.windowFixed(StoredJobs.PAGE_JOBS))
+            .mapToInt(this::forget)
+            .sum();
+    return new Removed(versions, forgotten);
   }
 
-  /// The versions that jobs read which have not ended. Reads all jobs once.
+  /// The versions that jobs read which have not ended.
   public Set<VersionId> inputsInUse() {
     Set<VersionId> inUse = new HashSet<>();
     eachInUse(ref -> ref.version().ifPresent(inUse::add));
@@ -79,17 +97,15 @@ public final class Retention {
   }
 
   private void eachInUse(Consumer<ObjectRef> action) {
-    eachPage(jobs -> {
-      for (Job job : jobs) {
-        if (!job.state().ended()) {
+    new StoredJobs(catalog)
+        .unfinished()
+        .forEach(job -> {
           inputs(job.id()).forEach(action);
           job.spec().program().settings().withVersions().forEach(action);
           if (job.spec().program() instanceof Program.Executable executable) {
             executable.shipped().forEach(file -> action.accept(file.content()));
           }
-        }
-      }
-    });
+        });
   }
 
   private List<ObjectRef> inputs(JobId job) {
@@ -101,17 +117,6 @@ public final class Retention {
       }
       throw e;
     }
-  }
-
-  /// Newest first; a job may be removed while its page is looked at.
-  private void eachPage(Consumer<List<Job>> action) {
-    Optional<JobId> before = Optional.empty();
-    Page<Job> page;
-    do {
-      page = catalog.query(new CatalogQuery.ListJobs(before, PAGE_JOBS));
-      before = page.last() ? before : Optional.of(page.entries().getLast().id());
-      action.accept(page.entries());
-    } while (!page.last());
   }
 
   private int forget(List<Job> jobs) {

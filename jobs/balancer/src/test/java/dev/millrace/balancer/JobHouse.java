@@ -21,6 +21,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Precondition;
+import dev.millrace.net.Catalog;
 import dev.millrace.net.Workers;
 import dev.millrace.program.Instruction;
 import dev.millrace.program.Instructions;
@@ -76,8 +77,13 @@ public final class JobHouse implements AutoCloseable {
   }
 
   private Balancer newBalancer() {
+    return newBalancer(catalog);
+  }
+
+  /// A further balancer of the present epoch, which sees the catalog through `view`.
+  Balancer newBalancer(Catalog view) {
     return new Balancer(
-        catalog, JobContent.of(store), Workers.of(worker), programs, epoch, ids, Clock.system());
+        view, JobContent.of(store), Workers.of(worker), programs, epoch, ids, Clock.system());
   }
 
   public Balancer jobs() {

@@ -25,6 +25,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.net.BufferPool;
 import java.io.InputStream;
 import java.security.SecureRandom;
@@ -152,6 +153,12 @@ public final class DirectFiles implements Files {
   @Override
   public List<VersionInfo> versions(BucketName bucket, ObjectKey key) {
     return gateway.versions(bucket, key);
+  }
+
+  @Override
+  public Page<VersionInfo> versions(
+      BucketName bucket, ObjectKey key, Optional<VersionId> after, int limit) {
+    return gateway.versions(bucket, key, after, limit);
   }
 
   @Override

@@ -2,7 +2,6 @@ package dev.millrace.content;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
-import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.FileBody;
@@ -295,25 +294,27 @@ public final class LocalFiles implements Files {
 
   @Override
   public List<VersionInfo> versions(BucketName bucket, ObjectKey key) {
-    List<VersionInfo> versions = new ArrayList<>();
-    ListRequest all =
-        new ListRequest(bucket, key.value(), "", true, Optional.empty(), Limits.PAGE_ENTRIES);
-    for (Optional<ListRequest> next = Optional.of(all); next.isPresent(); ) {
-      ListRequest request = next.get();
-      ListPage page = list(request);
-      next = page.next().map(request::from);
-      for (Listed listed : page.entries()) {
-        if (!listed.key().equals(key)) {
-          next = Optional.empty(); // Longer keys come after the key itself.
-          break;
-        }
-        find(bucket, listed).ifPresent(versions::add);
+    return streamVersions(bucket, key).toList();
+  }
+
+  @Override
+  public Page<VersionInfo> versions(
+      BucketName bucket, ObjectKey key, Optional<VersionId> after, int limit) {
+    var cursor = after.map(id -> new ListRequest.Cursor(key.value(), Optional.of(id)));
+    while (true) {
+      ListPage page = list(new ListRequest(bucket, key.value(), "", true, cursor, limit));
+      List<Listed> own = page.entries().stream().filter(one -> one.key().equals(key)).toList();
+      // Longer keys come after the key itself.
+      boolean last = page.next().isEmpty() || own.size() < page.entries().size();
+      List<VersionInfo> versions = own.stream().flatMap(one -> find(bucket, one).stream()).toList();
+      if (versions.isEmpty() && last && after.isEmpty()) {
+        throw Missing.object(bucket, key.value());
       }
+      if (last || !versions.isEmpty()) {
+        return new Page<>(versions, last);
+      }
+      cursor = page.next();
     }
-    if (versions.isEmpty()) {
-      throw Missing.object(bucket, key.value());
-    }
-    return versions;
   }
 
   /// Empty when it was destroyed since it was listed.

@@ -8,6 +8,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.JobFilter;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.StoredVersion;
@@ -238,7 +239,7 @@ public final class MemoryCatalog implements Catalog {
       case CatalogCommand.ForgetJob c -> jobs.forget(c.id());
       case CatalogCommand.RetryJob c -> jobs.retry(c.id());
       case CatalogCommand.ReuseResult c -> jobs.reuse(c, now);
-      case CatalogCommand.Touch _ -> Done.DONE;
+      case CatalogCommand.Touch _, CatalogCommand.IndexJobs _ -> Done.DONE;
     };
   }
 
@@ -292,7 +293,12 @@ public final class MemoryCatalog implements Catalog {
       case CatalogQuery.GetRecord q -> records.get(q.kind(), q.key());
       case CatalogQuery.ListRecords q -> records.list(q);
       case CatalogQuery.GetJob q -> jobs.get(q.id());
-      case CatalogQuery.ListJobs q -> jobs.list(q);
+      case CatalogQuery.ListJobs q -> jobs.list(_ -> true, q.before(), q.limit());
+      case CatalogQuery.FindJobs q ->
+          jobs.list(job -> q.filter().matches(job.spec(), job.state()), q.before(), q.limit());
+      case CatalogQuery.FindUnusedJobs q ->
+          jobs.list(job -> job.state().ended(), q.before(), q.limit());
+      case CatalogQuery.CountJobs q -> Optional.of(jobs.count(JobFilter.ofOwner(q.owner())));
       case CatalogQuery.GetHistory q -> jobs.history(q);
       case CatalogQuery.GetTasks q -> jobs.tasks(q);
       case CatalogQuery.FindResult q -> jobs.usable(q.result());

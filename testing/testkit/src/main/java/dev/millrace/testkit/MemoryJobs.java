@@ -6,7 +6,9 @@ import dev.millrace.model.AnswerParts;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Content;
 import dev.millrace.model.Job;
+import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobFiles;
+import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
@@ -40,6 +42,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// The jobs of [MemoryCatalog], with their task results.
 final class MemoryJobs {
@@ -398,14 +401,23 @@ final class MemoryJobs {
     return row(id).job();
   }
 
-  Page<Job> list(CatalogQuery.ListJobs query) {
+  JobCounts count(JobFilter filter) {
+    return JobCounts.count(
+        rows.values().stream()
+            .map(Row::job)
+            .filter(job -> filter.matches(job.spec(), job.state()))
+            .map(Job::state));
+  }
+
+  Page<Job> list(Predicate<Job> wanted, Optional<JobId> before, int limit) {
     return MemoryPages.first(
         rows.values().stream()
             .map(Row::job)
-            .filter(job -> query.before().isEmpty() || job.id().compareTo(query.before().get()) < 0)
+            .filter(wanted)
+            .filter(job -> before.isEmpty() || job.id().compareTo(before.get()) < 0)
             .sorted((a, b) -> b.id().compareTo(a.id()))
             .map(Job::withoutInputs),
-        query.limit(),
+        limit,
         job -> RowCodec.message(job).getSerializedSize());
   }
 

@@ -9,6 +9,9 @@ import dev.millrace.model.Checksum;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Encryption;
 import dev.millrace.model.Extent;
+import dev.millrace.model.JobCounts;
+import dev.millrace.model.JobFilter;
+import dev.millrace.model.JobId;
 import dev.millrace.model.JobState;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
@@ -164,7 +167,8 @@ public final class RandomCalls {
         new CatalogCommand.ChangeRecords(List.of(change(), change())),
         new CatalogCommand.WithRecords<>(List.of(change()), ifCurrent()),
         ifCurrent(),
-        replaceChunks());
+        replaceChunks(),
+        new CatalogCommand.IndexJobs());
   }
 
   /// Has values of its own, so that those of the calls after it stay as they were released.
@@ -253,7 +257,11 @@ public final class RandomCalls {
         new CatalogQuery.CountSessions(),
         new CatalogQuery.LocateVersion(nouns.ref()),
         new CatalogQuery.GetRecord("kind", nouns.text()),
-        new CatalogQuery.ListRecords("kind", nouns.text(), nouns.maybe(nouns::text), limit()));
+        new CatalogQuery.ListRecords("kind", nouns.text(), nouns.maybe(nouns::text), limit()),
+        new CatalogQuery.FindJobs(
+            new JobFilter(Optional.of("owner"), true), Optional.of(new JobId(new Id128(1, 2))), 3),
+        new CatalogQuery.FindUnusedJobs(Optional.of(new JobId(new Id128(1, 2))), 3),
+        new CatalogQuery.CountJobs(Optional.of("owner")));
   }
 
   private int limit() {
@@ -313,7 +321,7 @@ public final class RandomCalls {
           case CatalogCommand.RetryJob _ -> jobs.job();
           case CatalogCommand.ForgetJob _ -> Done.DONE;
           case CatalogCommand.ImportVersion _ -> nouns.storedVersion();
-          case CatalogCommand.Touch _ -> Done.DONE;
+          case CatalogCommand.Touch _, CatalogCommand.IndexJobs _ -> Done.DONE;
         };
   }
 
@@ -343,6 +351,8 @@ public final class RandomCalls {
           case CatalogQuery.ListRecords _ -> page(this::record);
           case CatalogQuery.GetJob _ -> jobs.job();
           case CatalogQuery.ListJobs _ -> page(() -> jobs.job().withoutInputs());
+case CatalogQuery.FindJobs _, CatalogQuery.FindUnusedJobs _ -> new Page<>(List.of(), true);
+          case CatalogQuery.CountJobs _ -> Optional.of(new JobCounts(1, 2, 3, 4, 5));
           case CatalogQuery.GetHistory _ -> jobs.history();
           case CatalogQuery.GetTasks _ -> page(nouns::taskResult);
           case CatalogQuery.FindResult _ -> nouns.maybe(jobs::result);

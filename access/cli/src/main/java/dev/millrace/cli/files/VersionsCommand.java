@@ -14,7 +14,7 @@ import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.VersionInfo;
 import java.time.ZoneId;
-import java.util.List;
+import java.util.stream.Stream;
 
 /// Lists all versions of one object.
 public final class VersionsCommand implements Command {
@@ -26,7 +26,8 @@ public final class VersionsCommand implements Command {
   @Override
   public void run(Arguments arguments, Session session) {
     ObjectName name = ObjectName.parse(arguments.word(0));
-    List<VersionInfo> versions = session.millrace().files().versions(name.bucket(), name.key());
+    Stream<VersionInfo> versions =
+        session.millrace().files().streamVersions(name.bucket(), name.key());
     if (session.json()) {
       try (JsonOut out = JsonOut.array(session.out())) {
         versions.forEach(version -> out.element(Shapes.version(version)));
@@ -35,14 +36,15 @@ public final class VersionsCommand implements Command {
     }
     ZoneId zone = session.terminal().surroundings().zone();
     Table table = new Table("VERSION", "CREATED", ">SIZE", "ETAG");
-    for (VersionInfo version : versions) {
+    versions.forEach(version -> {
       String created = Printable.time(version.createdMillis(), zone);
       switch (version) {
         case ObjectInfo stored ->
             table.row(stored.id(), created, ByteUnits.format(stored.sizeBytes()), stored.etag());
         case DeleteMarker marker -> table.row(marker.id(), created, "deleted", "");
       }
-    }
+      table.printWhenFull(session.out());
+    });
     table.print(session.out());
   }
 }

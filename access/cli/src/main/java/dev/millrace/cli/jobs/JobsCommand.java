@@ -8,27 +8,58 @@ import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Shapes;
 import dev.millrace.cli.show.Table;
+import dev.millrace.client.Jobs;
+import dev.millrace.model.JobFilter;
+import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.catalog.Page;
 import java.time.ZoneId;
-import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Lists jobs.
 public final class JobsCommand implements Command {
+  /// The newest jobs that the table shows without `--all`.
+  private static final int NEWEST = 1000;
+
   @Override
-  public void define(Syntax syntax) {}
+  public void define(Syntax syntax) {
+    syntax.flag("List all jobs, not only the newest 1,000 and those that have not ended", "all");
+  }
 
   @Override
   public void run(Arguments arguments, Session session) {
-    List<JobProgress> jobs = session.millrace().jobs().list();
+    Jobs source = session.millrace().jobs();
     if (session.json()) {
+      Stream<JobProgress> jobs = source.stream(JobFilter.ALL);
       try (JsonOut out = JsonOut.array(session.out())) {
         jobs.forEach(job -> out.element(Shapes.job(job)));
       }
       return;
     }
+    if (arguments.flag("all")) {
+      print(source.stream(JobFilter.ALL), session);
+      return;
+    }
+    Page<JobProgress> newest = source.list(JobFilter.ALL, Optional.empty(), NEWEST);
+    if (newest.last()) {
+      print(newest.entries().stream(), session);
+      return;
+    }
+    JobId oldest = newest.entries().getLast().job().id();
+    print(
+        Stream.concat(
+            newest.entries().stream(),
+            source.stream(JobFilter.UNFINISHED)
+                .filter(job -> job.job().id().compareTo(oldest) < 0)),
+        session);
+    session.remark("older jobs that have ended are left out: 'millrace jobs --all' lists them");
+  }
+
+  private static void print(Stream<JobProgress> jobs, Session session) {
     ZoneId zone = session.terminal().surroundings().zone();
     Table table = new Table("JOB", "STATE", ">DONE", ">SPEED", ">LEFT", "CREATED", "PROGRAM");
-    for (JobProgress job : jobs) {
+    jobs.forEach(job -> {
       table.row(
           job.job().id(),
           JobText.state(job),
@@ -37,7 +68,8 @@ public final class JobsCommand implements Command {
           JobText.remaining(job),
           Printable.time(job.job().createdMillis(), zone),
           job.job().spec().program().displayName());
-    }
+      table.printWhenFull(session.out());
+    });
     table.print(session.out());
   }
 }

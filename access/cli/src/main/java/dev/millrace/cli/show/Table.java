@@ -4,17 +4,21 @@ import dev.millrace.base.Check;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A small table with aligned columns, for listings that fit into memory. The last column is not
-/// padded.
+/// A table with aligned columns. The last column is not padded.
 public final class Table {
   private static final String RIGHT = ">";
 
+  /// The most rows that [#printWhenFull] keeps.
+  private static final int BATCH_ROWS = 10_000;
+
+  private final int[] widths;
   private final List<List<String>> rows = new ArrayList<>();
   private final List<Boolean> rightAligned = new ArrayList<>();
 
   /// Creates a table with these columns. A `>` at the beginning of a heading aligns the column to
   /// the right, and is not shown.
   public Table(String... headings) {
+    widths = new int[headings.length];
     List<String> shown = new ArrayList<>();
     for (String heading : headings) {
       boolean right = heading.startsWith(RIGHT);
@@ -34,10 +38,18 @@ public final class Table {
     rows.add(row);
   }
 
-  /// Writes headings and rows.
+  /// Writes the rows so far when there are many, so that a long listing needs little memory. Later
+  /// rows can make a column wider.
+  public void printWhenFull(StandardOutput out) {
+    if (rows.size() >= BATCH_ROWS) {
+      print(out);
+    }
+  }
+
+  /// Writes the headings and rows that were not written yet.
   public void print(StandardOutput out) {
     int columns = rightAligned.size();
-    int[] widths = new int[columns];
+
     for (List<String> row : rows) {
       for (int i = 0; i < columns; i++) {
         widths[i] = Math.max(widths[i], row.get(i).length());
@@ -56,5 +68,6 @@ public final class Table {
       }
       out.line(line.toString());
     }
+    rows.clear();
   }
 }

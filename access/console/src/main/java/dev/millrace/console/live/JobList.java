@@ -2,11 +2,15 @@ package dev.millrace.console.live;
 
 import dev.millrace.base.Clock;
 import dev.millrace.client.Jobs;
+import dev.millrace.model.JobFilter;
+import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// The jobs of a viewer at one moment.
@@ -14,11 +18,12 @@ import java.util.Optional;
 /// @param jobs those that have not ended, and then the others, each newest first. At most [#MOST]
 /// @param total all jobs, also those that are left out
 /// @param listAgainNanos when all jobs are listed the next time
-public record JobList(List<JobProgress> jobs, int total, long listAgainNanos) {
+public record JobList(List<JobProgress> jobs, long total, long listAgainNanos) {
   public static final int MOST = 100;
 
-  /// A list costs time in proportion to all jobs of all accounts. So it is followed by a pause that
-  /// is this many times as long, in which only the jobs that have not ended are asked for.
+  /// Until the catalog has its index of jobs, a list costs time in proportion to all jobs. So it is
+  /// followed by a pause that is this many times as long, in which only the jobs that have not
+  /// ended are asked for.
   private static final int PAUSE_FACTOR = 200;
 
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(20);
@@ -31,10 +36,17 @@ public record JobList(List<JobProgress> jobs, int total, long listAgainNanos) {
           old.jobs.stream().map(it -> ended(it) ? it : source.progress(it.job().id())).toList();
       return new JobList(shown(source, jobs), old.total, old.listAgainNanos);
     }
-    List<JobProgress> all = source.list();
+    Map<JobId, JobProgress> newest = new LinkedHashMap<>();
+    for (JobFilter filter : List.of(JobFilter.UNFINISHED, JobFilter.ALL)) {
+      source
+          .list(filter, Optional.empty(), MOST)
+          .entries()
+          .forEach(it -> newest.put(it.job().id(), it));
+    }
+    long total = source.count(Optional.empty()).total();
     long pauseNanos =
         Math.min(PAUSE_FACTOR * (clock.nanoTime() - begunNanos), LONGEST_PAUSE.toNanos());
-    return new JobList(shown(source, all), all.size(), begunNanos + pauseNanos);
+    return new JobList(shown(source, List.copyOf(newest.values())), total, begunNanos + pauseNanos);
   }
 
   public List<JobProgress> unfinished() {

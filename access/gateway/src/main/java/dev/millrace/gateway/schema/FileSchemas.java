@@ -62,7 +62,7 @@ public final class FileSchemas {
       long createdMillis,
       boolean deleteMarker) {}
 
-  public record Versions(List<Either<Version, DeleteMarker>> versions) {}
+  public record Versions(List<Either<Version, DeleteMarker>> versions, Optional<Boolean> last) {}
 
   record Reference(String bucket, String key, Optional<String> version) {}
 

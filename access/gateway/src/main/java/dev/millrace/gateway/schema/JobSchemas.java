@@ -99,7 +99,10 @@ public final class JobSchemas {
       Optional<Spread> spread,
       Optional<List<String>> notes) {}
 
-  public record JobList(List<Progress> jobs) {}
+  public record JobList(List<Progress> jobs, Optional<Boolean> last) {}
+
+  public record JobCounts(
+      long accepted, long running, long succeeded, long failed, long cancelled) {}
 
   record Job(
       String id,

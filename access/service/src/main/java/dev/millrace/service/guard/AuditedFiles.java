@@ -16,6 +16,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
+import dev.millrace.model.catalog.Page;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
@@ -95,6 +96,12 @@ final class AuditedFiles implements Files {
   @Override
   public List<VersionInfo> versions(BucketName bucket, ObjectKey key) {
     return files.versions(bucket, key);
+  }
+
+  @Override
+  public Page<VersionInfo> versions(
+      BucketName bucket, ObjectKey key, Optional<VersionId> after, int limit) {
+    return files.versions(bucket, key, after, limit);
   }
 
   @Override

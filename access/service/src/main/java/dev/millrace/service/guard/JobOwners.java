@@ -5,14 +5,15 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.access.Caller;
+import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobOwner;
 import dev.millrace.model.JobProgress;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Finds the owners of jobs. An owner never changes, so the recent ones are remembered.
 /// Thread-safe.
@@ -59,8 +60,8 @@ final class JobOwners {
   }
 
   /// The caller's jobs, newest first.
-  List<JobProgress> jobsOf(Caller caller) {
-    return jobs.get().list().stream().filter(job -> is(caller, job.job().spec().owner())).toList();
+  Stream<JobProgress> jobsOf(Caller caller) {
+    return jobs.get().stream(JobFilter.ofOwner(Optional.of(caller.id())));
   }
 
   static boolean is(Caller caller, Optional<JobOwner> owner) {

@@ -4,12 +4,15 @@ import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.access.Caller;
 import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.JobCounts;
+import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobOwner;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VolunteerUse;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -131,6 +134,16 @@ final class OwnedJobs implements Jobs {
   @Override
   public List<JobProgress> list() {
     return jobs.list();
+  }
+
+  @Override
+  public Page<JobProgress> list(JobFilter filter, Optional<JobId> before, int limit) {
+    return jobs.list(filter, before, limit);
+  }
+
+  @Override
+  public JobCounts count(Optional<String> owner) {
+    return jobs.count(owner);
   }
 
   @Override

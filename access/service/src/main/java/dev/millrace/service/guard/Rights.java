@@ -1,5 +1,7 @@
 package dev.millrace.service.guard;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Grant;
 import dev.millrace.client.access.Right;
@@ -25,6 +27,9 @@ import java.util.stream.Stream;
 
 final class Rights {
   private static final Pattern JOB_ID = Pattern.compile("[0-9a-f]{32}");
+
+  /// The most jobs that one listing of results or logs covers.
+  private static final int LISTED_JOBS = 50_000;
 
   private final Caller caller;
   private final JobOwners owners;
@@ -114,15 +119,33 @@ final class Rights {
               .map(grant ->
                   new VisibleListing.Part(grant.prefix(), grant.rights().contains(Right.READ)));
     } else if (job(prefix).isEmpty()) {
-      parts =
-          owners.jobsOf(caller).stream()
-              .filter(job ->
-                  bucket.equals(BucketName.LOGS) || bucket.equals(job.job().spec().outputBucket()))
-              .map(job -> new VisibleListing.Part(job.job().id().toString(), true));
+      parts = partsOfJobs(bucket, prefix).stream();
     } else {
       parts = Stream.empty();
     }
     return parts.filter(part -> part.prefix().startsWith(prefix)).toList();
+  }
+
+  private List<VisibleListing.Part> partsOfJobs(BucketName bucket, String prefix) {
+    List<VisibleListing.Part> parts =
+        owners
+            .jobsOf(caller)
+            .filter(job ->
+                bucket.equals(BucketName.LOGS) || bucket.equals(job.job().spec().outputBucket()))
+            .map(job -> new VisibleListing.Part(job.job().id().toString(), true))
+            .filter(part -> part.prefix().startsWith(prefix))
+            .limit(LISTED_JOBS + 1L)
+            .toList();
+    if (parts.size() > LISTED_JOBS) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "listing of "
+              + bucket
+              + ": it would cover more than "
+              + LISTED_JOBS
+              + " of your jobs: give the id of a job as the prefix, or its beginning");
+    }
+    return parts;
   }
 
   private Stream<Grant> grants(BucketName bucket) {

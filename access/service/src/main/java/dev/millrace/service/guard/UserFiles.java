@@ -18,6 +18,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
 import java.io.InputStream;
 import java.util.List;
@@ -97,6 +98,13 @@ final class UserFiles implements Files {
   @Override
   public List<VersionInfo> versions(BucketName bucket, ObjectKey key) {
     return censored(() -> files.versions(bucket, rights.require(Right.READ, bucket, key)));
+  }
+
+  @Override
+  public Page<VersionInfo> versions(
+      BucketName bucket, ObjectKey key, Optional<VersionId> after, int limit) {
+    return censored(
+        () -> files.versions(bucket, rights.require(Right.READ, bucket, key), after, limit));
   }
 
   @Override

@@ -9,6 +9,8 @@ import dev.millrace.client.Jobs;
 import dev.millrace.client.access.Right;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.JobCounts;
+import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobOptions;
@@ -18,6 +20,7 @@ import dev.millrace.model.Missing;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Program;
 import dev.millrace.model.WithFiles;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -189,7 +192,27 @@ final class UserJobs implements Jobs {
 
   @Override
   public List<JobProgress> list() {
-    return jobs.list().stream().filter(this::isOwn).map(UserJobs::shown).toList();
+    return stream(JobFilter.ALL).toList();
+  }
+
+  @Override
+  public Page<JobProgress> list(JobFilter filter, Optional<JobId> before, int limit) {
+    return isOther(filter.owner())
+        ? new Page<>(List.of(), true)
+        : jobs.list(new JobFilter(self(), filter.unfinished()), before, limit).map(UserJobs::shown);
+  }
+
+  @Override
+  public JobCounts count(Optional<String> owner) {
+    return isOther(owner) ? JobCounts.NONE : jobs.count(self());
+  }
+
+  private Optional<String> self() {
+    return Optional.of(rights.caller().id());
+  }
+
+  private boolean isOther(Optional<String> owner) {
+    return owner.isPresent() && !owner.equals(self());
   }
 
   @Override

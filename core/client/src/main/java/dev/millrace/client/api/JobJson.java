@@ -7,6 +7,7 @@ import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Jobs.PrefixInput;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
@@ -195,6 +196,24 @@ public final class JobJson {
                 millis,
                 json.optionalNumber("remainingLeastMillis").orElse(millis),
                 json.optionalNumber("remainingMostMillis").orElse(millis)));
+  }
+
+  public static JsonObject of(JobCounts counts) {
+    return new JsonObject()
+        .with("accepted", counts.accepted())
+        .with("running", counts.running())
+        .with("succeeded", counts.succeeded())
+        .with("failed", counts.failed())
+        .with("cancelled", counts.cancelled());
+  }
+
+  public static JobCounts counts(JsonObject json) {
+    return new JobCounts(
+        json.number("accepted"),
+        json.number("running"),
+        json.number("succeeded"),
+        json.number("failed"),
+        json.number("cancelled"));
   }
 
   public static JsonObject of(InstructionInfo info) {

@@ -27,6 +27,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
+import dev.millrace.model.catalog.Page;
 import java.io.InputStream;
 import java.security.SecureRandom;
 import java.util.List;
@@ -112,6 +113,14 @@ final class RemoteFiles implements Files {
   public List<VersionInfo> versions(BucketName bucket, ObjectKey key) {
     return api.json(Call.of("GET", object("versions", ObjectRef.current(bucket, key))))
         .objects("versions", VersionJson::version);
+  }
+
+  @Override
+  public Page<VersionInfo> versions(
+      BucketName bucket, ObjectKey key, Optional<VersionId> after, int limit) {
+    Target target = object("versions", ObjectRef.current(bucket, key)).withOptional("after", after);
+    return PagedCall.page(api, target, limit, "versions", VersionJson::version)
+        .orElseGet(() -> Files.super.versions(bucket, key, after, limit));
   }
 
   @Override

@@ -12,12 +12,16 @@ import dev.millrace.client.api.WorkJson;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.Target;
 import dev.millrace.model.InstructionInfo;
+import dev.millrace.model.JobCounts;
+import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
@@ -95,6 +99,24 @@ sealed class RemoteJobs implements Jobs permits ForwardedJobs {
   @Override
   public List<JobProgress> list() {
     return api.json(Call.of("GET", jobs())).objects("jobs", JobJson::progress);
+  }
+
+  @Override
+  public Page<JobProgress> list(JobFilter filter, Optional<JobId> before, int limit) {
+    Target target =
+        jobs()
+            .withOptional("owner", filter.owner())
+            .with("unfinished", Boolean.toString(filter.unfinished()))
+            .withOptional("before", before);
+    return PagedCall.page(api, target, limit, "jobs", JobJson::progress)
+        .orElseGet(() -> Jobs.super.list(filter, before, limit));
+  }
+
+  @Override
+  public JobCounts count(Optional<String> owner) {
+    return PagedCall.ifKnown(api, jobs().segment("counts").withOptional("owner", owner))
+        .map(JobJson::counts)
+        .orElseGet(() -> Jobs.super.count(owner));
   }
 
   @Override

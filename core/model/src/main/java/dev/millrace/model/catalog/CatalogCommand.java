@@ -73,6 +73,7 @@ public sealed interface CatalogCommand<R>
         CatalogCommand.EndJob,
         CatalogCommand.RetryJob,
         CatalogCommand.ForgetJob,
+        CatalogCommand.IndexJobs,
         CatalogCommand.ImportVersion,
         CatalogCommand.Touch,
         CatalogCommand.SetRegistry {
@@ -512,6 +513,10 @@ public sealed interface CatalogCommand<R>
   /// PRECONDITION_FAILED when the job has not ended, or when a version or another job still refers
   /// to it ([CatalogQuery.JobsInUse]).
   record ForgetJob(JobId id) implements CatalogCommand<Done> {}
+
+  /// Adds further jobs from before format 9 to the index of jobs. Repeat it until
+  /// [CatalogQuery.CountJobs] has an answer.
+  record IndexJobs() implements CatalogCommand<Done> {}
 
   /// Restores a version whose record was lost. It works like [CommitVersion] without a
   /// precondition, and with the original time. The version becomes the newest of its key, so import

@@ -7,6 +7,8 @@ import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Job;
+import dev.millrace.model.JobCounts;
+import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
@@ -96,6 +98,28 @@ public sealed interface CatalogQuery<R> {
       checkPage(limit);
     }
   }
+
+  /// As [ListJobs], but it passes over the jobs that the filter does not select. A catalog without
+  /// a complete index of jobs, or of release 0.2, passes over none: the caller must filter, too.
+  record FindJobs(JobFilter filter, Optional<JobId> before, int limit)
+      implements CatalogQuery<Page<Job>> {
+    public FindJobs {
+      checkPage(limit);
+    }
+  }
+
+  /// As [FindJobs], for the ended jobs to which nothing refers. The answer can have others too, so
+  /// ask [JobsInUse].
+  record FindUnusedJobs(Optional<JobId> before, int limit) implements CatalogQuery<Page<Job>> {
+    public FindUnusedJobs {
+      checkPage(limit);
+    }
+  }
+
+  /// How many jobs there are. Absent while the catalog has no complete index of jobs.
+  ///
+  /// @param owner the id of an account, for its jobs alone
+  record CountJobs(Optional<String> owner) implements CatalogQuery<Optional<JobCounts>> {}
 
   /// The recorded task results of a job that has not ended, by stage and task.
   record GetTasks(JobId id, Optional<TaskId> after) implements CatalogQuery<Page<TaskResult>> {

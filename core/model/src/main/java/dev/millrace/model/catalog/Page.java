@@ -4,6 +4,9 @@ import dev.millrace.base.Check;
 import dev.millrace.base.Limits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// A part of a long answer, in the order of the answer. To get the next page, ask again and pass
 /// the last entry of this page.
@@ -18,6 +21,34 @@ public record Page<E>(List<E> entries, boolean last) {
   public Page {
     entries = List.copyOf(entries);
     Check.that(last || !entries.isEmpty(), "an empty page that others follow");
+  }
+
+  /// The entries of all pages. The first page is read at once, and each further one when the stream
+  /// reaches it.
+  ///
+  /// @param read gives the page that begins after an entry; absent for the first page
+  public static <E> Stream<E> stream(Function<Optional<E>, Page<E>> read) {
+    return Stream.iterate(
+            read.apply(Optional.empty()),
+            page -> !page.entries.isEmpty(),
+            page ->
+                page.last
+                    ? new Page<>(List.of(), true)
+                    : read.apply(Optional.of(page.entries.getLast())))
+        .flatMap(page -> page.entries.stream());
+  }
+
+  /// The first entries of a stream as a page. It takes one more, to learn whether any follow.
+  ///
+  /// @param limit at least 1
+  public static <E> Page<E> first(Stream<E> all, int limit) {
+    List<E> entries = all.limit(limit + 1L).toList();
+    return new Page<>(entries.subList(0, Math.min(limit, entries.size())), entries.size() <= limit);
+  }
+
+  /// The same page with other entries in the place of these.
+  public <T> Page<T> map(Function<E, T> mapping) {
+    return new Page<>(entries.stream().map(mapping).toList(), last);
   }
 
   /// Collects the entries of a page. Not thread-safe.

@@ -83,6 +83,7 @@ public final class AnswerCodec {
               CatalogCommand.SetLease _,
               CatalogCommand.ChangeRecords _,
               CatalogCommand.ForgetJob _,
+              CatalogCommand.IndexJobs _,
               CatalogCommand.Touch _ ->
               AnswerForm.DONE;
         };
@@ -106,7 +107,9 @@ public final class AnswerCodec {
           case CatalogQuery.GetRecord _ -> GeneralRecordCodec.RECORD.optional();
           case CatalogQuery.ListRecords _ -> GeneralRecordCodec.RECORDS;
           case CatalogQuery.GetJob _ -> AnswerForm.JOB;
-          case CatalogQuery.ListJobs _ -> AnswerForm.JOBS;
+          case CatalogQuery.ListJobs _, CatalogQuery.FindJobs _, CatalogQuery.FindUnusedJobs _ ->
+              AnswerForm.JOBS;
+          case CatalogQuery.CountJobs _ -> JobListCodec.COUNTS;
           case CatalogQuery.GetHistory _ -> HistoryCodec.form();
           case CatalogQuery.GetTasks _ -> AnswerForm.TASKS;
           case CatalogQuery.FindResult _ -> AnswerForm.RESULT.optional();

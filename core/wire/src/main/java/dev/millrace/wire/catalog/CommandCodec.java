@@ -156,15 +156,19 @@ public final class CommandCodec {
       case CatalogCommand.ForgetJob forget ->
           message.setForgetJob(
               Command.ForgetJob.newBuilder().setId(NounCodec.write(forget.id().value())));
-      case CatalogCommand.Touch touch -> {
-        Command.Touch.Builder reason = Command.Touch.newBuilder();
-        touch.reason().ifPresent(reason::setReason);
-        message.setTouch(reason);
-      }
+      case CatalogCommand.IndexJobs _ ->
+          message.setIndexJobs(Command.IndexJobs.getDefaultInstance());
+      case CatalogCommand.Touch touch -> message.setTouch(message(touch));
       case CatalogCommand.ImportVersion version -> message.setImportVersion(message(version));
       case ObjectCommand<?> object -> message.setObject(ObjectCommandCodec.write(object));
     }
     return message;
+  }
+
+  private static Command.Touch message(CatalogCommand.Touch touch) {
+    Command.Touch.Builder message = Command.Touch.newBuilder();
+    touch.reason().ifPresent(message::setReason);
+    return message.build();
   }
 
   private static Command.WithRecords message(CatalogCommand.WithRecords<?> with) {
@@ -382,6 +386,7 @@ public final class CommandCodec {
           new CatalogCommand.RetryJob(new JobId(NounCodec.read(message.getRetryJob().getId())));
       case FORGET_JOB ->
           new CatalogCommand.ForgetJob(new JobId(NounCodec.read(message.getForgetJob().getId())));
+      case INDEX_JOBS -> new CatalogCommand.IndexJobs();
       case TOUCH ->
           new CatalogCommand.Touch(
               message.getTouch().hasReason()

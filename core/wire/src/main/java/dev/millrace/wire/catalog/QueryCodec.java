@@ -66,11 +66,12 @@ public final class QueryCodec {
           message.setListLeases(Query.ListLeases.getDefaultInstance());
       case CatalogQuery.GetJob get ->
           message.setGetJob(Query.GetJob.newBuilder().setId(id(get.id())));
-      case CatalogQuery.ListJobs list -> {
-        Query.ListJobs.Builder jobs = Query.ListJobs.newBuilder().setLimit(list.limit());
-        list.before().ifPresent(job -> jobs.setBefore(id(job)));
-        message.setListJobs(jobs);
-      }
+      case CatalogQuery.ListJobs list ->
+          message.setListJobs(JobListCodec.page(list.before(), list.limit()));
+      case CatalogQuery.FindJobs find -> message.setListJobs(JobListCodec.message(find));
+      case CatalogQuery.FindUnusedJobs find ->
+          message.setListJobs(JobListCodec.page(find.before(), find.limit()).setUnused(true));
+      case CatalogQuery.CountJobs count -> message.setListJobs(JobListCodec.message(count));
       case CatalogQuery.GetHistory get ->
           message.setGetHistory(
               Query.GetHistory.newBuilder().setId(id(get.id())).setFrom(get.from()));
@@ -159,12 +160,7 @@ public final class QueryCodec {
       case COUNT_STALE_COMMANDS -> new CatalogQuery.CountStaleCommands();
       case LIST_LEASES -> new CatalogQuery.ListLeases();
       case GET_JOB -> new CatalogQuery.GetJob(job(message.getGetJob().getId()));
-      case LIST_JOBS ->
-          new CatalogQuery.ListJobs(
-              message.getListJobs().hasBefore()
-                  ? Optional.of(job(message.getListJobs().getBefore()))
-                  : Optional.empty(),
-              message.getListJobs().getLimit());
+      case LIST_JOBS -> JobListCodec.read(message.getListJobs());
       case GET_HISTORY ->
           new CatalogQuery.GetHistory(
               job(message.getGetHistory().getId()), message.getGetHistory().getFrom());

@@ -65,6 +65,9 @@ public final class CatalogCore {
     if (entry.format() >= FeatureFormat.IDS
         && entry.format() > new Rows(overlay).last(Rows.Counter.FORMAT)) {
       overlay.put(Table.META, Rows.Counter.FORMAT.key(), Keys.number(entry.format()));
+      if (entry.format() >= FeatureFormat.INDEXES) {
+        JobIndex.extend(overlay); // A catalog with few jobs needs no further step.
+      }
     }
     Replay replay = new Replay(overlay, entry.format());
     Sessions sessions = new Sessions(overlay);

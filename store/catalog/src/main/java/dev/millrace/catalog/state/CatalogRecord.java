@@ -64,6 +64,9 @@ sealed interface CatalogRecord {
   /// An ended job is removed, with the rows that lead to it.
   record JobForgotten(Job job) implements CatalogRecord {}
 
+  /// The index of jobs covers the next older ones, too.
+  record JobsIndexed() implements CatalogRecord {}
+
   /// Parts of a job's answer can be taken over; of its kin only the newest few from now on.
   record PartsKept(JobId id, AnswerParts parts) implements CatalogRecord {}
 

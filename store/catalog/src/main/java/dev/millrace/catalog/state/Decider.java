@@ -98,6 +98,10 @@ final class Decider {
       case CatalogCommand.ForgetJob forget -> jobs().forget(forget);
       case CatalogCommand.RetryJob retry -> jobs().retry(retry);
       case CatalogCommand.ReuseResult reuse -> jobs().reuse(reuse);
+      case CatalogCommand.IndexJobs _ -> {
+        records.add(new CatalogRecord.JobsIndexed());
+        yield Done.DONE;
+      }
       case CatalogCommand.Touch touch -> Done.DONE;
     };
   }

@@ -60,7 +60,12 @@ public final class Queries {
           case CatalogQuery.GetRecord get -> RecordRows.get(rows.view(), get);
           case CatalogQuery.ListRecords list -> RecordRows.page(rows.view(), list);
           case CatalogQuery.GetJob get -> rows.requireJob(get.id());
-          case CatalogQuery.ListJobs list -> jobs(list);
+          case CatalogQuery.ListJobs list -> jobs(list.before(), list.limit());
+          case CatalogQuery.FindJobs find ->
+              JobIndex.find(rows.view(), find).orElseGet(() -> jobs(find.before(), find.limit()));
+          case CatalogQuery.FindUnusedJobs find ->
+              JobIndex.find(rows.view(), find).orElseGet(() -> jobs(find.before(), find.limit()));
+          case CatalogQuery.CountJobs count -> JobIndex.counts(rows.view(), count.owner());
           case CatalogQuery.GetHistory get -> HistoryRows.page(rows.view(), get);
           case CatalogQuery.GetTasks get -> tasks(get);
           case CatalogQuery.FindResult find ->
@@ -124,18 +129,23 @@ public final class Queries {
     return Set.copyOf(known);
   }
 
-  private Page<Job> jobs(CatalogQuery.ListJobs list) {
-    byte[] first = list.before().map(job -> Keys.after(Keys.job(job))).orElse(new byte[0]);
-    Page.Filler<Job> page = new Page.Filler<>(list.limit());
+  private Page<Job> jobs(Optional<JobId> before, int limit) {
+    byte[] first = before.map(job -> Keys.after(Keys.job(job))).orElse(new byte[0]);
+    Page.Filler<Job> page = new Page.Filler<>(limit);
     try (CatalogView.RowCursor cursor = rows.view().rows(Table.JOBS)) {
       for (cursor.seek(first); cursor.valid(); cursor.next()) {
-        Job job = RowCodec.job(cursor.value()).withoutInputs();
-        if (!page.add(job, RowCodec.message(job).getSerializedSize())) {
+        if (!addJob(page, cursor.value())) {
           return page.full();
         }
       }
     }
     return page.last();
+  }
+
+  /// Adds the job of a row without its inputs. Returns false when the page is full.
+  static boolean addJob(Page.Filler<Job> page, byte[] row) {
+    Job job = RowCodec.job(row).withoutInputs();
+    return page.add(job, RowCodec.message(job).getSerializedSize());
   }
 
   private Page<TaskResult> tasks(CatalogQuery.GetTasks get) {

@@ -86,10 +86,12 @@ final class Replay {
       case CatalogRecord.RegistrySet set -> RegistryRow.write(tables, set.registry());
       case CatalogRecord.RecordsChanged changed -> RecordRows.write(tables, changed.changes());
       case CatalogRecord.JobSet set -> {
+        JobIndex.set(tables, set.job());
         tables.put(Table.JOBS, Keys.job(set.job().id()), RowCodec.write(set.job()));
         set.job().reusedFrom().ifPresent(origin -> descend(origin, set.job().id().value()));
       }
       case CatalogRecord.JobForgotten forgotten -> forget(forgotten.job());
+      case CatalogRecord.JobsIndexed _ -> JobIndex.extend(tables);
       case CatalogRecord.PartsKept kept -> {
         tables.put(Table.PARTS, Keys.job(kept.id()), ProvenanceCodec.write(kept.parts()));
         tables.put(Table.KIN, Keys.kin(kept.parts().kin(), kept.id()), NO_BYTES);
@@ -156,10 +158,12 @@ final class Replay {
 
   private void descend(JobId ancestor, Id128 descendant) {
     tables.put(Table.DESCENDANTS, Keys.descendant(ancestor, descendant), NO_BYTES);
+    JobIndex.used(tables, ancestor);
   }
 
   private void undescend(JobId ancestor, Id128 descendant) {
     tables.remove(Table.DESCENDANTS, Keys.descendant(ancestor, descendant));
+    JobIndex.maybeUnused(tables, ancestor);
   }
 
   private void dropParts(JobId id) {
@@ -171,6 +175,7 @@ final class Replay {
   }
 
   private void forget(Job job) {
+    JobIndex.forget(tables, job);
     dropParts(job.id());
     HistoryRows.remove(tables, job.id());
     tables.remove(Table.JOBS, Keys.job(job.id()));

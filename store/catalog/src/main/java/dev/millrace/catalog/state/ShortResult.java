@@ -101,6 +101,7 @@ record ShortResult(long number, long millis) {
           CatalogCommand.RecordTasks _,
           CatalogCommand.SetLease _,
           CatalogCommand.ChangeRecords _,
+          CatalogCommand.IndexJobs _,
           CatalogCommand.ForgetJob _,
           CatalogCommand.Touch _ ->
           Done.DONE;

@@ -3,7 +3,7 @@ package dev.millrace.catalog.state;
 /// The catalog's tables: ordered maps from bytes to bytes, ordered as unsigned bytes. Numbers in
 /// keys are big-endian. [Keys] builds the keys, `wire.catalog` the values.
 public enum Table {
-  /// Counters, marks and general records by name.
+  /// Counters, marks and general records by name, and the [JobIndex].
   META("meta"),
   /// Bucket name → bucket.
   BUCKETS("buckets"),

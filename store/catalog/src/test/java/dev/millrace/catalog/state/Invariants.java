@@ -6,12 +6,17 @@ import dev.millrace.base.Text;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Job;
+import dev.millrace.model.JobCounts;
+import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobOwner;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectVersion;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.wire.catalog.ListingRow;
 import dev.millrace.wire.catalog.ProvenanceCodec;
 import dev.millrace.wire.catalog.RowCodec;
@@ -21,9 +26,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// What must hold of the tables after any history.
@@ -66,6 +73,41 @@ public final class Invariants {
     }
     checkCounts(view, named);
     checkDescent(view);
+    checkJobIndex(view);
+  }
+
+  /// A complete index says the same as the table of jobs.
+  private static void checkJobIndex(CatalogView view) {
+    Queries queries = new Queries(view);
+    if (queries.answer(new CatalogQuery.CountJobs(Optional.empty())).isEmpty()) {
+      return;
+    }
+    List<Job> all = jobs(view, before -> new CatalogQuery.ListJobs(before, 100));
+    Set<Optional<String>> owners = new HashSet<>(Set.of(Optional.empty(), Optional.of("unknown")));
+    all.forEach(job -> owners.add(job.spec().owner().map(JobOwner::id)));
+    for (Optional<String> owner : owners) {
+      for (JobFilter filter : List.of(new JobFilter(owner, true), new JobFilter(owner, false))) {
+        List<Job> selected =
+            all.stream().filter(job -> filter.matches(job.spec(), job.state())).toList();
+        assertThat(jobs(view, before -> new CatalogQuery.FindJobs(filter, before, 7)))
+            .isEqualTo(selected);
+        if (!filter.unfinished()) {
+          assertThat(queries.answer(new CatalogQuery.CountJobs(owner)))
+              .contains(JobCounts.count(selected.stream().map(Job::state)));
+        }
+      }
+    }
+    Set<Job> unused =
+        new HashSet<>(jobs(view, before -> new CatalogQuery.FindUnusedJobs(before, 7)));
+    assertThat(all)
+        .allMatch(
+            job -> unused.contains(job) || !job.state().ended() || new Rows(view).inUse(job.id()));
+  }
+
+  private static List<Job> jobs(
+      CatalogView view, Function<Optional<JobId>, CatalogQuery<Page<Job>>> query) {
+    return Page.<Job>stream(last -> new Queries(view).answer(query.apply(last.map(Job::id))))
+        .toList();
   }
 
   /// Every recorded result leads to a job, and every job knows what goes back to it.

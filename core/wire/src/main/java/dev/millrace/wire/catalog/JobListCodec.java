@@ -1,0 +1,100 @@
+package dev.millrace.wire.catalog;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.millrace.model.JobCounts;
+import dev.millrace.model.JobFilter;
+import dev.millrace.model.JobId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.wire.proto.Answer;
+import dev.millrace.wire.proto.JobCountsRow;
+import dev.millrace.wire.proto.Query;
+import java.util.Optional;
+
+/// The queries that list or count jobs, and the counts. All these queries are one message, because
+/// a master of release 0.2 would refuse a new case.
+public final class JobListCodec {
+  static final AnswerForm<Optional<JobCounts>> COUNTS =
+      new AnswerForm<>(
+          Answer.KindCase.JOBS,
+          (answer, counts) -> {
+            Answer.Jobs.Builder jobs = Answer.Jobs.newBuilder().setLast(true);
+            counts.map(JobListCodec::message).ifPresent(jobs::setCounts);
+            answer.setJobs(jobs);
+          },
+          answer ->
+              answer.getJobs().hasCounts()
+                  ? Optional.of(noun(answer.getJobs().getCounts()))
+                  : Optional.empty());
+
+  private JobListCodec() {}
+
+  static Query.ListJobs.Builder page(Optional<JobId> before, int limit) {
+    Query.ListJobs.Builder message = Query.ListJobs.newBuilder().setLimit(limit);
+    before.ifPresent(job -> message.setBefore(NounCodec.write(job.value())));
+    return message;
+  }
+
+  static Query.ListJobs.Builder message(CatalogQuery.FindJobs find) {
+    Query.ListJobs.Builder message = page(find.before(), find.limit());
+    find.filter().owner().ifPresent(message::setOwner);
+    return message.setUnfinished(find.filter().unfinished());
+  }
+
+  static Query.ListJobs.Builder message(CatalogQuery.CountJobs count) {
+    Query.ListJobs.Builder message = page(Optional.empty(), 1);
+    count.owner().ifPresent(message::setOwner);
+    return message.setCounts(true);
+  }
+
+  static CatalogQuery<?> read(Query.ListJobs message) {
+    Optional<JobId> before =
+        message.hasBefore()
+            ? Optional.of(new JobId(NounCodec.read(message.getBefore())))
+            : Optional.empty();
+    Optional<String> owner =
+        message.hasOwner() ? Optional.of(message.getOwner()) : Optional.empty();
+    return switch (message.getWantedCase()) {
+      case WANTED_NOT_SET -> new CatalogQuery.ListJobs(before, message.getLimit());
+      case UNFINISHED ->
+          new CatalogQuery.FindJobs(
+              new JobFilter(owner, message.getUnfinished()), before, message.getLimit());
+      case UNUSED -> new CatalogQuery.FindUnusedJobs(before, message.getLimit());
+      case COUNTS -> new CatalogQuery.CountJobs(owner);
+    };
+  }
+
+  /// The value of a row of counts.
+  public static byte[] write(JobCounts counts) {
+    return message(counts).toByteArray();
+  }
+
+  /// Reads a row of counts.
+  ///
+  /// @throws dev.millrace.base.MillraceException CORRUPT_CATALOG
+  public static JobCounts counts(byte[] row) {
+    try {
+      return noun(JobCountsRow.parseFrom(row));
+    } catch (InvalidProtocolBufferException e) {
+      throw NounCodec.corrupt("the counts of jobs can't be read", e);
+    }
+  }
+
+  private static JobCountsRow message(JobCounts counts) {
+    return JobCountsRow.newBuilder()
+        .setAccepted(counts.accepted())
+        .setRunning(counts.running())
+        .setSucceeded(counts.succeeded())
+        .setFailed(counts.failed())
+        .setCancelled(counts.cancelled())
+        .build();
+  }
+
+  private static JobCounts noun(JobCountsRow row) {
+    return new JobCounts(
+        row.getAccepted(),
+        row.getRunning(),
+        row.getSucceeded(),
+        row.getFailed(),
+        row.getCancelled());
+  }
+}

@@ -1,0 +1,49 @@
+package dev.millrace.balancer;
+
+import dev.millrace.base.Limits;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobCounts;
+import dev.millrace.model.JobFilter;
+import dev.millrace.model.JobId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.net.Catalog;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Reads the jobs of the catalog, newest first and without their inputs, one page at a time. A
+/// catalog without a complete index gives the same answers, but reads all jobs for them.
+record StoredJobs(Catalog catalog) {
+  /// The jobs that background work holds at once.
+  static final int PAGE_JOBS = 50;
+
+  /// @param pageJobs how many jobs to ask for at once
+  Stream<Job> find(JobFilter filter, Optional<JobId> before, int pageJobs) {
+    return Page.<Job>stream(last ->
+            catalog.query(
+                new CatalogQuery.FindJobs(filter, last.map(Job::id).or(() -> before), pageJobs)))
+        .filter(job -> filter.matches(job.spec(), job.state()));
+  }
+
+  Stream<Job> unfinished() {
+    return find(JobFilter.UNFINISHED, Optional.empty(), PAGE_JOBS);
+  }
+
+  /// As [dev.millrace.client.Jobs#list(JobFilter, Optional, int)].
+  Page<Job> page(JobFilter filter, Optional<JobId> before, int limit) {
+    Page<Job> page = catalog.query(new CatalogQuery.FindJobs(filter, before, limit));
+    if (page.entries().stream().allMatch(job -> filter.matches(job.spec(), job.state()))) {
+      return page;
+    }
+    return Page.first(find(filter, before, Limits.PAGE_ENTRIES), limit);
+  }
+
+  JobCounts count(Optional<String> owner) {
+    return catalog
+        .query(new CatalogQuery.CountJobs(owner))
+        .orElseGet(() ->
+            JobCounts.count(
+                find(JobFilter.ofOwner(owner), Optional.empty(), Limits.PAGE_ENTRIES)
+                    .map(Job::state)));
+  }
+}

@@ -1,0 +1,227 @@
+package dev.millrace.catalog.state;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.model.Job;
+import dev.millrace.model.JobCounts;
+import dev.millrace.model.JobFilter;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobOwner;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.wire.catalog.JobListCodec;
+import dev.millrace.wire.catalog.RowCodec;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/// Counts jobs, and finds some of them without reading the others. Its rows are in [Table#META],
+/// after `job-index/`. A scope is all jobs, or those of one owner. Ids are complemented, so the
+/// newest job comes first.
+///
+/// ```
+/// | c | scope |        the counts by state
+/// | a | scope | id |   each job, only in the scope of its owner
+/// | o | scope | id |   each job that has not ended
+/// | u | id |           each ended job that has no descendant, and some that have lost one
+/// | through |          the id of the oldest job that is covered; empty when all are
+///
+/// scope: | 00 | or | 01 | length 4 | id of the owner |
+/// ```
+///
+/// Jobs from before format 9 are added in steps, newest first. So a new job is always covered. The
+/// index answers nothing until it covers all jobs.
+final class JobIndex {
+  /// The most jobs in one step, which delays the commands after it.
+  static final int STEP_JOBS = 500;
+
+  /// A step also ends after so many inputs, because a job's row holds all of its inputs.
+  private static final int STEP_INPUTS = 10_000;
+
+  private static final byte[] NO_BYTES = {};
+  private static final byte[] THROUGH = name("through");
+  private static final byte[] UNUSED = name("u");
+
+  private JobIndex() {}
+
+  /// Covers the next older jobs.
+  static void extend(Overlay tables) {
+    byte[] through = tables.get(Table.META, THROUGH);
+    if (through != null && through.length == 0) {
+      return;
+    }
+    try (CatalogView.RowCursor rows = tables.rows(Table.JOBS)) {
+      rows.seek(through == null ? NO_BYTES : Keys.after(through));
+      byte[] last = NO_BYTES;
+      for (int jobs = 0, inputs = 0;
+          rows.valid() && jobs < STEP_JOBS && inputs < STEP_INPUTS;
+          jobs++) {
+        Job job = RowCodec.job(rows.value());
+        add(tables, job);
+        inputs += job.spec().inputs().size();
+        last = rows.key();
+        rows.next();
+      }
+      tables.put(Table.META, THROUGH, rows.valid() ? last : NO_BYTES);
+    }
+  }
+
+  /// Notes a new or changed job. Call it before the job's row is written.
+  static void set(Overlay tables, Job job) {
+    if (covers(tables, job.id())) {
+      new Rows(tables).job(job.id()).ifPresent(old -> remove(tables, old));
+      add(tables, job);
+    }
+  }
+
+  static void forget(Overlay tables, Job job) {
+    if (covers(tables, job.id())) {
+      remove(tables, job);
+    }
+  }
+
+  /// Notes that a job has a further descendant.
+  static void used(Overlay tables, JobId id) {
+    byte[] key = Keys.join(UNUSED, Keys.job(id));
+    if (tables.get(Table.META, key) != null) {
+      tables.remove(Table.META, key);
+    }
+  }
+
+  /// Notes that a job has lost a descendant. To look for others here would make the removal of an
+  /// answer with many files quadratic.
+  static void maybeUnused(Overlay tables, JobId id) {
+    if (covers(tables, id)) {
+      tables.put(Table.META, Keys.join(UNUSED, Keys.job(id)), NO_BYTES);
+    }
+  }
+
+  private static boolean covers(CatalogView view, JobId id) {
+    byte[] through = view.get(Table.META, THROUGH);
+    return through != null
+        && (through.length == 0 || Arrays.compareUnsigned(Keys.job(id), through) <= 0);
+  }
+
+  private static boolean complete(CatalogView view) {
+    byte[] through = view.get(Table.META, THROUGH);
+    return through != null && through.length == 0;
+  }
+
+  private static void add(Overlay tables, Job job) {
+    count(tables, job, 1);
+    keys(job).forEach(key -> tables.put(Table.META, key, NO_BYTES));
+    if (job.state().ended() && !new Rows(tables).inUse(job.id())) {
+      tables.put(Table.META, Keys.join(UNUSED, Keys.job(job.id())), NO_BYTES);
+    }
+  }
+
+  private static void remove(Overlay tables, Job job) {
+    count(tables, job, -1);
+    keys(job).forEach(key -> tables.remove(Table.META, key));
+    used(tables, job.id());
+  }
+
+  private static void count(Overlay tables, Job job, int change) {
+    for (Optional<String> scope : scopes(job)) {
+      JobCounts counts = stored(tables, scope).plus(job.state(), change);
+      if (counts.equals(JobCounts.NONE)) {
+        tables.remove(Table.META, prefix("c", scope));
+      } else {
+        tables.put(Table.META, prefix("c", scope), JobListCodec.write(counts));
+      }
+    }
+  }
+
+  private static List<byte[]> keys(Job job) {
+    List<byte[]> keys = new ArrayList<>();
+    for (Optional<String> scope : scopes(job)) {
+      if (scope.isPresent()) {
+        keys.add(Keys.join(prefix("a", scope), Keys.job(job.id())));
+      }
+      if (!job.state().ended()) {
+        keys.add(Keys.join(prefix("o", scope), Keys.job(job.id())));
+      }
+    }
+    return keys;
+  }
+
+  private static List<Optional<String>> scopes(Job job) {
+    Optional<String> owner = job.spec().owner().map(JobOwner::id);
+    return owner.isEmpty() ? List.of(owner) : List.of(Optional.empty(), owner);
+  }
+
+  static Optional<JobCounts> counts(CatalogView view, Optional<String> owner) {
+    return complete(view) ? Optional.of(stored(view, owner)) : Optional.empty();
+  }
+
+  private static JobCounts stored(CatalogView view, Optional<String> owner) {
+    byte[] row = view.get(Table.META, prefix("c", owner));
+    return row == null ? JobCounts.NONE : JobListCodec.counts(row);
+  }
+
+  /// Absent when the table of jobs must answer.
+  static Optional<Page<Job>> find(CatalogView view, CatalogQuery.FindJobs find) {
+    JobFilter filter = find.filter();
+    if (filter.equals(JobFilter.ALL) || !complete(view)) {
+      return Optional.empty();
+    }
+    JobCounts counts = stored(view, filter.owner());
+    return Optional.of(
+        page(
+            view,
+            prefix(filter.unfinished() ? "o" : "a", filter.owner()),
+            find.before(),
+            find.limit(),
+            filter.unfinished() ? counts.unfinished() : counts.total()));
+  }
+
+  /// Absent when the table of jobs must answer.
+  static Optional<Page<Job>> find(CatalogView view, CatalogQuery.FindUnusedJobs find) {
+    return complete(view)
+        ? Optional.of(page(view, UNUSED, find.before(), find.limit(), Long.MAX_VALUE))
+        : Optional.empty();
+  }
+
+  /// @param rows how many there are with this prefix. Each finished job has left a deleted row, and
+  ///   a search beyond the last row would pass over all of those
+  private static Page<Job> page(
+      CatalogView view, byte[] prefix, Optional<JobId> before, int limit, long rows) {
+    Page.Filler<Job> page = new Page.Filler<>(limit);
+    byte[] first = before.map(id -> Keys.after(Keys.join(prefix, Keys.job(id)))).orElse(prefix);
+    try (CatalogView.RowCursor cursor = view.rowsBefore(Table.META, Keys.afterPrefix(prefix))) {
+      for (long seen = 0; seen < rows; seen++) {
+        if (seen == 0) {
+          cursor.seek(first);
+        } else {
+          cursor.next();
+        }
+        if (!cursor.valid()) {
+          break;
+        }
+        byte[] key = cursor.key();
+        // A version may name a producer that the catalog does not have.
+        byte[] row = view.get(Table.JOBS, Arrays.copyOfRange(key, prefix.length, key.length));
+        if (row != null && !Queries.addJob(page, row)) {
+          return page.full();
+        }
+      }
+    }
+    return page.last();
+  }
+
+  private static byte[] prefix(String kind, Optional<String> owner) {
+    byte[] scope =
+        owner
+            .map(id -> id.getBytes(UTF_8))
+            .map(id ->
+                ByteBuffer.allocate(5 + id.length).put((byte) 1).putInt(id.length).put(id).array())
+            .orElse(new byte[] {0});
+    return Keys.join(name(kind), scope);
+  }
+
+  private static byte[] name(String rest) {
+    return ("job-index/" + rest).getBytes(UTF_8);
+  }
+}
