@@ -59,10 +59,12 @@ final class ClusterRestore {
 
       closing.add(() -> FolderTree.remove(scratch));
       Disks collected = closing.add(disks.scratch(scratch));
-      copies.collect(collected);
+      copies.collectTagged(collected, home.folder());
       RecoveryParts parts = RecoverySession.parts(home, collected, keys, clock, closing);
       CatalogRecovery.Restored restored =
-          new CatalogRecovery(parts, copies.lineage()).restore(upTo);
+          new CatalogRecovery(
+                  parts, copies.lineage(), () -> copies.collectAll(collected, home.folder()))
+              .restore(upTo);
 
       CatalogConfig config = CatalogConfig.embedded(home.catalog(), home.node(), clock, ids);
       try (RaftCatalog catalog = RaftCatalog.open(config)) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.raft.CatalogFolder;
 import dev.millrace.cli.command.NodeAccess.CatalogReport;
@@ -15,23 +16,30 @@ import dev.millrace.cli.command.NodeAccess.Waiting;
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Millrace;
+import dev.millrace.home.Home;
+import dev.millrace.home.config.ConfigReader;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Program;
+import dev.millrace.recovery.CatalogRecovery;
+import dev.millrace.recovery.RecoveryParts;
+import dev.millrace.volumes.Disks;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -77,6 +85,33 @@ final class RecoveryTest {
     // The copies go on too: what came after the restore is restored as well.
     remove(home.resolve("catalog"));
     restore(Optional.empty());
+    goesOn();
+  }
+
+  @Test
+  void aRestoreReadsAllHeadersOnlyWhenTheTaggedCopiesAreNotEnough() throws IOException {
+    try (Millrace millrace = EmbeddedNode.open(home)) {
+      shop.put(millrace.files(), "later", Content.random(6, 5_000));
+    }
+    remove(home.resolve("catalog"));
+    Clock clock = Clock.system();
+    SecureRandom random = new SecureRandom();
+    AtomicInteger fullScans = new AtomicInteger();
+    try (Closing closing = new Closing()) {
+      Home own = closing.add(HomeEntry.own(home, Waiting.none()));
+      var config = ConfigReader.read(home.resolve("millrace.toml"));
+      Disks disks =
+          closing.add(new DiskSet(own, config, new IdSource(clock, random), clock).open(false));
+      RecoveryParts parts =
+          RecoverySession.parts(own, disks, HomeKeys.existing(own, random), clock, closing);
+      CatalogRecovery recovery = new CatalogRecovery(parts, 0, fullScans::incrementAndGet);
+
+      assertThat(recovery.restore(Optional.empty()).lacking()).isEmpty();
+      assertThat(fullScans).hasValue(0);
+      assertThatThrownBy(() -> recovery.restore(Optional.of(Instant.EPOCH)))
+          .hasMessageContaining("no copy is so old");
+      assertThat(fullScans).hasValue(1);
+    }
     goesOn();
   }
 

@@ -165,6 +165,7 @@ class AnswersTest {
         "POST /api/v1/jobs {\"program\":{\"instruction\":\"count\",\"arguments\":[]},"
             + "\"inputs\":[],\"labels\":[]}",
         "GET /api/v1/jobs",
+        "GET /api/v1/jobs/counts",
         "GET /api/v1/jobs/" + job,
         "GET /api/v1/jobs/" + job + "/output",
         "GET /api/v1/jobs/" + job + "/provenance",

@@ -10,6 +10,7 @@ import dev.millrace.base.Text;
 import dev.millrace.content.ChunkPlaces.Place;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.CatalogTag;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.ChunkPosition;
 import dev.millrace.model.Extent;
@@ -89,7 +90,9 @@ final class LeasedPlaces implements ChunkPlaces {
   @Override
   public Place place(ChunkPosition position, Set<NodeId> avoid) {
     VolumeLease held = lease(position, avoid);
-    ChunkId id = new ChunkId(held.volume().id().value(), tools.ids().random64());
+    ChunkId id =
+        new ChunkId(
+            held.volume().id().value(), CatalogTag.local(order.bucket(), tools.ids().random64()));
     held.shortfall().ifPresent(shortfall -> degraded.put(id, shortfall));
     Recovery recovery =
         new Recovery(

@@ -11,28 +11,37 @@ import dev.millrace.catalog.Lineage;
 import dev.millrace.content.ContentStore;
 import dev.millrace.content.ContentWriter;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.CatalogTag;
+import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.net.Catalog;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +66,12 @@ public final class CatalogCopier {
   /// catalog of any size.
   private static final long LOG_BYTES = 64 * ByteUnits.MIB;
 
+  /// The next checkpoint is also taken after this many copies of the log, because only a checkpoint
+  /// lets old ones go. A trickle of changes makes them in 28 hours.
+  static final int LOG_COPIES = 10_000;
+
+  private static final int REMOVALS_AT_ONCE = 32;
+
   /// This many log bytes are copied at once, without waiting for the interval. The log deletes old
   /// entries only after far more bytes. Otherwise each copy would have to contain the whole
   /// catalog.
@@ -80,6 +95,8 @@ public final class CatalogCopier {
   private final AtomicBoolean hurried = new AtomicBoolean();
   private long changesCopied = -1;
   private long copiedIndex = -1;
+  private boolean checkpointDue;
+  private long logCopies;
   private long logBytes;
   private long checkpointBytes;
   private long steppedNanos;
@@ -136,7 +153,8 @@ public final class CatalogCopier {
     if (copiedIndex < 0) {
       findLastCopy();
     }
-    if (copiedIndex < 0
+    if (checkpointDue
+        || logCopies >= LOG_COPIES
         || logBytes > Math.max(LOG_BYTES, checkpointBytes)
         || !copyLog(Long.MAX_VALUE)) {
       copyCheckpoint();
@@ -147,24 +165,42 @@ public final class CatalogCopier {
   /// Finds the last copy of an earlier process, to continue after it. Copies of earlier lives don't
   /// count.
   private void findLastCopy() {
-    Lineage lineage = backup.lineage();
-    List<Copy> copies =
-        copies().stream().filter(copy -> copy.name().lineage().equals(lineage)).toList();
-    long checkpoint = -1;
-    for (Copy copy : copies) {
-      copiedIndex = Math.max(copiedIndex, copy.name().lastIndex());
-      if (copy.name() instanceof CopyName.Checkpoint named) {
-        if (named.index() > checkpoint) {
-          checkpoint = named.index();
-          checkpointBytes = copy.sizeBytes();
-        }
-      }
+    String life = new CopyName.Log(backup.lineage(), 0, 0).life();
+    Optional<Copy> last =
+        copies(ListRequest.all(BucketName.CATALOG, life + "/checkpoint/"))
+            .reduce((_, later) -> later);
+    if (last.isEmpty()) {
+      checkpointDue = true;
+      return;
     }
-    for (Copy copy : copies) {
-      if (copy.name() instanceof CopyName.Log log && log.lastIndex() > checkpoint) {
-        logBytes += copy.sizeBytes();
-      }
+    // Without a tagged checkpoint, a restore must read the headers of all chunks.
+    boolean due = !isTagged(last.get());
+    long end = last.get().name().lastIndex();
+    checkpointBytes = last.get().sizeBytes();
+    logBytes = 0;
+    logCopies = 0;
+    var after =
+        new ListRequest.Cursor(
+            new CopyName.Log(backup.lineage(), end + 1, 0).key().value(), Optional.empty());
+    for (Iterator<Copy> logs =
+            copies(ListRequest.all(BucketName.CATALOG, life + "/log/").from(after)).iterator();
+        logs.hasNext(); ) {
+      Copy log = logs.next();
+      // A process can end between a gap in the log and the end of the checkpoint that closes it.
+      due |= log.name().firstIndex() > end + 1;
+      end = Math.max(end, log.name().lastIndex());
+      logBytes += log.sizeBytes();
+      logCopies++;
     }
+    checkpointDue = due;
+    copiedIndex = end;
+  }
+
+  private boolean isTagged(Copy copy) {
+    var ref = new ObjectRef(BucketName.CATALOG, copy.name().key(), Optional.of(copy.version()));
+    return catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
+        && version.stored().content() instanceof Content.Chunked(Manifest manifest)
+        && manifest.extents().stream().map(Extent::chunk).allMatch(CatalogTag::isOn);
   }
 
   /// Copies the entries after the last copy.
@@ -185,7 +221,8 @@ public final class CatalogCopier {
       CopyName.Log name =
           new CopyName.Log(backup.lineage(), copiedIndex + 1, Math.min(last, since.upTo()));
       byte[] bytes = LogCopy.encode(entries);
-      put(name, sink -> sink.write(bytes));
+      put(name, sink -> sink.write(bytes), () -> {});
+      logCopies++;
       logBytes += bytes.length;
       copiedIndex = name.lastIndex();
       if (entries.stream().mapToLong(entry -> entry.body().length()).sum() < COPY_BYTES) {
@@ -196,25 +233,53 @@ public final class CatalogCopier {
   }
 
   private void copyCheckpoint() {
+    checkpointDue = true;
     FolderTree.remove(scratch);
     try {
       CatalogBackup.Checkpoint checkpoint = backup.exportCheckpoint(scratch);
       if (copiedIndex >= 0 && !copyLog(checkpoint.index())) {
         LOG.info("event=catalog-log-gone after={} to={}", copiedIndex, checkpoint.index());
       }
-      put(
-          new CopyName.Checkpoint(backup.lineage(), checkpoint.index(), clock.currentMillis()),
-          sink -> FolderArchive.write(scratch, checkpoint.files(), sink));
       copiedIndex = checkpoint.index();
       logBytes = 0;
+      logCopies = 0;
+      put(
+          new CopyName.Checkpoint(backup.lineage(), checkpoint.index(), clock.currentMillis()),
+          sink -> FolderArchive.write(scratch, checkpoint.files(), sink),
+          this::copyLogMeanwhile);
+      checkpointDue = false;
       checkpointBytes = checkpoint.sizeBytes();
       LOG.info(
           "event=catalog-checkpoint-copied index={} bytes={}",
           checkpoint.index(),
           checkpoint.sizeBytes());
-      removeOldCopies();
+    } catch (MillraceException e) {
+      copyLogOrWarn(); // There may be room for the log, but not for a checkpoint.
+      throw e;
     } finally {
       FolderTree.remove(scratch);
+    }
+    removeOldCopies();
+  }
+
+  /// Keeps up with the log during long work. Otherwise the log would delete entries before they are
+  /// copied, and the gap would need the next checkpoint at once.
+  private void copyLogMeanwhile() {
+    if (clock.nanoTime() - steppedNanos >= HURRY.toNanos()
+        || backup.executedBytes() - steppedBytes >= HURRY_BYTES) {
+      copyLogOrWarn();
+    }
+  }
+
+  private void copyLogOrWarn() {
+    steppedNanos = clock.nanoTime();
+    steppedBytes = backup.executedBytes();
+    try {
+      if (copiedIndex >= 0) {
+        var _ = copyLog(Long.MAX_VALUE); // The next step finds a gap, too.
+      }
+    } catch (MillraceException e) {
+      LOG.warn("event=catalog-log-not-copied reason=\"{}\"", e.getMessage());
     }
   }
 
@@ -222,7 +287,8 @@ public final class CatalogCopier {
     void writeTo(OutputStream sink) throws IOException;
   }
 
-  private void put(CopyName name, Body body) {
+  /// @param meanwhile runs before each write
+  private void put(CopyName name, Body body, Runnable meanwhile) {
     VersionId version = new VersionId(ids.timeOrdered());
     WrappedKey key = content.newDataKey();
     ContentWriter writer =
@@ -230,7 +296,7 @@ public final class CatalogCopier {
             new WriteOrder(BucketName.CATALOG, name.key(), version, key, 0, false, false));
     boolean done = false;
     try {
-      body.writeTo(new WriterSink(writer));
+      body.writeTo(new WriterSink(writer, meanwhile));
       ContentWriter.Written written = writer.finish(true);
       done = true;
       catalog.execute(
@@ -268,43 +334,50 @@ public final class CatalogCopier {
   /// A copy in the bucket.
   private record Copy(CopyName name, VersionId version, long sizeBytes) {}
 
-  private List<Copy> copies() {
-    List<Copy> copies = new ArrayList<>();
-    ListRequest request = ListRequest.all(BucketName.CATALOG, "");
-    while (true) {
-      ListPage page = catalog.query(new CatalogQuery.ListObjects(request));
-      for (Listed listed : page.entries()) {
-        CopyName.of(listed.key(), listed.version())
-            .ifPresent(name -> copies.add(new Copy(name, listed.version(), listed.sizeBytes())));
-      }
-      if (page.next().isEmpty()) {
-        return copies;
-      }
-      request = request.from(page.next().get());
-    }
+  /// In the order of their keys, one page at a time.
+  private Stream<Copy> copies(ListRequest first) {
+    return Page.<Listed>stream(
+            last -> {
+              ListRequest request =
+                  last.map(listed ->
+                          first.from(
+                              new ListRequest.Cursor(listed.key().value(), Optional.empty())))
+                      .orElse(first);
+              ListPage page = catalog.query(new CatalogQuery.ListObjects(request));
+              return new Page<>(page.entries(), page.next().isEmpty());
+            })
+        .flatMap(listed ->
+            CopyName.of(listed.key(), listed.version())
+                .map(name -> new Copy(name, listed.version(), listed.sizeBytes()))
+                .stream());
   }
 
   private void removeOldCopies() {
-    List<Copy> copies = copies();
-    Set<CopyName> kept =
-        CopyAges.kept(
-            copies.stream().map(Copy::name).toList(),
+    ListRequest all = ListRequest.all(BucketName.CATALOG, "");
+    Predicate<CopyName> expired =
+        CopyAges.expired(
+            copies(all).map(Copy::name),
             settled.currentMillis() - KEEP.toMillis(),
             clock.currentMillis());
-    for (Copy copy : copies) {
-      if (!kept.contains(copy.name())) {
-        catalog.execute(
-            new CatalogCommand.DestroyVersion(
-                BucketName.CATALOG, copy.name().key(), copy.version()));
-      }
-    }
+    copies(all)
+        .filter(copy -> expired.test(copy.name()))
+        .gather(
+            Gatherers.mapConcurrent(
+                REMOVALS_AT_ONCE,
+                copy ->
+                    catalog.execute(
+                        new CatalogCommand.DestroyVersion(
+                            BucketName.CATALOG, copy.name().key(), copy.version()))))
+        .forEach(_ -> copyLogMeanwhile());
   }
 
   /// A stream over a writer. Closing it does not finish the writer.
   private static final class WriterSink extends OutputStream {
     private final ContentWriter writer;
+    private final Runnable meanwhile;
 
-    WriterSink(ContentWriter writer) {
+    WriterSink(ContentWriter writer, Runnable meanwhile) {
+      this.meanwhile = meanwhile;
       this.writer = writer;
     }
 
@@ -315,6 +388,7 @@ public final class CatalogCopier {
 
     @Override
     public void write(byte[] source, int offset, int length) {
+      meanwhile.run();
       writer.write(source, offset, length);
     }
   }

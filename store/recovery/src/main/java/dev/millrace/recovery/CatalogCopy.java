@@ -1,8 +1,19 @@
 package dev.millrace.recovery;
 
+import dev.millrace.base.ExternalSort;
 import dev.millrace.catalog.Lineage;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Extent;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VersionId;
 import dev.millrace.recovery.Salvage.Salvaged;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /// A copy of the catalog, or of a part of its log, that was found in the chunks.
@@ -16,6 +27,40 @@ record CatalogCopy(CopyName name, Salvaged content) {
           .thenComparingLong(copy -> copy.name().firstIndex())
           .thenComparing(copy -> copy.content().version());
 
+  static final ExternalSort.Codec<CatalogCopy> CODEC =
+      new ExternalSort.Codec<>() {
+        @Override
+        public void write(CatalogCopy copy, DataOutput out) throws IOException {
+          Salvaged content = copy.content();
+          out.writeInt(content.manifest().extents().size());
+          for (Extent extent : content.manifest().extents()) {
+            SortFields.write(extent.chunk(), out);
+            out.writeInt(extent.lengthBytes());
+          }
+          out.writeUTF(content.key().value());
+          SortFields.write(content.version().value(), out);
+          SortFields.write(content.dataKey(), out);
+          out.writeLong(copy.name().lineage().life());
+          SortFields.write(copy.name().lineage().log(), out);
+        }
+
+        @Override
+        public CatalogCopy read(DataInput in) throws IOException {
+          List<Extent> extents = new ArrayList<>();
+          for (int left = in.readInt(); left > 0; left--) {
+            extents.add(new Extent(SortFields.chunk(in), in.readInt()));
+          }
+          var content =
+              new Salvaged(
+                  BucketName.CATALOG,
+                  new ObjectKey(in.readUTF()),
+                  new VersionId(SortFields.id(in)),
+                  SortFields.key(in),
+                  new Manifest(extents));
+          return of(content).orElseThrow().in(new Lineage(in.readLong(), SortFields.id(in)));
+        }
+      };
+
   /// Empty for an object that is not a copy of the catalog.
   static Optional<CatalogCopy> of(Salvaged salvaged) {
     return CopyName.of(salvaged.key(), salvaged.version())
@@ -24,6 +69,11 @@ record CatalogCopy(CopyName name, Salvaged content) {
 
   CatalogCopy in(Lineage lineage) {
     return new CatalogCopy(name.in(lineage), content);
+  }
+
+  /// The position of its last entry.
+  CopyHistory.Place end() {
+    return new CopyHistory.Place(name.lineage(), name.lastIndex());
   }
 
   boolean isCheckpoint() {

@@ -5,6 +5,7 @@ import dev.millrace.base.FolderTree;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.catalog.Lineage;
 import dev.millrace.catalog.raft.CatalogRebuild;
 import dev.millrace.catalog.state.Holdings;
 import dev.millrace.content.ContentStore;
@@ -21,9 +22,10 @@ import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Rebuilds a catalog from the recovery headers of the chunks. This is the last resort, because
@@ -59,36 +61,19 @@ public final class CatalogFromChunks {
     if (!forced) {
       refuseWorse(present);
     }
-    ChunkScan scan = new ChunkScan(parts.disks(), parts.codec());
-    long life = place.nextLife(scan.copies().stream().map(copy -> copy.name().lineage()));
-    Salvage.Result found = scan.salvage(bucket -> !bucket.equals(BucketName.CATALOG));
     Path target = place.fresh(".new");
-    TreeSet<BucketName> buckets = new TreeSet<>();
-    long unreadable = 0;
-    long versions = 0;
-    try (CatalogRebuild rebuild = new CatalogRebuild(parts.config(target))) {
-      for (long volume = 1; volume <= lastVolume(); volume++) {
+    Progress found = new Progress();
+    long life;
+    try (Salvage salvage = parts.scan().salvage(ChunkScan.Scope.ALL, _ -> true);
+        CatalogRebuild rebuild = new CatalogRebuild(parts.config(target))) {
+      for (long volume = lastVolume(); volume > 0; volume--) {
         rebuild.add(new CatalogCommand.CreateVolume(policy(), List.of(parts.node())));
       }
-      for (Salvaged salvaged : found.complete()) {
-        @Nullable String md5 = md5(salvaged);
-        if (md5 == null) {
-          unreadable++;
-          continue;
-        }
-        if (buckets.add(salvaged.bucket())) {
-          rebuild.add(new CatalogCommand.CreateBucket(salvaged.bucket(), policy()));
-        }
-        rebuild.add(
-            new CatalogCommand.ImportVersion(
-                salvaged.bucket(),
-                salvaged.key(),
-                salvaged.version(),
-                IdSource.millis(salvaged.version().value()),
-                RecoveryParts.stored(salvaged, md5)));
-        versions++;
-      }
-      versions -= rebuild.finish(life).size();
+      salvage.assemble(
+          salvaged -> add(salvaged, rebuild, found),
+          first -> found.incomplete += first.bucket().equals(BucketName.CATALOG) ? 0 : 1);
+      life = place.nextLife(found.lives.stream());
+      found.versions -= rebuild.finish(life).size();
     }
     try {
       place.take(target, life);
@@ -98,13 +83,45 @@ public final class CatalogFromChunks {
       FolderTree.remove(target);
     }
     return new Rebuilt(
-        buckets.size(),
-        versions,
-        found.incomplete().size(),
-        unreadable,
+        found.buckets.size(),
+        found.versions,
+        found.incomplete,
+        found.unreadable,
         present instanceof PresentCatalog.Whole whole
             ? Optional.of(whole.holdings())
             : Optional.empty());
+  }
+
+  /// What a rebuild has found so far.
+  private static final class Progress {
+    private final Set<BucketName> buckets = new HashSet<>();
+    private final Set<Lineage> lives = new HashSet<>();
+    private long versions;
+    private long incomplete;
+    private long unreadable;
+  }
+
+  private void add(Salvaged salvaged, CatalogRebuild rebuild, Progress found) {
+    if (salvaged.bucket().equals(BucketName.CATALOG)) {
+      CatalogCopy.of(salvaged).ifPresent(copy -> found.lives.add(copy.name().lineage()));
+      return;
+    }
+    @Nullable String md5 = md5(salvaged);
+    if (md5 == null) {
+      found.unreadable++;
+      return;
+    }
+    if (found.buckets.add(salvaged.bucket())) {
+      rebuild.add(new CatalogCommand.CreateBucket(salvaged.bucket(), policy()));
+    }
+    rebuild.add(
+        new CatalogCommand.ImportVersion(
+            salvaged.bucket(),
+            salvaged.key(),
+            salvaged.version(),
+            IdSource.millis(salvaged.version().value()),
+            RecoveryParts.stored(salvaged, md5)));
+    found.versions++;
   }
 
   private void refuseWorse(PresentCatalog present) {

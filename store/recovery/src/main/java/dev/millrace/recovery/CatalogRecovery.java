@@ -1,6 +1,7 @@
 package dev.millrace.recovery;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ExternalSort;
 import dev.millrace.base.FolderTree;
 import dev.millrace.base.Id128;
 import dev.millrace.base.MillraceException;
@@ -16,6 +17,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.net.Catalog;
 import dev.millrace.recovery.CopyHistory.Place;
 import dev.millrace.recovery.CopyHistory.Plan;
+import dev.millrace.wire.FeatureFormat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -28,6 +30,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Restores a lost or damaged catalog from its copies in the volumes. The new catalog is created
 /// next to the old one, and replaces it only when it is complete. The old one is kept under another
@@ -35,19 +39,28 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// Copies are ordered by their contents ([CopyHistory]). When a copy turns out to be damaged, it is
 /// left out, and a new plan is made from the others.
+///
+/// It first reads only the chunks with the [CatalogTag]. It reads the headers of all chunks when a
+/// copy without the tag may matter.
 public final class CatalogRecovery {
+  /// The most copies after a gap that a restore names.
+  private static final int NAMED_COPIES = 100;
+
   private final RecoveryParts parts;
   private final CatalogPlace place;
   private final long clusterLineage;
+  private final Runnable collectAll;
   private final ContentStore content;
   private final Map<CatalogCopy, String> damaged = new LinkedHashMap<>();
 
   public CatalogRecovery(RecoveryParts parts) {
-    this(parts, 0);
+    this(parts, 0, () -> {});
   }
 
   /// @param clusterLineage the highest that a node of the cluster knows; 0 outside a cluster
-  public CatalogRecovery(RecoveryParts parts, long clusterLineage) {
+  /// @param collectAll adds the copies without the tag to the disks of `parts`
+  public CatalogRecovery(RecoveryParts parts, long clusterLineage, Runnable collectAll) {
+    this.collectAll = collectAll;
     this.clusterLineage = clusterLineage;
     this.parts = parts;
     this.place = parts.place();
@@ -97,10 +110,23 @@ public final class CatalogRecovery {
   ///   HOME_VERSION when a newer version wrote the catalog or its copies. Nothing is changed then
   public Restored restore(Optional<Instant> upTo) {
     PresentCatalog present = PresentCatalog.look(parts.config(place.catalog()));
-    CopyHistory history = history();
-    if (upTo.isEmpty()) {
-      refuseNewer(history, present);
+    for (ChunkScan.Scope scope : ChunkScan.Scope.values()) {
+      if (scope == ChunkScan.Scope.ALL) {
+        collectAll.run();
+      }
+      Optional<Restored> restored =
+          withHistory(scope, history -> restore(history, scope, upTo, present));
+      if (restored.isPresent()) {
+        return restored.get();
+      }
     }
+    throw noCopy(upTo);
+  }
+
+  /// Absent when these copies are not enough.
+  private Optional<Restored> restore(
+      CopyHistory found, ChunkScan.Scope scope, Optional<Instant> upTo, PresentCatalog present) {
+    CopyHistory history = found;
     while (true) {
       try {
         Optional<MomentSearch> moment = Optional.empty();
@@ -108,11 +134,22 @@ public final class CatalogRecovery {
           moment = Optional.of(search(history, upTo.get()));
         }
         Optional<Place> wanted = moment.flatMap(MomentSearch::place);
+        Optional<Plan> plan =
+            moment.isPresent() && wanted.isEmpty() ? Optional.empty() : history.plan(wanted);
+        if (scope == ChunkScan.Scope.TAGGED
+            && (plan.isEmpty() || !needsNoOthers(history, plan.get()))) {
+          return Optional.empty();
+        }
+        if (upTo.isEmpty()) {
+          refuseNewer(history, present);
+        }
         if (moment.isPresent() && wanted.isEmpty() && history.firstCheckpoint().isPresent()) {
           throw tooEarly(history, upTo.orElseThrow());
         }
-        Plan plan = history.plan(wanted).orElseThrow(() -> noCopy(upTo));
-        return restore(history, plan, moment.map(MomentSearch::disagreeing).orElse(0L));
+        return plan.isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                restore(history, plan.get(), moment.map(MomentSearch::disagreeing).orElse(0L)));
       } catch (DamagedCopy e) {
         damaged.put(e.copy, String.valueOf(e.getMessage()));
         history = history.without(e.copy);
@@ -120,15 +157,42 @@ public final class CatalogRecovery {
     }
   }
 
+  /// Whether a plan from the tagged copies is the one that all copies would give. Once format 9 is
+  /// in force, no release runs that writes copies without the tag. An earlier one shows as a gap.
+  private boolean needsNoOthers(CopyHistory tagged, Plan plan) {
+    Place end = new Place(plan.base().name().lineage(), Math.min(plan.end(), plan.throughIndex()));
+    return tagged.copies().noneMatch(plan::lacks)
+        && tagged.last(copy -> !copy.isCheckpoint() && copy.end().compareTo(end) <= 0).stream()
+            .flatMap(log -> entriesOrNone(log).stream())
+            .anyMatch(
+                entry -> EntryCodec.read(entry.body().toArray()).format() >= FeatureFormat.INDEXES);
+  }
+
   /// Whether the catalog can be restored from a copy. Reads the copy.
   boolean possible() {
-    CopyHistory history = history();
-    for (CatalogCopy copy : history.copies().reversed()) {
-      if (copy.isCheckpoint() && readable(copy)) {
-        return true;
-      }
-    }
-    return false;
+    return Stream.of(ChunkScan.Scope.values())
+        .anyMatch(scope ->
+            withHistory(
+                scope,
+                history ->
+                    history.copies().filter(CatalogCopy::isCheckpoint).toList().reversed().stream()
+                        .anyMatch(this::readable)));
+  }
+
+  /// A number for a new life, above those of all copies and of all catalogs here.
+  long nextLife() {
+    return withHistory(
+            ChunkScan.Scope.TAGGED,
+            history ->
+                history
+                    .plan(Optional.empty())
+                    .filter(plan -> needsNoOthers(history, plan))
+                    .map(_ -> nextLife(history)))
+        .orElseGet(() -> withHistory(ChunkScan.Scope.ALL, this::nextLife));
+  }
+
+  private long nextLife(CopyHistory history) {
+    return place.nextLife(history.copies().map(copy -> copy.name().lineage()));
   }
 
   private boolean readable(CatalogCopy copy) {
@@ -145,14 +209,24 @@ public final class CatalogRecovery {
     }
   }
 
-  private CopyHistory history() {
-    List<CatalogCopy> unmarked = new ArrayList<>();
-    List<CatalogCopy> copies = new ArrayList<>();
-    for (CatalogCopy copy : new ChunkScan(parts.disks(), parts.codec()).copies()) {
-      (copy.name().unmarked() ? unmarked : copies).add(copy);
+  private <R> R withHistory(ChunkScan.Scope scope, Function<CopyHistory, R> action) {
+    try (var copies = new ExternalSort<>(CatalogCopy.ORDER, CatalogCopy.CODEC, parts.scratch())) {
+      List<CatalogCopy> unmarked = new ArrayList<>();
+      parts
+          .scan()
+          .copies(
+              scope,
+              copy -> {
+                if (copy.name().unmarked()) {
+                  unmarked.add(copy);
+                } else {
+                  copies.add(copy);
+                }
+              });
+      UnmarkedCopies.sorted(unmarked, this::entriesOrNone).forEach(copies::add);
+      return action.apply(
+          new CopyHistory(() -> copies.sorted().filter(copy -> !damaged.containsKey(copy))));
     }
-    copies.addAll(UnmarkedCopies.sorted(unmarked, this::entriesOrNone));
-    return new CopyHistory(copies.stream().filter(copy -> !damaged.containsKey(copy)).toList());
   }
 
   private List<CatalogBackup.Entry> entriesOrNone(CatalogCopy log) {
@@ -166,10 +240,11 @@ public final class CatalogRecovery {
   /// Refuses to restore when the existing catalog has changes after its last copy. It always has
   /// one more change, the commit of this copy.
   private void refuseNewer(CopyHistory history, PresentCatalog found) {
-    if (history.copies().isEmpty() || !(found instanceof PresentCatalog.Whole present)) {
+    Optional<CatalogCopy> last = history.last(_ -> true);
+    if (last.isEmpty() || !(found instanceof PresentCatalog.Whole present)) {
       return;
     }
-    Lineage newest = history.copies().getLast().name().lineage();
+    Lineage newest = last.get().name().lineage();
     boolean ofUnmarked =
         newest.life() == CopyName.UNMARKED && present.lineage().life() == Lineage.FIRST_LIFE;
     if (newest.equals(present.lineage()) || ofUnmarked) {
@@ -185,7 +260,8 @@ public final class CatalogRecovery {
   private MomentSearch search(CopyHistory history, Instant moment) {
     MomentSearch search = new MomentSearch(moment.toEpochMilli(), parts.clock().currentMillis());
     Place last = new Place(new Lineage(CopyName.UNMARKED, new Id128(0, 0)), -1);
-    for (CatalogCopy copy : history.copies()) {
+    for (Iterator<CatalogCopy> copies = history.copies().iterator(); copies.hasNext(); ) {
+      CatalogCopy copy = copies.next();
       switch (copy.name()) {
         case CopyName.Checkpoint checkpoint ->
             search.next(
@@ -209,12 +285,10 @@ public final class CatalogRecovery {
     Path target = place.fresh(".new");
     try {
       unpack(plan.base(), unpacked);
-      long life =
-          Math.max(
-              clusterLineage + 1,
-              place.nextLife(history.copies().stream().map(copy -> copy.name().lineage())));
+      long life = Math.max(clusterLineage + 1, nextLife(history));
       CatalogRestore.Restored restored =
-          execute(plan, new CatalogRestore.Order(unpacked, plan.throughIndex(), life), target);
+          execute(
+              history, plan, new CatalogRestore.Order(unpacked, plan.throughIndex(), life), target);
       Optional<String> access;
       try (RaftCatalog catalog = RaftCatalog.open(parts.config(target))) {
         access = parts.keepRevocations(catalog, inUseIsNewest(history));
@@ -248,17 +322,19 @@ public final class CatalogRecovery {
   /// Repeats the replacements of chunks that came after the restored state. Its versions would
   /// otherwise name chunks that were freed.
   private void followChunks(CopyHistory history, Place restored, Catalog catalog) {
-    for (CatalogCopy copy : history.copies()) {
-      if (copy.name() instanceof CopyName.Log log
-          && new Place(log.lineage(), log.lastIndex()).compareTo(restored) > 0
-          && clusterLineage > 0) {
-        entries(copy).stream()
-            .filter(entry -> new Place(log.lineage(), entry.index()).compareTo(restored) > 0)
-            .flatMap(entry -> EntryCodec.read(entry.body().toArray()).commands().stream())
-            .filter(CatalogCommand.ReplaceChunks.class::isInstance)
-            .forEach(command -> replace(command, catalog));
-      }
-    }
+    history
+        .copies()
+        .forEach(copy -> {
+          if (copy.name() instanceof CopyName.Log log
+              && new Place(log.lineage(), log.lastIndex()).compareTo(restored) > 0
+              && clusterLineage > 0) {
+            entries(copy).stream()
+                .filter(entry -> new Place(log.lineage(), entry.index()).compareTo(restored) > 0)
+                .flatMap(entry -> EntryCodec.read(entry.body().toArray()).commands().stream())
+                .filter(CatalogCommand.ReplaceChunks.class::isInstance)
+                .forEach(command -> replace(command, catalog));
+          }
+        });
   }
 
   private static void replace(CatalogCommand<?> command, Catalog catalog) {
@@ -274,16 +350,17 @@ public final class CatalogRecovery {
 
   /// The catalog of one master of a cluster may lack changes, and so may one of an earlier life.
   private boolean inUseIsNewest(CopyHistory history) {
-    Lineage newest = history.copies().getLast().name().lineage();
+    Lineage newest = history.last(_ -> true).orElseThrow().name().lineage();
     return clusterLineage == 0
         && CatalogFolder.lineage(place.catalog())
             .filter(own -> own.compareTo(newest) >= 0)
             .isPresent();
   }
 
-  private CatalogRestore.Restored execute(Plan plan, CatalogRestore.Order order, Path target) {
+  private CatalogRestore.Restored execute(
+      CopyHistory history, Plan plan, CatalogRestore.Order order, Path target) {
     try {
-      return CatalogRestore.restore(parts.config(target), order, entries(plan));
+      return CatalogRestore.restore(parts.config(target), order, entries(history, plan));
     } catch (MillraceException e) {
       if (RecoveryParts.unreadable(e)) {
         throw new DamagedCopy(plan.base(), e);
@@ -294,10 +371,14 @@ public final class CatalogRecovery {
 
   private List<String> lacking(CopyHistory history, Plan plan) {
     List<String> lacking = new ArrayList<>();
-    for (CatalogCopy copy : history.copies()) {
-      if (plan.lacks(copy)) {
-        lacking.add("copy " + copy + " is intact, but an earlier one is missing");
-      }
+    history
+        .copies()
+        .filter(plan::lacks)
+        .limit(NAMED_COPIES)
+        .forEach(copy -> lacking.add("copy " + copy + " is intact, but an earlier one is missing"));
+    long more = history.copies().filter(plan::lacks).count() - lacking.size();
+    if (more > 0) {
+      lacking.add(more + " further copies are intact, but an earlier one is missing");
     }
     damaged.entrySet().stream()
         .filter(copy -> plan.lacks(copy.getKey()))
@@ -322,9 +403,10 @@ public final class CatalogRecovery {
   }
 
   /// The entries after the checkpoint, each once. One copy at a time is decoded.
-  private Iterator<CatalogBackup.Entry> entries(Plan plan) {
+  private Iterator<CatalogBackup.Entry> entries(CopyHistory history, Plan plan) {
     AtomicLong last = new AtomicLong(plan.base().name().lastIndex());
-    return plan.log().stream()
+    return history
+        .log(plan.base(), plan.throughIndex())
         .flatMap(copy -> {
           long before = last.getAndSet(copy.name().lastIndex());
           return entries(copy).stream().filter(entry -> entry.index() > before);

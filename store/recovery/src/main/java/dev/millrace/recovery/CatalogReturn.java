@@ -41,10 +41,7 @@ public final class CatalogReturn {
   public Returned putBack(Optional<String> name) {
     var _ = PresentCatalog.look(parts.config(place.catalog())); // refuses one of a newer version
     Path folder = find(name);
-    long life =
-        place.nextLife(
-            new ChunkScan(parts.disks(), parts.codec())
-                .copies().stream().map(copy -> copy.name().lineage()));
+    long life = new CatalogRecovery(parts).nextLife();
     if (CatalogFolder.lineage(folder).isEmpty()) {
       throw new MillraceException(
           ErrorCode.CORRUPT_CATALOG,

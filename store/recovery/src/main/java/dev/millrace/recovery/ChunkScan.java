@@ -4,51 +4,85 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.CatalogTag;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.volumes.Disks;
+import dev.millrace.volumes.VolumeUsage;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.seal.Recovery;
 import dev.millrace.wire.seal.RecoveryCodec;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads the recovery headers of all chunks.
+/// Reads the recovery headers of chunks.
 final class ChunkScan {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkScan.class);
 
-  private final Disks disks;
-  private final RecoveryCodec codec;
-
-  ChunkScan(Disks disks, RecoveryCodec codec) {
-    this.disks = disks;
-    this.codec = codec;
+  /// Which chunks are read.
+  enum Scope {
+    /// Those with the [CatalogTag].
+    TAGGED,
+    ALL
   }
 
-  /// The versions of some buckets, assembled from their chunks.
-  Salvage.Result salvage(Predicate<BucketName> wanted) {
-    Salvage salvage = new Salvage();
-    @Nullable ChunkId after = null;
-    while (true) {
-      List<ChunkId> page = disks.chunks(after, Limits.PAGE_ENTRIES);
-      for (ChunkId chunk : page) {
-        add(salvage, chunk, wanted);
-      }
-      if (page.size() < Limits.PAGE_ENTRIES) {
-        return salvage.result();
-      }
-      after = page.getLast();
+  private final Disks disks;
+  private final RecoveryCodec codec;
+  private final Path scratch;
+
+  /// @param scratch a folder for temporary files
+  ChunkScan(Disks disks, RecoveryCodec codec, Path scratch) {
+    this.disks = disks;
+    this.codec = codec;
+    this.scratch = scratch;
+  }
+
+  /// Collects the chunks of some buckets. The caller closes the result.
+  Salvage salvage(Scope scope, Predicate<BucketName> wanted) {
+    Salvage salvage = new Salvage(scratch);
+    try {
+      volumes(disks)
+          .flatMap(volume ->
+              scope == Scope.ALL
+                  ? chunks(disks, volume, null)
+                  : tagged(disks, CatalogTag.before(volume)))
+          .forEach(chunk -> add(salvage, chunk, wanted));
+      return salvage;
+    } catch (RuntimeException e) {
+      salvage.close();
+      throw e;
     }
   }
 
-  /// The complete copies of the catalog.
-  List<CatalogCopy> copies() {
-    return salvage(BucketName.CATALOG::equals).complete().stream()
-        .flatMap(copy -> CatalogCopy.of(copy).stream())
-        .toList();
+  /// Gives each complete copy of the catalog to `action`.
+  void copies(Scope scope, Consumer<CatalogCopy> action) {
+    try (Salvage salvage = salvage(scope, BucketName.CATALOG::equals)) {
+      salvage.assemble(found -> CatalogCopy.of(found).ifPresent(action), _ -> {});
+    }
+  }
+
+  static Stream<VolumeId> volumes(Disks disks) {
+    return disks.volumes().stream().map(VolumeUsage::id).sorted();
+  }
+
+  /// The tagged chunks after this one in its volume.
+  static Stream<ChunkId> tagged(Disks disks, ChunkId after) {
+    return chunks(disks, after.volume(), after).takeWhile(CatalogTag::isOn);
+  }
+
+  static Stream<ChunkId> chunks(Disks disks, VolumeId volume, @Nullable ChunkId after) {
+    return Page.<ChunkId>stream(last -> {
+      List<ChunkId> ids = disks.chunks(volume, last.orElse(after), Limits.PAGE_ENTRIES);
+      return new Page<>(ids, ids.size() < Limits.PAGE_ENTRIES);
+    });
   }
 
   /// Adds a chunk. A chunk with a damaged recovery header is skipped, so its version will be

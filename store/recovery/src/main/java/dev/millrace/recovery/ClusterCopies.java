@@ -1,10 +1,13 @@
 package dev.millrace.recovery;
 
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ExternalSort;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.cluster.ClusterMap;
@@ -21,9 +24,15 @@ import dev.millrace.wire.seal.RecoveryCodec;
 import dev.millrace.wire.volume.ShardHeader;
 import dev.millrace.wire.volume.VolumeEpoch;
 import dev.millrace.wire.volume.VolumePart;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,10 +52,33 @@ public final class ClusterCopies {
   private final Set<NodeId> missing = new TreeSet<>();
   private final LaterVolumes volumes = new LaterVolumes();
 
-  /// Where the shards of each striped chunk of a copy are.
-  private final Map<ChunkId, List<VolumePart>> shards = new HashMap<>();
+  private final Set<NodeId> findingTagged = new HashSet<>();
 
-  private final Map<ChunkId, Recovery> unread = new HashMap<>();
+  /// The chunks that could not be read so far, each with the key of its copy.
+  private final Map<ChunkId, ObjectKey> unread = new HashMap<>();
+
+  /// Where a shard of a striped chunk of a copy is.
+  private record FoundShard(ChunkId chunk, VolumePart part, ObjectKey copy) {}
+
+  private static final ExternalSort.Codec<FoundShard> SHARDS =
+      new ExternalSort.Codec<>() {
+        @Override
+        public void write(FoundShard shard, DataOutput out) throws IOException {
+          SortFields.write(shard.chunk(), out);
+          SortFields.write(shard.part().node().value(), out);
+          out.writeLong(shard.part().stored().value());
+          out.writeUTF(shard.copy().value());
+        }
+
+        @Override
+        public FoundShard read(DataInput in) throws IOException {
+          return new FoundShard(
+              SortFields.chunk(in),
+              new VolumePart(new NodeId(SortFields.id(in)), new VolumeId(in.readLong())),
+              new ObjectKey(in.readUTF()));
+        }
+      };
+
   private long lineage;
 
   /// Asks the masters and the storage nodes what they know.
@@ -88,6 +120,9 @@ public final class ClusterCopies {
               + " still has one, which is newer than any copy: nothing was changed; run 'millrace masters recover --only-me' there, or stop that master and move its folder 'catalog' away");
     }
     present.add(node);
+    if (known.findsTagged()) {
+      findingTagged.add(node);
+    }
     // This master's map may be too old to have them all.
     missing.addAll(known.storageNodes());
     lineage = Math.max(lineage, known.lineage());
@@ -102,23 +137,49 @@ public final class ClusterCopies {
     return lineage;
   }
 
-  /// Stores each chunk of a copy once. A damaged one is taken from the next node that has it.
-  public void collect(Disks target) {
-    for (NodeId node : present) {
-      Page<ChunkInfo> page =
-          peers.call(node, RestoreCalls.HEADERS, RestoreCalls.BEGINNING, PATIENCE);
-      while (true) {
-        page.entries().forEach(chunk -> collect(node, chunk, target));
-        if (page.last()) {
-          break;
-        }
-        page = peers.call(node, RestoreCalls.HEADERS, page.entries().getLast().id(), PATIENCE);
-      }
-    }
-    shards.forEach((chunk, parts) -> join(chunk, parts, target));
+  /// Stores each chunk of a copy with the [dev.millrace.model.CatalogTag] once. A damaged one is
+  /// taken from the next node that has it.
+  ///
+  /// @param scratch a folder for temporary files
+  public void collectTagged(Disks target, Path scratch) {
+    collect(findingTagged, target, scratch);
   }
 
-  private void collect(NodeId node, ChunkInfo stored, Disks target) {
+  /// The same for all copies. It reads the headers of all chunks.
+  public void collectAll(Disks target, Path scratch) {
+    collect(Set.of(), target, scratch);
+  }
+
+  private void collect(Set<NodeId> onlyTagged, Disks target, Path scratch) {
+    try (var shards =
+        new ExternalSort<>(Comparator.comparing(FoundShard::chunk), SHARDS, scratch)) {
+      for (NodeId node : present) {
+        var headers =
+            onlyTagged.contains(node) ? RestoreCalls.TAGGED_HEADERS : RestoreCalls.HEADERS;
+        Page.<ChunkInfo>stream(last ->
+                peers.call(
+                    node,
+                    headers,
+                    last.map(ChunkInfo::id).orElse(RestoreCalls.BEGINNING),
+                    PATIENCE))
+            .forEach(chunk -> collect(node, chunk, target, shards));
+      }
+      List<FoundShard> ofChunk = new ArrayList<>();
+      shards
+          .sorted()
+          .forEach(shard -> {
+            if (!ofChunk.isEmpty() && !ofChunk.getFirst().chunk().equals(shard.chunk())) {
+              join(ofChunk, target);
+              ofChunk.clear();
+            }
+            ofChunk.add(shard);
+          });
+      join(ofChunk, target);
+    }
+  }
+
+  private void collect(
+      NodeId node, ChunkInfo stored, Disks target, ExternalSort<FoundShard> shards) {
     VolumePart part = new VolumePart(node, stored.id().volume());
     volumes.found(part);
     ChunkInfo chunk = ShardHeader.owner(stored).orElse(stored);
@@ -126,11 +187,11 @@ public final class ClusterCopies {
     try {
       Recovery recovery = codec.open(id, chunk.recovery());
       if (recovery.bucket().equals(BucketName.CATALOG) && !target.contains(id)) {
-        unread.put(id, recovery);
         if (id.equals(stored.id())) {
+          unread.put(id, recovery.key());
           keep(peers.call(node, RestoreCalls.CHUNK, id, PATIENCE), target);
         } else {
-          shards.computeIfAbsent(id, _ -> new ArrayList<>()).add(part);
+          shards.add(new FoundShard(id, part, recovery.key()));
         }
       }
     } catch (MillraceException e) {
@@ -140,11 +201,14 @@ public final class ClusterCopies {
     }
   }
 
-  private void join(ChunkId chunk, List<VolumePart> parts, Disks target) {
+  private void join(List<FoundShard> ofChunk, Disks target) {
     ChunkAssembly assembly = new ChunkAssembly();
-    for (VolumePart part : parts) {
+    for (FoundShard shard : ofChunk) {
+      ChunkId chunk = shard.chunk();
+      VolumePart part = shard.part();
       try {
-        if (unread.containsKey(chunk)) {
+        if (!target.contains(chunk)) {
+          unread.put(chunk, shard.copy());
           assembly
               .add(peers.call(part.node(), RestoreCalls.CHUNK, chunk.in(part.stored()), PATIENCE))
               .ifPresent(whole -> keep(whole, target));
@@ -173,7 +237,7 @@ public final class ClusterCopies {
   /// Names each copy of which a chunk could be read nowhere.
   public List<String> damaged() {
     return unread.values().stream()
-        .map(copy -> "copy " + copy.key() + " is damaged on all its nodes")
+        .map(copy -> "copy " + copy + " is damaged on all its nodes")
         .distinct()
         .sorted()
         .toList();

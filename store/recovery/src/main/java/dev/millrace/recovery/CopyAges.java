@@ -1,9 +1,9 @@
 package dev.millrace.recovery;
 
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides which copies of the catalog have expired. Their order is that of the log. The clock only
@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 final class CopyAges {
   private CopyAges() {}
 
-  /// The copies to keep: the newest old checkpoint and everything after it. When no checkpoint is
-  /// old, all copies are kept.
+  /// Tells the copies before the newest old checkpoint. When no checkpoint is old, none has
+  /// expired.
   ///
   /// @param horizonMillis a checkpoint up to this time is old
   /// @param nowMillis the clock's time; later times are wrong
-  static Set<CopyName> kept(List<CopyName> copies, long horizonMillis, long nowMillis) {
+  static Predicate<CopyName> expired(Stream<CopyName> copies, long horizonMillis, long nowMillis) {
     List<CopyName.Checkpoint> checkpoints =
-        copies.stream()
+        copies
             .filter(CopyName.Checkpoint.class::isInstance)
             .map(CopyName.Checkpoint.class::cast)
             .sorted(
@@ -33,12 +33,8 @@ final class CopyAges {
         base = checkpoints.get(i);
       }
     }
-    Set<CopyName> kept = new HashSet<>(copies);
-    if (base != null) {
-      CopyName.Checkpoint oldest = base;
-      kept.removeIf(copy -> before(copy, oldest));
-    }
-    return kept;
+    CopyName.Checkpoint oldest = base;
+    return copy -> oldest != null && before(copy, oldest);
   }
 
   /// A plausible time for each checkpoint. A checkpoint with a time in the future was made before

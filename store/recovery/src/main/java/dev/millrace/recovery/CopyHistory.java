@@ -1,16 +1,17 @@
 package dev.millrace.recovery;
 
 import dev.millrace.catalog.Lineage;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// All copies of the catalog that were found, in the order of their contents. It tells what can be
-/// restored from them. It uses no clock. A value.
+/// restored from them. It uses no clock, and keeps no list of them.
 ///
-/// @param copies in [CatalogCopy#ORDER]
-record CopyHistory(List<CatalogCopy> copies) {
+/// @param source gives the copies in [CatalogCopy#ORDER], as often as it is asked
+record CopyHistory(Supplier<Stream<CatalogCopy>> source) {
   /// The position of an entry in one life of the log.
   record Place(Lineage lineage, long index) implements Comparable<Place> {
     @Override
@@ -23,19 +24,10 @@ record CopyHistory(List<CatalogCopy> copies) {
   /// A plan for a restore.
   ///
   /// @param base the first checkpoint
-  /// @param log the copies that follow it without a gap
   /// @param throughIndex the last entry to restore; [Long#MAX_VALUE] for all
   /// @param end the last entry in the copies without a gap
   /// @param wanted nothing after this position was requested; empty for no limit
-  record Plan(
-      CatalogCopy base,
-      List<CatalogCopy> log,
-      long throughIndex,
-      long end,
-      Optional<Place> wanted) {
-    Plan {
-      log = List.copyOf(log);
-    }
+  record Plan(CatalogCopy base, long throughIndex, long end, Optional<Place> wanted) {
 
     /// Whether a copy contains requested entries that this plan does not restore.
     boolean lacks(CatalogCopy copy) {
@@ -48,18 +40,23 @@ record CopyHistory(List<CatalogCopy> copies) {
     }
   }
 
-  CopyHistory {
-    copies = copies.stream().sorted(CatalogCopy.ORDER).toList();
+  Stream<CatalogCopy> copies() {
+    return source.get();
+  }
+
+  /// The newest copy that `wanted` selects.
+  Optional<CatalogCopy> last(Predicate<CatalogCopy> wanted) {
+    return copies().filter(wanted).reduce((_, later) -> later);
   }
 
   /// The same history without a damaged copy.
   CopyHistory without(CatalogCopy damaged) {
-    return new CopyHistory(copies.stream().filter(copy -> !copy.equals(damaged)).toList());
+    return new CopyHistory(() -> copies().filter(copy -> !copy.equals(damaged)));
   }
 
   /// The first state that can be restored; empty when there is no checkpoint.
   Optional<CatalogCopy> firstCheckpoint() {
-    return copies.stream().filter(CatalogCopy::isCheckpoint).findFirst();
+    return copies().filter(CatalogCopy::isCheckpoint).findFirst();
   }
 
   /// The newest state that can be restored.
@@ -67,14 +64,9 @@ record CopyHistory(List<CatalogCopy> copies) {
   /// @param wanted restores nothing after this position
   /// @return empty when there is no checkpoint before this position
   Optional<Plan> plan(Optional<Place> wanted) {
-    @Nullable CatalogCopy base = null;
-    for (CatalogCopy copy : copies) {
-      Place at = new Place(copy.name().lineage(), copy.name().lastIndex());
-      if (copy.isCheckpoint() && (wanted.isEmpty() || at.compareTo(wanted.get()) <= 0)) {
-        base = copy;
-      }
-    }
-    return base == null ? Optional.empty() : Optional.of(plan(base, wanted));
+    return last(copy ->
+            copy.isCheckpoint() && (wanted.isEmpty() || copy.end().compareTo(wanted.get()) <= 0))
+        .map(base -> plan(base, wanted));
   }
 
   private Plan plan(CatalogCopy base, Optional<Place> wanted) {
@@ -84,18 +76,25 @@ record CopyHistory(List<CatalogCopy> copies) {
             .filter(place -> place.lineage().equals(lineage))
             .map(Place::index)
             .orElse(Long.MAX_VALUE);
-    List<CatalogCopy> log = new ArrayList<>();
-    long end = base.name().lastIndex();
-    for (CatalogCopy copy : copies) {
-      if (copy.name() instanceof CopyName.Log name
-          && name.lineage().equals(lineage)
-          && end < through
-          && name.firstIndex() <= end + 1
-          && name.lastIndex() > end) {
-        log.add(copy);
-        end = name.lastIndex();
-      }
-    }
-    return new Plan(base, log, through, end, wanted);
+    long end = log(base, through).reduce(base, (_, later) -> later).name().lastIndex();
+    return new Plan(base, through, end, wanted);
+  }
+
+  /// The copies that follow a checkpoint without a gap, up to the one with the entry `through`.
+  Stream<CatalogCopy> log(CatalogCopy base, long through) {
+    AtomicLong end = new AtomicLong(base.name().lastIndex());
+    return copies()
+        .filter(copy -> {
+          boolean next =
+              copy.name() instanceof CopyName.Log name
+                  && name.lineage().equals(base.name().lineage())
+                  && end.get() < through
+                  && name.firstIndex() <= end.get() + 1
+                  && name.lastIndex() > end.get();
+          if (next) {
+            end.set(copy.name().lastIndex());
+          }
+          return next;
+        });
   }
 }

@@ -16,6 +16,7 @@ import dev.millrace.volumes.Disks;
 import dev.millrace.wire.seal.RecoveryCodec;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -44,6 +45,15 @@ public record RecoveryParts(
 
   IdSource ids() {
     return inUse.ids();
+  }
+
+  /// The folder for temporary files, which is on the disk of the catalog.
+  Path scratch() {
+    return Objects.requireNonNull(catalog().toAbsolutePath().getParent());
+  }
+
+  ChunkScan scan() {
+    return new ChunkScan(disks, codec, scratch());
   }
 
   CatalogPlace place() {

@@ -4,8 +4,10 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.raft.CatalogFolder;
+import dev.millrace.model.CatalogTag;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Shard;
+import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Member;
@@ -22,6 +24,7 @@ import dev.millrace.wire.restore.RestoreCalls;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +40,7 @@ public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
     return Registration.of(
         procedures.serve(RestoreCalls.KNOWLEDGE, (_, _) -> knowledge()),
         procedures.serve(RestoreCalls.HEADERS, (_, after) -> headers(after)),
+        procedures.serve(RestoreCalls.TAGGED_HEADERS, (_, after) -> taggedHeaders(after)),
         procedures.serve(RestoreCalls.CHUNK, (_, id) -> chunk(id)));
   }
 
@@ -46,7 +50,8 @@ public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
     return new RestoreCalls.Knowledge(
         master && CatalogFolder.lineage(catalog).isPresent(),
         map.lineage(),
-        map.with(Role.STORAGE).stream().map(Member::id).toList());
+        map.with(Role.STORAGE).stream().map(Member::id).toList(),
+        true);
   }
 
   private Page<ChunkInfo> headers(ChunkId after) {
@@ -60,6 +65,27 @@ public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
       }
       from = ids.getLast();
     }
+  }
+
+  private Page<ChunkInfo> taggedHeaders(ChunkId after) {
+    return Page.first(
+        ChunkScan.volumes(disks)
+            .filter(volume -> volume.value() >= after.volumeNumber())
+            .flatMap(volume -> taggedHeaders(volume, after)),
+        Limits.PAGE_ENTRIES);
+  }
+
+  /// The caller must learn of every volume, so one without a tagged chunk gives any other.
+  private Stream<ChunkInfo> taggedHeaders(VolumeId volume, ChunkId after) {
+    ChunkId before = CatalogTag.before(volume);
+    List<ChunkInfo> tagged =
+        ChunkScan.tagged(disks, after.compareTo(before) > 0 ? after : before)
+            .flatMap(id -> header(id).stream())
+            .limit(Limits.PAGE_ENTRIES + 1L)
+            .toList();
+    return !tagged.isEmpty() || volume.value() == after.volumeNumber()
+        ? tagged.stream()
+        : ChunkScan.chunks(disks, volume, null).flatMap(id -> header(id).stream()).limit(1);
   }
 
   private Optional<ChunkInfo> header(ChunkId id) {

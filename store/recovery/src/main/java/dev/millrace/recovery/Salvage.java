@@ -1,5 +1,6 @@
 package dev.millrace.recovery;
 
+import dev.millrace.base.ExternalSort;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Extent;
@@ -8,106 +9,147 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.wire.seal.Recovery;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Assembles versions from the recovery headers of their chunks. The chunks can come in any order.
+/// They are sorted in temporary files, and only the extents of one version are in memory.
 ///
 /// A version is complete when its pieces are numbered from 0 to the last piece without a gap. The
 /// same must hold for the extents of each piece, and their offsets must match their lengths. When a
 /// task ran twice, or a part of an upload was sent twice, two chunks have the same place. They must
 /// have the same length, and both or neither must end the piece. Then they have the same bytes, and
 /// the first one is used.
-public final class Salvage {
+final class Salvage implements AutoCloseable {
   /// A version that can be restored.
-  public record Salvaged(
+  record Salvaged(
       BucketName bucket, ObjectKey key, VersionId version, WrappedKey dataKey, Manifest manifest) {}
-
-  /// The result of the search.
-  ///
-  /// @param incomplete versions with missing chunks, because a writer died or chunks were lost
-  public record Result(List<Salvaged> complete, List<VersionId> incomplete) {
-    public Result {
-      complete = List.copyOf(complete);
-      incomplete = List.copyOf(incomplete);
-    }
-  }
-
-  private record Place(int piece, int extent) implements Comparable<Place> {
-    @Override
-    public int compareTo(Place other) {
-      int order = Integer.compare(piece, other.piece);
-      return order != 0 ? order : Integer.compare(extent, other.extent);
-    }
-  }
 
   private record Claim(ChunkId chunk, int plainBytes, Recovery recovery) {}
 
-  private static final class Candidate {
-    private final TreeMap<Place, Claim> claims = new TreeMap<>();
-    private boolean contradictory;
-  }
+  private static final Comparator<Claim> ORDER =
+      Comparator.comparing((Claim claim) -> claim.recovery().version())
+          .thenComparingInt(claim -> claim.recovery().piece())
+          .thenComparingInt(claim -> claim.recovery().extent());
 
-  private final Map<VersionId, Candidate> candidates = new HashMap<>();
+  private static final ExternalSort.Codec<Claim> CLAIMS =
+      new ExternalSort.Codec<>() {
+        @Override
+        public void write(Claim claim, DataOutput out) throws IOException {
+          Recovery recovery = claim.recovery();
+          SortFields.write(claim.chunk(), out);
+          out.writeInt(claim.plainBytes());
+          out.writeUTF(recovery.bucket().value());
+          out.writeUTF(recovery.key().value());
+          SortFields.write(recovery.version().value(), out);
+          out.writeInt(recovery.piece());
+          out.writeInt(recovery.extent());
+          out.writeLong(recovery.offset());
+          out.writeBoolean(recovery.lastExtent());
+          out.writeBoolean(recovery.lastPiece());
+          SortFields.write(recovery.dataKey(), out);
+        }
+
+        @Override
+        public Claim read(DataInput in) throws IOException {
+          return new Claim(
+              SortFields.chunk(in),
+              in.readInt(),
+              new Recovery(
+                  new BucketName(in.readUTF()),
+                  new ObjectKey(in.readUTF()),
+                  new VersionId(SortFields.id(in)),
+                  in.readInt(),
+                  in.readInt(),
+                  in.readLong(),
+                  in.readBoolean(),
+                  in.readBoolean(),
+                  SortFields.key(in)));
+        }
+      };
+
+  private final ExternalSort<Claim> claims;
+
+  /// @param scratch a folder for temporary files
+  Salvage(Path scratch) {
+    this.claims = new ExternalSort<>(ORDER, CLAIMS, scratch);
+  }
 
   /// Adds the recovery header of one chunk.
-  public void add(ChunkId chunk, int plainBytes, Recovery recovery) {
-    Candidate candidate = candidates.computeIfAbsent(recovery.version(), _ -> new Candidate());
-    Place place = new Place(recovery.piece(), recovery.extent());
-    Claim earlier = candidate.claims.putIfAbsent(place, new Claim(chunk, plainBytes, recovery));
-    if (earlier != null
-        && (earlier.plainBytes() != plainBytes
-            || earlier.recovery().lastExtent() != recovery.lastExtent())) {
-      candidate.contradictory = true;
-    }
+  void add(ChunkId chunk, int plainBytes, Recovery recovery) {
+    claims.add(new Claim(chunk, plainBytes, recovery));
   }
 
-  /// The complete versions, oldest first, and the incomplete ones.
-  public Result result() {
-    List<Salvaged> complete = new ArrayList<>();
-    List<VersionId> incomplete = new ArrayList<>();
-    candidates.entrySet().stream()
-        .sorted(Map.Entry.comparingByKey())
-        .forEach(entry ->
-            assemble(entry.getValue())
-                .ifPresentOrElse(complete::add, () -> incomplete.add(entry.getKey())));
-    return new Result(complete, incomplete);
-  }
-
-  private static Optional<Salvaged> assemble(Candidate candidate) {
-    if (candidate.contradictory) {
-      return Optional.empty();
-    }
-    List<Extent> extents = new ArrayList<>();
-    Place expected = new Place(0, 0);
-    long offset = 0;
-    boolean ended = false;
-    for (Map.Entry<Place, Claim> entry : candidate.claims.entrySet()) {
-      Claim claim = entry.getValue();
-      Recovery recovery = claim.recovery();
-      if (ended || !entry.getKey().equals(expected) || recovery.offset() != offset) {
-        return Optional.empty();
+  /// Passes on all versions, oldest first.
+  ///
+  /// @param incomplete gets the first header of each version with missing chunks, because a writer
+  ///   died or chunks were lost
+  void assemble(Consumer<Salvaged> complete, Consumer<Recovery> incomplete) {
+    Iterator<Claim> sorted = claims.sorted().iterator();
+    Claim next = sorted.hasNext() ? sorted.next() : null;
+    while (next != null) {
+      Recovery first = next.recovery();
+      Candidate candidate = new Candidate();
+      while (next != null && next.recovery().version().equals(first.version())) {
+        candidate.add(next);
+        next = sorted.hasNext() ? sorted.next() : null;
       }
+      if (candidate.ended && !candidate.broken) {
+        complete.accept(
+            new Salvaged(
+                first.bucket(),
+                first.key(),
+                first.version(),
+                first.dataKey(),
+                new Manifest(candidate.extents)));
+      } else {
+        incomplete.accept(first);
+      }
+    }
+  }
+
+  /// Takes the chunks of one version in the order of their places.
+  private static final class Candidate {
+    private final List<Extent> extents = new ArrayList<>();
+    private @Nullable Claim last;
+    private int piece;
+    private int extent;
+    private long offset;
+    private boolean ended;
+    private boolean broken;
+
+    void add(Claim claim) {
+      Recovery recovery = claim.recovery();
+      if (last != null && ORDER.compare(last, claim) == 0) {
+        broken |=
+            last.plainBytes() != claim.plainBytes()
+                || last.recovery().lastExtent() != recovery.lastExtent();
+        return;
+      }
+      last = claim;
+      broken |=
+          ended
+              || recovery.piece() != piece
+              || recovery.extent() != extent
+              || recovery.offset() != offset;
       extents.add(new Extent(claim.chunk(), claim.plainBytes()));
       ended = recovery.lastPiece();
-      if (recovery.lastExtent()) {
-        expected = new Place(expected.piece() + 1, 0);
-        offset = 0;
-      } else {
-        expected = new Place(expected.piece(), expected.extent() + 1);
-        offset += claim.plainBytes();
-      }
+      piece += recovery.lastExtent() ? 1 : 0;
+      extent = recovery.lastExtent() ? 0 : extent + 1;
+      offset = recovery.lastExtent() ? 0 : offset + claim.plainBytes();
     }
-    if (!ended) {
-      return Optional.empty();
-    }
-    Recovery first = candidate.claims.firstEntry().getValue().recovery();
-    return Optional.of(
-        new Salvaged(
-            first.bucket(), first.key(), first.version(), first.dataKey(), new Manifest(extents)));
+  }
+
+  @Override
+  public void close() {
+    claims.close();
   }
 }

@@ -1,20 +1,29 @@
 package dev.millrace.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogBackup;
 import dev.millrace.catalog.Lineage;
 import dev.millrace.cluster.OpenVolumes;
 import dev.millrace.content.SealedContentStore;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Precondition;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryNodes;
@@ -39,6 +48,8 @@ final class CatalogCopierTest {
     private long first = 1;
     private long checkpointBytes = 10;
     private long life = 1;
+    private Runnable afterExport = () -> {};
+    private List<String> files = List.of("CURRENT");
 
     void add(int bytes) {
       entries.add(new Entry(last() + 1, 0, Bytes.copyOf(new byte[bytes])));
@@ -58,7 +69,9 @@ final class CatalogCopierTest {
       try {
         Files.createDirectory(folder);
         Files.writeString(folder.resolve("CURRENT"), "state after " + last());
-        return new Checkpoint(1, last(), List.of("CURRENT"), checkpointBytes);
+        Checkpoint checkpoint = new Checkpoint(1, last(), files, checkpointBytes);
+        afterExport.run();
+        return checkpoint;
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -220,6 +233,72 @@ final class CatalogCopierTest {
     }
     copier.stepWhenDue(LONG);
     assertThat(copies()).contains("l2-3", "l6-6");
+  }
+
+  @Test
+  void manySmallCopiesOfTheLogAreFollowedByACheckpoint() {
+    change(10);
+    step();
+    Stored any =
+        ((StoredVersion)
+                catalog.query(
+                    new CatalogQuery.GetVersion(
+                        ObjectRef.current(
+                            BucketName.CATALOG,
+                            new CopyName.Checkpoint(log.lineage(), 1, clock.currentMillis())
+                                .key()))))
+            .stored();
+    for (int i = 1; i < CatalogCopier.LOG_COPIES; i++) {
+      change(1);
+      ObjectKey key = new CopyName.Log(log.lineage(), log.last(), log.last()).key();
+      catalog.execute(
+          new CatalogCommand.CommitVersion(
+              BucketName.CATALOG,
+              key,
+              new VersionId(ids.timeOrdered()),
+              any,
+              new Precondition.None()));
+    }
+    restart();
+    change(1);
+    step();
+    assertThat(copies()).startsWith("c1", "l2-2");
+    change(1);
+    step();
+    assertThat(copies()).startsWith("c1", "c10002");
+  }
+
+  @Test
+  void theLogIsCopiedWhileACheckpointIs() {
+    change(10);
+    log.afterExport =
+        () -> {
+          change(10);
+          clock.advanceMillis(LONG.toMillis());
+        };
+    step();
+    log.first = 3;
+    change(10);
+    step();
+    assertThat(copies()).containsExactly("c1", "l2-2", "l3-3");
+  }
+
+  @Test
+  void aCheckpointThatFailedAfterAGapIsMadeAfterARestart() {
+    change(10);
+    step();
+    change(10);
+    log.first = 3;
+    log.files = List.of("unreadable");
+    log.afterExport = () -> change(10);
+    assertThatThrownBy(this::step).isInstanceOf(MillraceException.class);
+    assertThat(copies()).containsExactly("c1", "l3-3");
+
+    log.files = List.of("CURRENT");
+    log.afterExport = () -> {};
+    restart();
+    step();
+    assertThat(copies()).containsExactly("c1", "c3", "l3-3");
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.Limits;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.CatalogTag;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectKey;
@@ -18,6 +19,7 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.model.cluster.ClusterMap;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Pages;
@@ -29,7 +31,9 @@ import dev.millrace.testkit.TestKeys;
 import dev.millrace.volumes.DiskStore;
 import dev.millrace.volumes.Disks;
 import dev.millrace.volumes.StoreOptions;
+import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.restore.RestoreCalls;
 import dev.millrace.wire.seal.Recovery;
 import dev.millrace.wire.seal.RecoveryCodec;
 import dev.millrace.wire.volume.VolumeEpoch;
@@ -39,6 +43,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -96,6 +101,31 @@ final class ClusterCopiesTest {
     }
     collect(false);
     assertThat(collected()).containsExactly(COPY);
+  }
+
+  @Test
+  void taggedCopiesAndAllVolumesAreFoundByAFewHeaders() {
+    ChunkId tagged = new ChunkId(1, CatalogTag.local(BucketName.CATALOG, 5));
+    store(1, tagged, BucketName.CATALOG, 10);
+    SplittableRandom random = new SplittableRandom(2);
+    for (int i = 0; i < 40; i++) {
+      store(1, new ChunkId(1 + i % 2, random.nextLong()), new BucketName("lab"), 1);
+    }
+
+    Page<ChunkInfo> page =
+        nodes
+            .getFirst()
+            .call(
+                nodes.get(1).self(),
+                RestoreCalls.TAGGED_HEADERS,
+                RestoreCalls.BEGINNING,
+                Duration.ofMinutes(1));
+    assertThat(page.last()).isTrue();
+    assertThat(page.entries().stream().map(info -> info.id().volumeNumber()))
+        .containsExactly(1L, 2L, 3L);
+    new ClusterCopies(nodes.getFirst().map(), nodes.getFirst(), codec, false)
+        .collectTagged(disks.getFirst(), folder);
+    assertThat(collected()).contains(tagged);
   }
 
   @Test
@@ -191,7 +221,7 @@ final class ClusterCopiesTest {
   private ClusterCopies collect(boolean forced) {
     ClusterCopies copies =
         new ClusterCopies(nodes.getFirst().map(), nodes.getFirst(), codec, forced);
-    copies.collect(disks.getFirst());
+    copies.collectAll(disks.getFirst(), folder);
     return copies;
   }
 

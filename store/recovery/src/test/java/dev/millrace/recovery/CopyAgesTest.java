@@ -24,7 +24,7 @@ final class CopyAgesTest {
         copies.add(new CopyName.Log(lineage, i + 1, i + 1));
       }
     }
-    List<CopyName> kept = List.copyOf(CopyAges.kept(copies, horizon, now));
+    List<CopyName> kept = kept(copies, horizon, now);
     long first =
         kept.stream()
             .filter(CopyName.Checkpoint.class::isInstance)
@@ -67,7 +67,7 @@ final class CopyAgesTest {
     CopyName base = new CopyName.Checkpoint(second, 5, 850);
     CopyName log = new CopyName.Log(second, 6, 9);
     assertThat(
-            CopyAges.kept(
+            kept(
                 List.of(
                     new CopyName.Checkpoint(first, 2, 800),
                     new CopyName.Log(first, 3, 90),
@@ -76,5 +76,11 @@ final class CopyAgesTest {
                 HORIZON,
                 NOW))
         .containsExactlyInAnyOrder(base, log);
+  }
+
+  private static List<CopyName> kept(List<CopyName> copies, long horizon, long now) {
+    return copies.stream()
+        .filter(CopyAges.expired(copies.stream(), horizon, now).negate())
+        .toList();
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Bytes;
+import dev.millrace.base.ExternalSort;
 import dev.millrace.base.Id128;
 import dev.millrace.catalog.CatalogBackup.Entry;
 import dev.millrace.catalog.Lineage;
@@ -12,11 +13,14 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.recovery.CopyHistory.Place;
 import dev.millrace.recovery.CopyHistory.Plan;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// What is restored from which copies. Copies are written `life.cINDEX` and `life.lFIRST-LAST`, in
 /// the order in which the clock says they were made.
@@ -49,12 +53,18 @@ final class CopyHistoryTest {
   }
 
   private static CopyHistory history(String... texts) {
-    return new CopyHistory(copies(texts));
+    return history(copies(texts));
   }
 
-  private static String text(Plan plan) {
+  private static CopyHistory history(List<CatalogCopy> copies) {
+    return new CopyHistory(() -> copies.stream().sorted(CatalogCopy.ORDER));
+  }
+
+  private static String text(CopyHistory history, Plan plan) {
     StringBuilder text = new StringBuilder(name(plan.base()));
-    plan.log().forEach(copy -> text.append(' ').append(name(copy)));
+    history
+        .log(plan.base(), plan.throughIndex())
+        .forEach(copy -> text.append(' ').append(name(copy)));
     return text + " to " + plan.end();
   }
 
@@ -67,14 +77,14 @@ final class CopyHistoryTest {
   }
 
   private static List<String> lacking(CopyHistory history, Plan plan) {
-    return history.copies().stream().filter(plan::lacks).map(CopyHistoryTest::name).toList();
+    return history.copies().filter(plan::lacks).map(CopyHistoryTest::name).toList();
   }
 
   @Test
   void theOrderIsTheLogsAndNotTheClocks() {
     CopyHistory history = history("1.l5-6", "1.c2", "1.l7-9", "1.l3-4");
     Plan plan = history.plan(Optional.empty()).orElseThrow();
-    assertThat(text(plan)).isEqualTo("1.c2 1.l3-4 1.l5-6 1.l7-9 to 9");
+    assertThat(text(history, plan)).isEqualTo("1.c2 1.l3-4 1.l5-6 1.l7-9 to 9");
     assertThat(lacking(history, plan)).isEmpty();
   }
 
@@ -90,7 +100,7 @@ final class CopyHistoryTest {
   void whatComesAfterAGapIsNamed() {
     CopyHistory history = history("1.c2", "1.l3-4", "1.l6-7", "1.l8-9");
     Plan plan = history.plan(Optional.empty()).orElseThrow();
-    assertThat(text(plan)).isEqualTo("1.c2 1.l3-4 to 4");
+    assertThat(text(history, plan)).isEqualTo("1.c2 1.l3-4 to 4");
     assertThat(lacking(history, plan)).containsExactly("1.l6-7", "1.l8-9");
   }
 
@@ -98,10 +108,11 @@ final class CopyHistoryTest {
   void aCheckpointAfterAGapIsBetterThanTheLogBeforeIt() {
     CopyHistory history = history("1.c2", "1.l3-4", "1.c9", "1.l10-11");
     Plan plan = history.plan(Optional.empty()).orElseThrow();
-    assertThat(text(plan)).isEqualTo("1.c9 1.l10-11 to 11");
+    assertThat(text(history, plan)).isEqualTo("1.c9 1.l10-11 to 11");
     assertThat(lacking(history, plan)).isEmpty();
     CopyHistory without = history.without(plan.base());
-    assertThat(text(without.plan(Optional.empty()).orElseThrow())).isEqualTo("1.c2 1.l3-4 to 4");
+    assertThat(text(without, without.plan(Optional.empty()).orElseThrow()))
+        .isEqualTo("1.c2 1.l3-4 to 4");
     assertThat(lacking(without, without.plan(Optional.empty()).orElseThrow()))
         .containsExactly("1.l10-11");
   }
@@ -110,7 +121,7 @@ final class CopyHistoryTest {
   void aLaterLifeIsNewerThoughItsLogIsShorter() {
     CopyHistory history = history("2.c5", "2.l6-6", "1.c2", "1.l3-40");
     Plan plan = history.plan(Optional.empty()).orElseThrow();
-    assertThat(text(plan)).isEqualTo("2.c5 2.l6-6 to 6");
+    assertThat(text(history, plan)).isEqualTo("2.c5 2.l6-6 to 6");
     assertThat(lacking(history, plan)).isEmpty();
   }
 
@@ -118,7 +129,7 @@ final class CopyHistoryTest {
   void aLifeWithoutACheckpointIsNamed() {
     CopyHistory history = history("1.c2", "1.l3-4", "2.l6-6");
     Plan plan = history.plan(Optional.empty()).orElseThrow();
-    assertThat(text(plan)).isEqualTo("1.c2 1.l3-4 to 4");
+    assertThat(text(history, plan)).isEqualTo("1.c2 1.l3-4 to 4");
     assertThat(lacking(history, plan)).containsExactly("2.l6-6");
   }
 
@@ -127,7 +138,7 @@ final class CopyHistoryTest {
     CopyHistory history = history("1.c2", "1.l3-6", "1.c6", "1.l7-9", "2.c5", "2.l6-8");
     Place wanted = new Place(new Lineage(1, new Id128(0, 1)), 5);
     Plan plan = history.plan(Optional.of(wanted)).orElseThrow();
-    assertThat(text(plan)).isEqualTo("1.c2 1.l3-6 to 6");
+    assertThat(text(history, plan)).isEqualTo("1.c2 1.l3-6 to 6");
     assertThat(plan.throughIndex()).isEqualTo(5);
     assertThat(lacking(history, plan)).isEmpty();
     assertThat(history.plan(Optional.of(new Place(wanted.lineage(), 1)))).isEmpty();
@@ -144,7 +155,7 @@ final class CopyHistoryTest {
   @Test
   void unmarkedCopiesOfOneLogAreOneLifeWhateverTheClockSays() {
     List<CatalogCopy> copies = copies("0.l5-6", "0.c2", "0.l5-9", "0.l3-4");
-    CopyHistory history = new CopyHistory(UnmarkedCopies.sorted(copies, copy -> entries(copy, 1)));
+    CopyHistory history = history(UnmarkedCopies.sorted(copies, copy -> entries(copy, 1)));
     Plan plan = history.plan(Optional.empty()).orElseThrow();
     assertThat(plan.end()).isEqualTo(9);
     assertThat(lacking(history, plan)).isEmpty();
@@ -155,14 +166,24 @@ final class CopyHistoryTest {
     List<CatalogCopy> copies = copies("0.c2", "0.l3-5", "0.l6-9", "0.c8", "0.l9-9", "0.l10-10");
     List<CatalogCopy> second = copies.subList(3, 6);
     CopyHistory history =
-        new CopyHistory(
+        history(
             UnmarkedCopies.sorted(copies, copy -> entries(copy, second.contains(copy) ? 2 : 1)));
     Plan plan = history.plan(Optional.empty()).orElseThrow();
-    assertThat(text(plan)).isEqualTo("0.c8 0.l9-9 0.l10-10 to 10");
+    assertThat(text(history, plan)).isEqualTo("0.c8 0.l9-9 0.l10-10 to 10");
     assertThat(lacking(history, plan)).isEmpty();
-    Place wanted = new Place(history.copies().getFirst().name().lineage(), 9);
-    assertThat(text(history.plan(Optional.of(wanted)).orElseThrow()))
+    Place wanted = new Place(history.firstCheckpoint().orElseThrow().name().lineage(), 9);
+    assertThat(text(history, history.plan(Optional.of(wanted)).orElseThrow()))
         .isEqualTo("0.c2 0.l3-5 0.l6-9 to 9");
+  }
+
+  @Test
+  void copiesComeBackFromATemporaryFile(@TempDir Path folder) {
+    List<CatalogCopy> copies =
+        IntStream.range(0, 10_001).mapToObj(i -> copy("1.l" + i + "-" + i, i)).toList();
+    try (var sort = new ExternalSort<>(CatalogCopy.ORDER, CatalogCopy.CODEC, folder)) {
+      copies.reversed().forEach(sort::add);
+      assertThat(sort.sorted().toList()).isEqualTo(copies);
+    }
   }
 
   @Test

@@ -1,24 +1,33 @@
 package dev.millrace.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Id128;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Extent;
+import dev.millrace.model.Manifest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.wire.seal.Recovery;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class SalvageTest {
   private record Chunk(ChunkId id, int plainBytes, Recovery recovery) {}
+
+  private record Result(List<Salvage.Salvaged> complete, List<Recovery> incomplete) {}
+
+  @TempDir Path folder;
 
   private static final WrappedKey KEY = new WrappedKey(1, Bytes.copyOf(new byte[40]));
 
@@ -35,7 +44,7 @@ final class SalvageTest {
         chunks.addAll(version);
       }
       Collections.shuffle(chunks, random);
-      Salvage.Result result = salvage(chunks);
+      Result result = salvage(chunks);
       assertThat(result.incomplete()).isEmpty();
       assertThat(result.complete().stream().map(found -> found.manifest().extents()).toList())
           .isEqualTo(manifests);
@@ -50,7 +59,7 @@ final class SalvageTest {
       List<Chunk> chunks = version(random, 0);
       if (chunks.size() > 1) {
         chunks.remove(random.nextInt(chunks.size()));
-        Salvage.Result result = salvage(chunks);
+        Result result = salvage(chunks);
         assertThat(result.complete()).isEmpty();
         assertThat(result.incomplete()).hasSize(1);
       }
@@ -69,12 +78,38 @@ final class SalvageTest {
 
   @Test
   void aLongerAttemptAtAPartIsNotJoinedWithTheNextPart() {
-    Salvage salvage = new Salvage();
-    salvage.add(new ChunkId(1, 1), 10, ofUpload(0, 0, false));
-    salvage.add(new ChunkId(1, 2), 10, ofUpload(0, 1, true));
-    salvage.add(new ChunkId(1, 3), 10, ofUpload(0, 0, true));
-    salvage.add(new ChunkId(1, 4), 10, ofUpload(1, 0, true));
-    assertThat(salvage.result().complete()).isEmpty();
+    List<Chunk> chunks =
+        List.of(
+            new Chunk(new ChunkId(1, 1), 10, ofUpload(0, 0, false)),
+            new Chunk(new ChunkId(1, 2), 10, ofUpload(0, 1, true)),
+            new Chunk(new ChunkId(1, 3), 10, ofUpload(0, 0, true)),
+            new Chunk(new ChunkId(1, 4), 10, ofUpload(1, 0, true)));
+    assertThat(salvage(chunks).complete()).isEmpty();
+  }
+
+  @Test
+  void manyChunksAreSortedInTemporaryFiles() {
+    Random random = new Random(10);
+    List<List<Chunk>> versions =
+        IntStream.range(0, 4000).mapToObj(i -> version(random, i)).toList();
+    List<Chunk> chunks = new ArrayList<>(versions.stream().flatMap(List::stream).toList());
+    Collections.shuffle(chunks, random);
+
+    List<Salvage.Salvaged> expected =
+        versions.stream()
+            .map(version -> {
+              Recovery first = version.getFirst().recovery();
+              var extents =
+                  version.stream()
+                      .map(chunk -> new Extent(chunk.id(), chunk.plainBytes()))
+                      .toList();
+              return new Salvage.Salvaged(
+                  first.bucket(), first.key(), first.version(), KEY, new Manifest(extents));
+            })
+            .toList();
+    assertThat(salvage(chunks).complete()).isEqualTo(expected);
+    folder = folder.resolve("missing");
+    assertThatThrownBy(() -> salvage(chunks)).hasMessageContaining("temporary file");
   }
 
   private static Recovery ofUpload(int piece, int extent, boolean lastExtent) {
@@ -90,10 +125,13 @@ final class SalvageTest {
         KEY);
   }
 
-  private static Salvage.Result salvage(List<Chunk> chunks) {
-    Salvage salvage = new Salvage();
-    chunks.forEach(chunk -> salvage.add(chunk.id(), chunk.plainBytes(), chunk.recovery()));
-    return salvage.result();
+  private Result salvage(List<Chunk> chunks) {
+    Result result = new Result(new ArrayList<>(), new ArrayList<>());
+    try (Salvage salvage = new Salvage(folder)) {
+      chunks.forEach(chunk -> salvage.add(chunk.id(), chunk.plainBytes(), chunk.recovery()));
+      salvage.assemble(result.complete()::add, result.incomplete()::add);
+    }
+    return result;
   }
 
   private static List<Chunk> version(Random random, int number) {

@@ -351,7 +351,8 @@ public final class RandomCalls {
           case CatalogQuery.ListRecords _ -> page(this::record);
           case CatalogQuery.GetJob _ -> jobs.job();
           case CatalogQuery.ListJobs _ -> page(() -> jobs.job().withoutInputs());
-case CatalogQuery.FindJobs _, CatalogQuery.FindUnusedJobs _ -> new Page<>(List.of(), true);
+          case CatalogQuery.FindJobs _, CatalogQuery.FindUnusedJobs _ ->
+              new Page<>(List.of(), true);
           case CatalogQuery.CountJobs _ -> Optional.of(new JobCounts(1, 2, 3, 4, 5));
           case CatalogQuery.GetHistory _ -> jobs.history();
           case CatalogQuery.GetTasks _ -> page(nouns::taskResult);

@@ -201,16 +201,25 @@ final class Sync {
       return;
     }
     try (Stream<Path> walk = java.nio.file.Files.walk(folder)) {
-      List<Path> all = walk.toList();
-      if (all.stream()
-          .allMatch(path -> java.nio.file.Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS))) {
-        for (Path path : all.reversed()) {
-          java.nio.file.Files.delete(path);
-        }
+      if (walk.allMatch(path -> java.nio.file.Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS))) {
+        deleteFolders(folder);
       }
     } catch (IOException | UncheckedIOException _) {
       // The download then reports that a folder is in its place.
     }
+  }
+
+  /// Fails at a file that has appeared meanwhile, and keeps it.
+  private static void deleteFolders(Path folder) throws IOException {
+    try (Stream<Path> children = java.nio.file.Files.list(folder)) {
+      for (Iterator<Path> next = children.iterator(); next.hasNext(); ) {
+        Path child = next.next();
+        if (java.nio.file.Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
+          deleteFolders(child);
+        }
+      }
+    }
+    java.nio.file.Files.delete(folder);
   }
 
   private void read(

@@ -2,8 +2,11 @@ package dev.millrace.cli.local;
 
 import dev.millrace.base.DataFolders;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.ExternalSort;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.KeyFilter;
+import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -14,19 +17,18 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// All files under a folder, in the order in which a bucket lists their keys. So the two can be
-/// compared in one pass. It holds the names of one folder for each depth, never the whole tree.
-/// When symbolic links are followed, a link that leads back to a folder above it is left out. Homes
-/// and disks of Millrace are always left out. Not thread-safe.
+/// compared in one pass. It holds the names of one folder for each depth, and sorts those of a
+/// large folder in temporary files. When symbolic links are followed, a link that leads back to a
+/// folder above it is left out. Homes and disks of Millrace are always left out. Not thread-safe.
 public final class LocalTree implements Iterator<LocalTree.Found> {
   /// An entry of a folder.
   public sealed interface Found {
@@ -51,7 +53,30 @@ public final class LocalTree implements Iterator<LocalTree.Found> {
 
   private record Folder(Path path, String prefix, Object identity) {}
 
-  private record Level(Folder folder, Iterator<Entry> entries) {}
+  /// A name in a folder.
+  ///
+  /// @param raw as [RawText]
+  /// @param entry null when it was left out of a temporary file
+  private record Name(String sortName, String raw, @Nullable Entry entry) {}
+
+  private record Level(Folder folder, ExternalSort<Name> sort, Iterator<Name> names) {}
+
+  private static final Comparator<Name> ORDER =
+      Comparator.comparing(Name::sortName, KeyOrder::compare);
+
+  private static final ExternalSort.Codec<Name> NAMES =
+      new ExternalSort.Codec<>() {
+        @Override
+        public void write(Name name, DataOutput out) throws IOException {
+          out.writeUTF(name.sortName());
+          out.writeUTF(name.raw());
+        }
+
+        @Override
+        public Name read(DataInput in) throws IOException {
+          return new Name(in.readUTF(), in.readUTF(), null);
+        }
+      };
 
   private final Deque<Level> levels = new ArrayDeque<>();
   private final DataFolders data = new DataFolders();
@@ -83,11 +108,12 @@ public final class LocalTree implements Iterator<LocalTree.Found> {
   public boolean hasNext() {
     while (next == null && !levels.isEmpty()) {
       Level level = levels.getLast();
-      if (!level.entries().hasNext()) {
-        levels.removeLast();
+      if (!level.names().hasNext()) {
+        levels.removeLast().sort().close();
         continue;
       }
-      Entry entry = level.entries().next();
+      Name name = level.names().next();
+      Entry entry = name.entry() != null ? name.entry() : lookAgain(level.folder(), name);
       if (entry.folder() == null) {
         next = entry.found();
       } else {
@@ -130,20 +156,36 @@ public final class LocalTree implements Iterator<LocalTree.Found> {
 
   /// @return an entry for the folder itself, if there is something to report about it
   private @Nullable Found enter(Folder folder) throws IOException {
-    List<Entry> entries = new ArrayList<>();
+    ExternalSort<Name> sort = new ExternalSort<>(ORDER, NAMES);
     try (DirectoryStream<Path> children = Files.newDirectoryStream(folder.path())) {
       for (Path child : children) {
         if (meant(folder, child)) {
-          entries.add(look(folder, child));
+          Entry entry = look(folder, child);
+          sort.add(new Name(entry.sortName(), PathNames.rawLastName(child), entry));
         }
       }
     } catch (DirectoryIteratorException e) {
+      sort.close();
       throw e.getCause();
     }
-    entries.sort((left, right) -> KeyOrder.compare(left.sortName(), right.sortName()));
-    levels.addLast(new Level(folder, entries.iterator()));
-    boolean empty = entries.isEmpty() && filter.equals(KeyFilter.ALL);
+    Iterator<Name> names = sort.sorted().iterator();
+    levels.addLast(new Level(folder, sort, names));
+    boolean empty = !names.hasNext() && filter.equals(KeyFilter.ALL);
     return empty ? new Found.Skipped(folder.path(), "an empty folder") : null;
+  }
+
+  /// A file that has become a folder, or the reverse, would be out of order.
+  private Entry lookAgain(Folder folder, Name name) {
+    Path child = PathNames.parse(folder.path(), name.raw());
+    Entry entry = look(folder, child);
+    if (entry.sortName().equals(name.sortName()) || entry.found() instanceof Found.Failed) {
+      return entry;
+    }
+    String why = PathNames.shown(child) + ": it was replaced while its folder was read: try again";
+    return new Entry(
+        name.sortName(),
+        new Found.Failed(new MillraceException(ErrorCode.INPUT_CHANGED, why)),
+        null);
   }
 
   // An unreadable entry is not a failure when the filter excludes it.

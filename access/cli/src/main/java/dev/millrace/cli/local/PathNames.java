@@ -55,21 +55,20 @@ public final class PathNames {
 
   /// The last name of `path`. INVALID_KEY when its bytes are not UTF-8.
   public static String lastName(Path path) {
-    Path last = path.getFileName();
-    if (last == null) {
-      return "";
-    }
-    String name = last.toString();
-    if (name.chars().allMatch(c -> c < 0x80)) {
-      return name;
-    }
-    name = RawText.of(lastNameBytes(path));
+    String name = rawLastName(path);
     if (RawText.isIn(name)) {
       throw new MillraceException(
           ErrorCode.INVALID_KEY,
           shown(path) + ": its name is not valid UTF-8, and a key must be: rename it");
     }
     return name;
+  }
+
+  /// The last name of `path` as [RawText], which [#parse] takes.
+  static String rawLastName(Path path) {
+    Path last = path.getFileName();
+    String name = last == null ? "" : last.toString();
+    return name.chars().allMatch(c -> c < 0x80) ? name : RawText.of(lastNameBytes(path));
   }
 
   /// A path for people, with bytes that are not UTF-8 as `\xNN`.

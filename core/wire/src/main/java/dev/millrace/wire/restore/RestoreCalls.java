@@ -37,6 +37,7 @@ public final class RestoreCalls {
                   RestoreKnowledge.newBuilder()
                       .setHasCatalog(known.hasCatalog())
                       .setLineage(known.lineage())
+                      .setFindsTagged(known.findsTagged())
                       .addAllStorageNodes(
                           known.storageNodes().stream().map(NodeId::toString).toList())
                       .build(),
@@ -44,7 +45,8 @@ public final class RestoreCalls {
                   new Knowledge(
                       message.getHasCatalog(),
                       message.getLineage(),
-                      message.getStorageNodesList().stream().map(NodeId::parse).toList())));
+                      message.getStorageNodesList().stream().map(NodeId::parse).toList(),
+                      message.getFindsTagged())));
 
   /// The readable headers of the node's chunks after this one.
   public static final Procedure<ChunkId, Page<ChunkInfo>> HEADERS =
@@ -65,6 +67,11 @@ public final class RestoreCalls {
                       message.getChunksList().stream().map(RestoreCalls::info).toList(),
                       message.getLast())));
 
+  /// As [#HEADERS], but only of chunks with the [dev.millrace.model.CatalogTag], and of one chunk
+  /// of each other volume.
+  public static final Procedure<ChunkId, Page<ChunkInfo>> TAGGED_HEADERS =
+      new Procedure<>(Service.BULK_ORDERS, "restore-tagged-headers", CHUNK_ID, HEADERS.answer());
+
   /// One chunk, or a shard of it where the node has only that. NO_SUCH_KEY, CORRUPT_DATA.
   public static final Procedure<ChunkId, SealedChunk> CHUNK =
       new Procedure<>(
@@ -78,7 +85,9 @@ public final class RestoreCalls {
   /// @param hasCatalog whether it is a master with a catalog, which may be damaged
   /// @param lineage of its map
   /// @param storageNodes of its map
-  public record Knowledge(boolean hasCatalog, long lineage, List<NodeId> storageNodes) {
+  /// @param findsTagged whether it answers [#TAGGED_HEADERS]
+  public record Knowledge(
+      boolean hasCatalog, long lineage, List<NodeId> storageNodes, boolean findsTagged) {
     public Knowledge {
       storageNodes = List.copyOf(storageNodes);
     }

@@ -33,6 +33,7 @@ final class CheckpointFolder implements StateMachineStorage {
 
   private final Path folder;
   private final Path incoming;
+  private final Object exporting = new Object();
   private volatile LongSupplier pinnedAbove = () -> Long.MAX_VALUE;
 
   /// A leader asks for it before each message to a follower, also while a checkpoint is taken.
@@ -93,13 +94,33 @@ final class CheckpointFolder implements StateMachineStorage {
     return at;
   }
 
-  /// Copies the latest checkpoint into a new folder.
+  /// Copies the latest checkpoint into a new folder. Commits wait for a checkpoint, and that waits
+  /// for this object's lock. So the files are only linked under the lock, and copied after it.
   ///
   /// @return which one, empty when there is none
-  synchronized Optional<Found> export(Path target) throws IOException {
+  Optional<Found> export(Path target) throws IOException {
+    Path linked = folder.resolveSibling("exporting");
+    synchronized (exporting) {
+      Disk.deleteTree(linked);
+      try {
+        Optional<Found> latest = linkLatest(linked);
+        if (latest.isPresent()) {
+          Disk.copyFolder(linked, target);
+        }
+        return latest;
+      } finally {
+        Disk.deleteTree(linked);
+      }
+    }
+  }
+
+  private synchronized Optional<Found> linkLatest(Path target) throws IOException {
     Optional<Found> latest = latest();
     if (latest.isPresent()) {
-      Disk.copyFolder(latest.get().path(), target);
+      Files.createDirectory(target);
+      for (Path file : Disk.list(latest.get().path())) {
+        Disk.link(file, target.resolve(file.getFileName().toString()));
+      }
     }
     return latest;
   }

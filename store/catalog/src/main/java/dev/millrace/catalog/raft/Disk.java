@@ -94,13 +94,13 @@ final class Disk {
         });
   }
 
-  /// Copies the files of one folder into a new one; files that never change (tables) are linked
-  /// where the file system can.
+  /// Copies the files of one folder into a new one; files that never change (tables and blobs) are
+  /// linked where the file system can.
   static void copyFolder(Path from, Path to) throws IOException {
     Files.createDirectories(to);
     for (Path file : list(from)) {
       Path target = to.resolve(file.getFileName().toString());
-      if (file.getFileName().toString().endsWith(".sst")) {
+      if (file.toString().endsWith(".sst") || file.toString().endsWith(".blob")) {
         link(file, target);
       } else {
         copy(file, target);
@@ -109,7 +109,7 @@ final class Disk {
     syncFolder(to);
   }
 
-  private static void link(Path file, Path target) throws IOException {
+  static void link(Path file, Path target) throws IOException {
     try {
       Files.createLink(target, file);
     } catch (UnsupportedOperationException | IOException e) {

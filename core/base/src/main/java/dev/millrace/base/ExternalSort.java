@@ -1,0 +1,221 @@
+package dev.millrace.base;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/// Sorts more items than fit into memory. Items that are equal keep the order in which they were
+/// added. Not thread-safe.
+///
+/// Up to 10,000 items stay in memory. Each full batch becomes a sorted run in a temporary file, and
+/// 64 runs of one size are merged into one. The files have no names, so a process that is killed
+/// leaves none behind. A failure of a file is IO_ERROR.
+public final class ExternalSort<T> implements AutoCloseable {
+  private static final int BATCH_ITEMS = 10_000;
+  private static final int MERGED_RUNS = 64;
+  private static final int BUFFER_BYTES = (int) (16 * ByteUnits.KIB);
+
+  /// Writes an item to a temporary file, and reads it back.
+  public interface Codec<T> {
+    void write(T item, DataOutput out) throws IOException;
+
+    T read(DataInput in) throws IOException;
+  }
+
+  /// @param level how often its items were merged
+  private record Run(FileChannel file, long items, int level) {}
+
+  /// The next item of a source.
+  private record Head<T>(T item, int source) {}
+
+  private final Comparator<? super T> order;
+  private final Codec<T> codec;
+  private final Path folder;
+  private final int batchItems;
+  private final List<T> batch = new ArrayList<>();
+
+  /// Oldest first.
+  private final List<Run> runs = new ArrayList<>();
+
+  /// Sorts in the system's folder for temporary files.
+  public ExternalSort(Comparator<? super T> order, Codec<T> codec) {
+    this(order, codec, Path.of(System.getProperty("java.io.tmpdir")));
+  }
+
+  /// Sorts in `folder`, which must exist.
+  public ExternalSort(Comparator<? super T> order, Codec<T> codec, Path folder) {
+    this(order, codec, folder, BATCH_ITEMS);
+  }
+
+  ExternalSort(Comparator<? super T> order, Codec<T> codec, Path folder, int batchItems) {
+    this.order = order;
+    this.codec = codec;
+    this.folder = folder;
+    this.batchItems = batchItems;
+  }
+
+  public void add(T item) {
+    batch.add(item);
+    if (batch.size() < batchItems) {
+      return;
+    }
+    batch.sort(order);
+    runs.add(write(batch.iterator(), 0));
+    batch.clear();
+    while (runs.size() >= MERGED_RUNS
+        && runs.get(runs.size() - MERGED_RUNS).level() == runs.getLast().level()) {
+      List<Run> small = runs.subList(runs.size() - MERGED_RUNS, runs.size());
+      Run merged = write(merge(small, List.of()), runs.getLast().level() + 1);
+      close(small);
+      runs.add(merged);
+    }
+  }
+
+  /// The items in order. They can be read any number of times, as long as none is added.
+  public Stream<T> sorted() {
+    batch.sort(order);
+    return runs.isEmpty()
+        ? batch.stream()
+        : StreamSupport.stream(
+            Spliterators.spliteratorUnknownSize(merge(runs, batch), Spliterator.ORDERED), false);
+  }
+
+  private Run write(Iterator<T> items, int level) {
+    try {
+      FileChannel file =
+          FileChannel.open(
+              Files.createTempFile(folder, "millrace-sort-", null),
+              StandardOpenOption.READ,
+              StandardOpenOption.WRITE,
+              StandardOpenOption.DELETE_ON_CLOSE);
+      Run run = null;
+      try {
+        var out =
+            new DataOutputStream(
+                new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES));
+        long count = 0;
+        for (; items.hasNext(); count++) {
+          codec.write(items.next(), out);
+        }
+        out.flush();
+        run = new Run(file, count, level);
+        return run;
+      } finally {
+        if (run == null) {
+          file.close();
+        }
+      }
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  private Iterator<T> merge(List<Run> older, List<T> newest) {
+    List<Iterator<T>> sources = new ArrayList<>();
+    older.forEach(run -> sources.add(read(run)));
+    sources.add(newest.iterator());
+    var heads =
+        new PriorityQueue<Head<T>>(
+            Comparator.<Head<T>, T>comparing(Head::item, order).thenComparingInt(Head::source));
+    IntConsumer advance =
+        source -> {
+          if (sources.get(source).hasNext()) {
+            heads.add(new Head<>(sources.get(source).next(), source));
+          }
+        };
+    IntStream.range(0, sources.size()).forEach(advance);
+    return new Iterator<>() {
+      @Override
+      public boolean hasNext() {
+        return !heads.isEmpty();
+      }
+
+      @Override
+      public T next() {
+        Head<T> head = heads.remove();
+        advance.accept(head.source());
+        return head.item();
+      }
+    };
+  }
+
+  private Iterator<T> read(Run run) {
+    var in = new DataInputStream(new BufferedInputStream(new RunInput(run.file()), BUFFER_BYTES));
+    return LongStream.range(0, run.items())
+        .mapToObj(_ -> {
+          try {
+            return codec.read(in);
+          } catch (IOException e) {
+            throw failed(e);
+          }
+        })
+        .iterator();
+  }
+
+  /// Reads a file from its beginning, whatever other readers do.
+  private static final class RunInput extends BlockInput {
+    private final FileChannel file;
+    private long position;
+
+    RunInput(FileChannel file) {
+      this.file = file;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      int count = file.read(ByteBuffer.wrap(target, offset, length), position);
+      position += Math.max(0, count);
+      return count;
+    }
+  }
+
+  private MillraceException failed(IOException cause) {
+    return new MillraceException(
+        ErrorCode.IO_ERROR,
+        "temporary file in "
+            + folder
+            + ": "
+            + cause
+            + ": make sure that the folder can be written and has free space",
+        cause);
+  }
+
+  private void close(List<Run> closed) {
+    try {
+      for (Run run : closed) {
+        run.file().close();
+      }
+      closed.clear();
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  /// Frees the temporary files.
+  @Override
+  public void close() {
+    close(runs);
+  }
+}
