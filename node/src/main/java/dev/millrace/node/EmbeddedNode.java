@@ -190,7 +190,7 @@ public final class EmbeddedNode implements Millrace {
   }
 
   /// The same with another clock than the machine's.
-  static EmbeddedNode open(Path home, Clock clock) {
+  public static EmbeddedNode open(Path home, Clock clock) {
     return over(HomeEntry.own(home, NodeAccess.Waiting.none()), Map.of(), Resume.AT_ONCE, clock);
   }
 

@@ -13,7 +13,6 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.node.EmbeddedNode;
 import dev.millrace.system.process.Digests;
-import dev.millrace.system.process.LoopDisk;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,39 +21,23 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Stored data opens: this build reads every version in the homes that earlier builds wrote.
-///
-/// `homes/make` writes such a home, and the list of the versions that its own build found in it.
+/// [OldAccessTest] uses what else they hold.
 final class OldHomesTest {
-  private static final Path HOMES = Path.of("homes").toAbsolutePath();
-  private static final String ARCHIVE = ".tar.xz";
-
   @TempDir Path work;
 
-  static List<String> builds() throws IOException {
-    try (Stream<Path> files = Files.list(HOMES)) {
-      return files
-          .map(file -> String.valueOf(file.getFileName()))
-          .filter(name -> name.endsWith(ARCHIVE))
-          .map(name -> name.replace(ARCHIVE, ""))
-          .toList();
-    }
-  }
-
   @ParameterizedTest
-  @MethodSource("builds")
-  void everyVersionIsThereAndStaysWhenThisBuildWrites(String build) throws IOException {
-    LoopDisk.run(
-        "tar", "-xJf", HOMES.resolve(build + ARCHIVE) + "", "--no-same-owner", "-C", work + "");
-    List<String> written = Files.readAllLines(HOMES.resolve(build + ".tsv"));
+  @MethodSource("dev.millrace.system.releases.OldHome#all")
+  void everyVersionIsThereAndStaysWhenThisBuildWrites(OldHome old) throws IOException {
+    Path home = old.unpack(work);
+    List<String> written = old.versions();
     assertThat(written).isNotEmpty();
 
-    try (Millrace node = EmbeddedNode.open(work.resolve("home"))) {
+    try (Millrace node = EmbeddedNode.open(home)) {
       assertThat(versions(node)).containsExactlyElementsOf(written);
       var _ =
           node.files()
@@ -64,7 +47,7 @@ final class OldHomesTest {
       var _ = node.admin().rotateKey();
     }
 
-    try (Millrace node = EmbeddedNode.open(work.resolve("home"))) {
+    try (Millrace node = EmbeddedNode.open(home)) {
       assertThat(versions(node)).containsAll(written).hasSize(written.size() + 1);
       assertThat(node.admin().scrub().damaged()).isEmpty();
     }
