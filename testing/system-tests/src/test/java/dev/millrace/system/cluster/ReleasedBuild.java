@@ -8,16 +8,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// The last release, built from the history of this repository. The build stays in `target`.
+/// `-Dmillrace.released.launcher=PATH` names a build of the release that exists already.
 final class ReleasedBuild {
-  private static final String COMMIT = "a21041f461dff5f226ac93e3382e53e8d7b8ca86";
+  private static final String COMMIT = "a94646c0c9243d23724f3abceda2581d64e046af";
 
   /// The newest feature format that it knows.
-  static final int FORMAT = 7;
+  static final int FORMAT = 8;
 
   private ReleasedBuild() {}
 
   /// Builds the release unless that was done before.
   static Path launcher() throws IOException, InterruptedException {
+    String existing = System.getProperty("millrace.released.launcher");
+    if (existing != null) {
+      return Path.of(existing).toAbsolutePath();
+    }
     Path root =
         Files.createDirectories(Path.of("target/releases")).toAbsolutePath().resolve(COMMIT);
     if (!Files.exists(root)) {

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster of the last release gets this build node by node, as the manual says. It goes back
-/// once before it finishes. Clients write and read all the time.
+/// once before it finishes. Clients write and read all the time. An erasure-coded bucket gets
+/// stripes from every mix of the two builds, and is read while each node is missing.
 @Tag("full")
 @Timeout(value = 45, unit = TimeUnit.MINUTES)
 final class RollingUpgradeTest {
@@ -32,6 +33,9 @@ final class RollingUpgradeTest {
       Path files = Homes.sampleFiles(work);
       Cluster.ends(releasedCli, 0, "mb", "lab");
       Cluster.ends(releasedCli, 0, "put", files + "/", "lab/");
+      Cluster.ends(releasedCli, 0, "mb", "cold", "--policy", "erasure(2,1)");
+      int stripedSets = 0;
+      Cluster.ends(releasedCli, 0, "put", files + "/", "cold/0/");
 
       try (Load load = new Load(cluster, "two-builds")) {
         for (Path build : List.of(presentCli.launcher(), released, presentCli.launcher())) {
@@ -39,10 +43,14 @@ final class RollingUpgradeTest {
           for (Machine machine : order) {
             machine.node().stop();
             assertThat(machine.node().output()).doesNotContain("event=catalog-entry-failed");
+            Cluster.assertStored(presentCli, "cold/" + stripedSets + "/", files);
             machine.useBuild(build);
             machines.startAll();
             cluster.awaitHealth();
             load.awaitProgress();
+            // With three nodes, a stripe can be written only while all of them run.
+            stripedSets++;
+            Cluster.ends(machine.cli(), 0, "put", files + "/", "cold/" + stripedSets + "/");
             if (machine.equals(order.getFirst())) {
               assertJobRuns(build.equals(released) ? releasedCli : presentCli);
               assertFormatStays(cluster);
@@ -60,17 +68,28 @@ final class RollingUpgradeTest {
       assertJobRuns(presentCli);
       Cluster.assertStored(presentCli, "lab/", files);
       Cluster.assertStored(releasedCli, "lab/", files);
+      for (int set = 0; set <= stripedSets; set++) {
+        Cluster.assertStored(presentCli, "cold/" + set + "/", files);
+      }
 
       Machine late = machines.follower();
       late.node().stop();
       late.useBuild(released);
-      late.start();
-      Await.until("the release is refused", late.node()::runs, runs -> !runs);
-      late.useBuild(presentCli.launcher());
+      if (hasNewerFormat()) {
+        late.start();
+        Await.until("the release is refused", late.node()::runs, runs -> !runs);
+        late.useBuild(presentCli.launcher());
+      }
       machines.startAll();
       cluster.awaitHealth();
       Cluster.assertStored(late.cli(), "lab/", files);
+      Cluster.assertStored(late.cli(), "cold/0/", files);
     }
+  }
+
+  /// False from a release until the first change that needs a new format.
+  private static boolean hasNewerFormat() {
+    return FeatureFormat.newest() > ReleasedBuild.FORMAT;
   }
 
   private static List<Machine> followersFirst(Machines machines) throws Exception {
@@ -78,7 +97,7 @@ final class RollingUpgradeTest {
     return Stream.concat(machines.others(leader).stream(), Stream.of(leader)).toList();
   }
 
-  /// A leader of the release finishes at its own format. A later one refuses.
+  /// A leader of the release finishes at its own format. One that knows a newer format refuses.
   private static void assertFormatStays(Cluster cluster) throws Exception {
     Cli.Result finish = cluster.cli().run("upgrade", "finish");
     assertThat(finish.out() + finish.err())
