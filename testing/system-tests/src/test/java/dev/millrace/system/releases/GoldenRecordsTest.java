@@ -113,7 +113,7 @@ final class GoldenRecordsTest {
         missing.add(kind.name());
       }
       List<String> values = own.stream().flatMap(it -> values(it.bytes()).stream()).toList();
-      JsonFields.declared("", kind.type())
+      JsonFields.declared(kind.type())
           .filter(path -> values.stream().noneMatch(valueAt(path).asMatchPredicate()))
           .forEach(path -> missing.add(kind.name() + " " + path));
     }

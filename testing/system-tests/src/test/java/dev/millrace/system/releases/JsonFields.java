@@ -1,19 +1,21 @@
 package dev.millrace.system.releases;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.millrace.client.operation.RecordJson;
-import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.RecordComponent;
-import java.lang.reflect.Type;
-import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /// Flattens JSON, and the records that are written as JSON, to paths such as `.grants[].bucket`.
 final class JsonFields {
+  /// It finds the fields of a record as [RecordJson] does.
+  private static final ObjectMapper JSON =
+      new ObjectMapper().setVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE);
+
   private JsonFields() {}
 
   /// Each value of a document, as `PATH=VALUE`.
@@ -28,28 +30,26 @@ final class JsonFields {
 
   /// The path of each value that a type can have. An enum gives `PATH="CONSTANT"` for each of its
   /// constants. `*` stands for the keys of a map.
-  static Stream<String> declared(String path, Type type) {
-    if (type instanceof ParameterizedType generic) {
-      Type[] arguments = generic.getActualTypeArguments();
-      Type raw = generic.getRawType();
-      if (raw.equals(Optional.class)) {
-        return declared(path, arguments[0]);
-      } else if (raw.equals(List.class) || raw.equals(Set.class)) {
-        return declared(path + "[]", arguments[0]);
-      } else if (raw.equals(Map.class)) {
-        return declared(path + ".*", arguments[1]);
-      }
-    } else if (type instanceof Class<?> plain) {
-      if (isScalar(plain)) {
-        return Stream.of(path);
-      } else if (plain.isEnum()) {
-        return Stream.of(plain.getEnumConstants())
-            .map(it -> path + "=\"" + ((Enum<?>) it).name().toLowerCase(Locale.ROOT) + '"');
-      } else if (plain.isRecord()) {
-        RecordComponent[] fields = plain.getRecordComponents();
-        return Stream.of(fields)
-            .flatMap(field -> declared(path + "." + field.getName(), field.getGenericType()));
-      }
+  static Stream<String> declared(Class<?> type) {
+    return declared("", JSON.constructType(type));
+  }
+
+  private static Stream<String> declared(String path, JavaType type) {
+    Class<?> raw = type.getRawClass();
+    if (isScalar(raw)) {
+      return Stream.of(path);
+    } else if (raw.equals(Optional.class)) {
+      return declared(path, type.containedType(0));
+    } else if (type.isCollectionLikeType()) {
+      return declared(path + "[]", type.getContentType());
+    } else if (type.isMapLikeType()) {
+      return declared(path + ".*", type.getContentType());
+    } else if (raw.isEnum()) {
+      return Stream.of(raw.getEnumConstants())
+          .map(it -> path + "=\"" + ((Enum<?>) it).name().toLowerCase(Locale.ROOT) + '"');
+    } else if (raw.isRecord()) {
+      return JSON.getSerializationConfig().introspect(type).findProperties().stream()
+          .flatMap(field -> declared(path + "." + field.getName(), field.getPrimaryType()));
     }
     throw new AssertionError(
         path + ": the JSON of " + type + " is not known: add it to JsonFields");
