@@ -27,7 +27,9 @@ final class Calls implements AutoCloseable {
   private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
   private static final Pattern OFFERED_HEADER =
       Pattern.compile("x-millrace-.*|etag|last-modified|content-range|accept-ranges");
-  private static final String COMMAND = "millrace ";
+
+  /// The variables of a command's environment, and its words.
+  private static final Pattern COMMAND = Pattern.compile("((?:\\w+=\\S+ )*)millrace (.*)");
 
   /// @param entries for the [Offer]
   private record Answer(boolean succeeded, List<String> entries, String body) {}
@@ -43,6 +45,7 @@ final class Calls implements AutoCloseable {
   }
 
   void addTo(Offer offer, String script) throws Exception {
+    variables.put("api", address().toString());
     JsonNode last = MissingNode.getInstance();
     for (String line : script.lines().filter(text -> !text.matches("|#.*")).toList()) {
       String[] words = line.split(" ", 2);
@@ -62,6 +65,11 @@ final class Calls implements AutoCloseable {
         default -> last = add(offer, line, call(line));
       }
     }
+  }
+
+  /// Makes a call without noting it.
+  JsonNode answerTo(String line) throws Exception {
+    return json(call(line));
   }
 
   private static JsonNode add(Offer offer, String call, Answer answer) throws IOException {
@@ -94,10 +102,11 @@ final class Calls implements AutoCloseable {
   }
 
   private Answer call(String line) throws Exception {
-    if (!line.startsWith(COMMAND)) {
+    Matcher command = COMMAND.matcher(expand(line));
+    if (!command.matches()) {
       return request(expand(line));
     }
-    Cli.Result result = cli.shell("\"$MILLRACE\" " + expand(line.substring(COMMAND.length())));
+    Cli.Result result = cli.shell(command.group(1) + "\"$MILLRACE\" " + command.group(2));
     if (result.status() != 0) {
       System.out.print(line + ": " + result.err());
     }
@@ -107,11 +116,9 @@ final class Calls implements AutoCloseable {
   private Answer request(String line) throws Exception {
     List<String> parts = List.of(line.split(" \\| ", -1));
     String[] words = parts.getFirst().split(" ", 3);
-    Path home = cli.home().resolve("local/1");
-    URI address = RunningNode.find(home).orElseThrow().address();
-    String token = Files.readString(RunningNode.tokenFile(home)).strip();
+    String token = Files.readString(RunningNode.tokenFile(home())).strip();
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(address.resolve(words[1]))
+        HttpRequest.newBuilder(address().resolve(words[1]))
             .header("Authorization", "Bearer " + token)
             .method(
                 words[0], HttpRequest.BodyPublishers.ofString(words.length > 2 ? words[2] : ""));
@@ -127,6 +134,14 @@ final class Calls implements AutoCloseable {
       System.out.println(line + ": " + response.body());
     }
     return new Answer(succeeded, entries, response.body());
+  }
+
+  private Path home() {
+    return cli.home().resolve("local/1");
+  }
+
+  private URI address() {
+    return RunningNode.find(home()).orElseThrow().address();
   }
 
   @Override

@@ -1,7 +1,5 @@
 package dev.millrace.system.releases;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.millrace.system.process.Cli;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Reads the names that a build declares: commands, programs, options, settings, error codes and
-/// public classes.
+/// Reads the names that a build declares: commands, programs, options, settings, error codes,
+/// public classes and the fields of files.
 final class DeclaredNames {
   /// A `case` of the completion script: `ls)`, or `run:*:--split)` for the value of an option.
   private static final Pattern CASE =
@@ -36,9 +34,9 @@ final class DeclaredNames {
     Path base = root.resolve(Files.exists(root.resolve("core")) ? "core/base" : "base");
     addPairs(offer, "error codes", ERROR_CODE, base.resolve(ERROR_CODES));
     for (String module : List.of("plugin", "client")) {
-      Path jars = root.resolve("node/target/millrace/lib");
-      PublicClasses.addTo(offer, onlyFile(jars, "millrace-" + module + "\\b.*\\.jar"));
+      PublicClasses.addTo(offer, cli.launcher(), "dev/millrace/" + module);
     }
+    FileFields.addTo(offer, cli.launcher());
   }
 
   private static void addCommands(Offer offer, String script) {
@@ -70,14 +68,5 @@ final class DeclaredNames {
     pair.matcher(Files.readString(file))
         .results()
         .forEach(found -> offer.add(subject, found.group(1) + " " + found.group(2)));
-  }
-
-  private static Path onlyFile(Path folder, String name) throws IOException {
-    try (Stream<Path> files =
-        Files.find(folder, 1, (file, _) -> String.valueOf(file.getFileName()).matches(name))) {
-      List<Path> found = files.toList();
-      assertThat(found).as("%s in %s", name, folder).hasSize(1);
-      return found.getFirst();
-    }
   }
 }

@@ -31,6 +31,10 @@ final class Offer {
     subjects.computeIfAbsent(subject, _ -> new TreeSet<>()).add(entry);
   }
 
+  Set<String> subjects() {
+    return Set.copyOf(subjects.keySet());
+  }
+
   /// The entries that a later build lacks, each with its subject.
   List<String> missingFrom(Offer later) {
     List<String> missing = new ArrayList<>();

@@ -7,30 +7,18 @@ import java.lang.classfile.ClassModel;
 import java.lang.classfile.FieldModel;
 import java.lang.classfile.MethodModel;
 import java.lang.constant.ClassDesc;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-/// Reads the classes and members of a jar that code in other packages can link against.
+/// Reads the classes and members of a build that code in other packages can link against.
 final class PublicClasses {
   private PublicClasses() {}
 
-  static void addTo(Offer offer, Path jar) throws IOException {
-    Map<String, ClassModel> classes = new TreeMap<>();
-    try (FileSystem contents = FileSystems.newFileSystem(jar);
-        Stream<Path> files = Files.walk(contents.getPath("/"))) {
-      for (Path file : files.filter(path -> path.toString().endsWith(".class")).toList()) {
-        ClassModel type = ClassFile.of().parse(file);
-        if (isVisible(type.flags())) {
-          classes.put(type.thisClass().asInternalName(), type);
-        }
-      }
-    }
+  /// @param folder of a package, such as `dev/millrace/client`
+  static void addTo(Offer offer, Path launcher, String folder) throws IOException {
+    Map<String, ClassModel> classes = BuildClasses.under(launcher, folder);
+    classes.values().removeIf(type -> !isVisible(type.flags()));
     classes.forEach((name, type) -> {
       if (classes.containsKey(name.split("\\$", -1)[0])) {
         add(offer, "class " + name.replace('/', '.'), type);
