@@ -176,15 +176,19 @@ final class VolumeSet {
       return open(old.id, false).volume();
     } catch (MillraceException e) {
       if (!old.isUnreadable()) {
-        old.turnUnreadable();
+        turnUnreadable(old, e);
         changedByRebuild.add(old.id);
-        LOG.error("event=volume-unreadable volume={} reason=\"{}\"", old.id, e.getMessage());
       }
       throw new MillraceException(
           ErrorCode.IO_ERROR,
           "volume " + old.id + ": its index is damaged, and can't be rebuilt: " + e.getMessage(),
           e);
     }
+  }
+
+  private static void turnUnreadable(DiskVolume volume, MillraceException cause) {
+    volume.turnUnreadable();
+    LOG.error("event=volume-unreadable volume={} reason=\"{}\"", volume.id, cause.getMessage());
   }
 
   /// As [DiskStore#forgetVanished].
@@ -198,11 +202,12 @@ final class VolumeSet {
       if (closed || !volume.equals(volumes.get(id))) {
         return false;
       }
-      remove(volume);
       LOG.warn("event=volume-files-vanished volume={} folder={}", id, volume.folder);
       volume.discard();
       if (context.io().exists(volume.folder)) {
-        put(open(id, true).volume());
+        openRest(volume);
+      } else {
+        remove(volume);
       }
       return true;
     } finally {
@@ -210,9 +215,22 @@ final class VolumeSet {
     }
   }
 
+  /// After a failure the old volume stays, as after a failed [#rebuild], and upkeep tries again.
+  private void openRest(DiskVolume old) {
+    try {
+      put(open(old.id, true).volume());
+    } catch (MillraceException e) {
+      var _ = old.indexDamaged(new IOException(e.getMessage(), e));
+      turnUnreadable(old, e);
+    }
+  }
+
   private boolean hasItsFiles(DiskVolume volume) {
     if (!context.io().exists(volume.folder)) {
       return false;
+    }
+    if (volume.isUnreadable()) {
+      return true; // Its rebuild finds out what is left.
     }
     if (!volume.maintenance.tryLock()) {
       return true; // A compaction deletes files on purpose.
