@@ -19,8 +19,8 @@ import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks the gateways and workers of a cluster which chunks they read. A node that is lost reads
-/// nothing. One that is not lost and does not answer may read anything. Thread-safe.
+/// Asks the gateways and workers of a cluster which chunks they read. A node that is lost, or has
+/// never started, reads nothing. Any other that does not answer may read anything. Thread-safe.
 ///
 /// @param format the feature format in force. Nodes of an earlier format can't be asked
 record RemoteReads(Roster roster, Peers peers, IntSupplier format) implements ChunkReaders {
@@ -36,6 +36,7 @@ record RemoteReads(Roster roster, Peers peers, IntSupplier format) implements Ch
     for (NodeStatus node : roster.nodes()) {
       Member member = node.member();
       if (member.liveness() == Liveness.LOST
+          || member.liveness() == Liveness.JOINING
           || !(member.roles().contains(Role.GATEWAY) || member.roles().contains(Role.WORKER))) {
         continue;
       }
