@@ -55,6 +55,7 @@ public final class ExternalSort<T> implements AutoCloseable {
   private final Path folder;
   private final int batchItems;
   private final List<T> batch = new ArrayList<>();
+  private boolean batchSorted;
 
   /// Oldest first.
   private final List<Run> runs = new ArrayList<>();
@@ -78,6 +79,7 @@ public final class ExternalSort<T> implements AutoCloseable {
 
   public void add(T item) {
     batch.add(item);
+    batchSorted = false;
     if (batch.size() < batchItems) {
       return;
     }
@@ -93,9 +95,13 @@ public final class ExternalSort<T> implements AutoCloseable {
     }
   }
 
-  /// The items in order. They can be read any number of times, as long as none is added.
+  /// The items in order. They can be read any number of times, also at once, as long as none is
+  /// added.
   public Stream<T> sorted() {
-    batch.sort(order);
+    if (!batchSorted) {
+      batch.sort(order);
+      batchSorted = true;
+    }
     return runs.isEmpty()
         ? batch.stream()
         : StreamSupport.stream(

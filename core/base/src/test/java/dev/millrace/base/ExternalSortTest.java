@@ -7,7 +7,9 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -55,8 +57,14 @@ final class ExternalSortTest {
         read = 0;
         assertThat(sort.sorted().findFirst()).isEqualTo(expected.stream().findFirst());
         assertThat(read).isLessThan(20);
+        Iterator<Item> earlier = sort.sorted().iterator();
+        List<Item> interrupted = new ArrayList<>();
+        if (earlier.hasNext()) {
+          interrupted.add(earlier.next());
+        }
         assertThat(sort.sorted().toList()).isEqualTo(expected);
-        assertThat(sort.sorted().toList()).isEqualTo(expected);
+        earlier.forEachRemaining(interrupted::add);
+        assertThat(interrupted).isEqualTo(expected);
       }
     }
   }
