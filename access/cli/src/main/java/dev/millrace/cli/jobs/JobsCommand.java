@@ -24,7 +24,7 @@ public final class JobsCommand implements Command {
 
   @Override
   public void define(Syntax syntax) {
-    syntax.flag("List all jobs, not only the newest 1,000 and those that have not ended", "all");
+    syntax.flag("List all jobs, not only the newest 1,000 and those that have not ended", "--all");
   }
 
   @Override
@@ -37,7 +37,7 @@ public final class JobsCommand implements Command {
       }
       return;
     }
-    if (arguments.flag("all")) {
+    if (arguments.flag("--all")) {
       print(source.stream(JobFilter.ALL), session);
       return;
     }

@@ -394,6 +394,21 @@ final class RunTest {
   }
 
   @Test
+  void theTableOfJobsLeavesOldOnesOutUnlessAllAreAskedFor() {
+    shell.run("run", "count", "f");
+    for (int i = 0; i < 1001; i++) {
+      shell.run("run", "count", "f");
+    }
+    Outcome newest = shell.run("jobs");
+    assertThat(newest.out().lines()).hasSize(1 + 1000);
+    assertThat(newest.err()).contains("millrace jobs --all");
+    assertThat(shell.run("jobs", "--all").out().lines().distinct()).hasSize(1 + 1002);
+    assertThat(shell.run("jobs", "--json").json()).hasSize(1002);
+    String oldest = shell.millrace.jobs.list().getLast().job().id().toString();
+    assertThat(shell.run("completion", "jobs", oldest).out()).isEqualTo(oldest + "\n");
+  }
+
+  @Test
   void showsAndCancelsJobs() {
     shell.run("run", "count", "f");
     shell.run("run", "fail", "f");
