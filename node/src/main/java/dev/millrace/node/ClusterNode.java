@@ -3,7 +3,6 @@ package dev.millrace.node;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MachineLoad;
 import dev.millrace.base.MillraceException;
-import dev.millrace.client.Admin.KeyRotation;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.Plans;
@@ -37,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -74,8 +74,9 @@ final class ClusterNode implements AutoCloseable {
         new NodeAdmin.Tasks(
             storage.scrubber(),
             () -> Optional.ofNullable(master).ifPresent(MasterRole::verify),
-            this::rotateKey,
-            compute::checkup);
+            () -> atLeader(MasterRole::rotateKey),
+            compute::checkup,
+            current -> atLeader(role -> role.ledger(current)));
     this.admin =
         new NodeAdmin(
             basis.home().node(), storage.diskSet(), storage.disks(), tasks, compute.slots());
@@ -254,9 +255,9 @@ final class ClusterNode implements AutoCloseable {
     GatewayList.follow(basis.home().folder(), membership().map().members());
   }
 
-  private KeyRotation rotateKey() {
+  private <T> T atLeader(Function<MasterRole, Optional<T>> duty) {
     return Optional.ofNullable(master)
-        .flatMap(MasterRole::rotateKey)
+        .flatMap(duty)
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.NOT_LEADER, "node: it is not the leading master: ask that one"));

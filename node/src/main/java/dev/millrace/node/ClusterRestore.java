@@ -53,7 +53,7 @@ final class ClusterRestore {
           new DiskSet(home, ConfigReader.read(home.folder().resolve("millrace.toml")), ids, clock);
       Procedures own = new Procedures(master);
       closing.add(
-          new RestoreSource(master, closing.add(disks.open(true)), home.catalog()).serve(own));
+          new RestoreSource(master, closing.add(disks.open(false)), home.catalog()).serve(own));
       ClusterCopies copies =
           new ClusterCopies(master.map(), master.answering(own), new RecoveryCodec(keys), forced);
 

@@ -10,6 +10,7 @@ import dev.millrace.home.HomeDisks;
 import dev.millrace.home.HomeRights;
 import dev.millrace.home.config.NodeConfig;
 import dev.millrace.model.DiskInfo;
+import dev.millrace.storage.VolumeMerge;
 import dev.millrace.volumes.DiskStore;
 import dev.millrace.volumes.Disks;
 import dev.millrace.volumes.StoreOptions;
@@ -21,7 +22,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens the disks of a home, and adds new ones.
+/// Opens the disks of a home, adds new ones, and gives up absent ones.
 final class DiskSet {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSet.class);
   private static final long SEGMENT_BYTES = 256 * ByteUnits.MIB;
@@ -38,38 +39,39 @@ final class DiskSet {
     this.clock = clock;
   }
 
-  /// Opens all disks. The home's own disk is created at the first start, and a configured disk when
-  /// it is opened for the first time. After that every disk must exist, so that a disk that is not
-  /// mounted is not taken for an empty one.
-  ///
-  /// In a cluster other nodes have the copies. There an empty folder becomes a new disk, and the
-  /// node starts without another disk whose folder is missing.
+  /// Opens the disks that are there, and lists the others as absent. The home's own disk is created
+  /// at the first start, and a configured disk when it is opened for the first time. No other
+  /// folder becomes a disk here, so that a disk that is not mounted is not taken for an empty one.
   ///
   /// @param firstStart whether the home's own disk may be created
   Disks open(boolean firstStart) {
     List<DiskStore> stores = new ArrayList<>();
+    List<Path> absent = new ArrayList<>();
     boolean done = false;
     try {
       List<Path> known = HomeDisks.remembered(home);
       for (Path folder : HomeDisks.folders(home, config.disks())) {
         boolean own = folder.equals(home.firstDisk());
-        boolean fresh = own ? firstStart : !known.contains(folder);
         if (!own && Files.isDirectory(folder)) {
           HomeRights.check(folder); // the home's own disk was checked with the home
         }
-        if (!fresh && home.inCluster()) {
-          reopen(folder, own).ifPresent(stores::add);
-          continue;
-        }
-        stores.add(
-            fresh
-                ? DiskStore.openOrCreate(folder, home.node(), options(), ids, clock)
-                : DiskStore.open(folder, home.node(), options(), ids, clock));
-        if (fresh && !own) {
+        if (own ? firstStart : !known.contains(folder)) {
+          stores.add(DiskStore.openOrCreate(folder, home.node(), options(), ids, clock));
           HomeDisks.remember(home, folder);
+        } else {
+          reopen(folder).ifPresentOrElse(stores::add, () -> absent.add(folder));
+        }
+      }
+      for (int later = 1; later < stores.size(); later++) {
+        for (DiskStore earlier : stores.subList(0, later)) {
+          VolumeMerge.run(home.node(), earlier, stores.get(later));
         }
       }
       Disks disks = new Disks(stores);
+      for (Path folder : absent) {
+        LOG.error("event=disk-missing path={}", folder);
+        disks.noteAbsent(folder);
+      }
       done = true;
       return disks;
     } finally {
@@ -79,19 +81,39 @@ final class DiskSet {
     }
   }
 
-  private Optional<DiskStore> reopen(Path folder, boolean own) {
+  /// The same for a machine whose catalog is to be made. A catalog that does not know the chunks of
+  /// an absent disk would have them deleted when the disk is back.
+  ///
+  /// @throws MillraceException NO_SUCH_FILE when a disk is absent
+  Disks openAll(boolean firstStart) {
+    Disks disks = open(firstStart);
+    Optional<DiskInfo> absent = disks.usage().disks().stream().filter(DiskInfo::absent).findFirst();
+    if (absent.isPresent()) {
+      disks.close();
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_FILE,
+          "disk "
+              + absent.get().path()
+              + ": no disk is there: mount it; if it is gone for good, take its line out of "
+              + home.folder().resolve("disks")
+              + " and out of storage.disks");
+    }
+    return disks;
+  }
+
+  /// Opens the disks of a machine without a cluster.
+  Disks openAlone() {
+    return Files.exists(home.catalog()) ? open(false) : openAll(true);
+  }
+
+  private Optional<DiskStore> reopen(Path folder) {
     try {
       return Optional.of(DiskStore.open(folder, home.node(), options(), ids, clock));
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.NO_SUCH_FILE) {
         throw e;
       }
-      if (!own && !Files.isDirectory(folder)) {
-        LOG.error("event=disk-missing reason=\"{}\"", e.getMessage());
-        return Optional.empty();
-      }
-      LOG.warn("event=disk-empty path={}", folder);
-      return Optional.of(DiskStore.openOrCreate(folder, home.node(), options(), ids, clock));
+      return Optional.empty();
     }
   }
 
@@ -102,14 +124,37 @@ final class DiskSet {
     return new Disks(List.of(DiskStore.openOrCreate(folder, home.node(), options, ids, clock)));
   }
 
-  /// Adds a disk and remembers it.
-  DiskInfo add(Disks disks, String path) {
-    Path folder = HomeDisks.made(path);
-    DiskStore store = DiskStore.openOrCreate(folder, home.node(), options(), ids, clock);
+  /// Adds a disk and remembers it, or takes in an absent one that is back.
+  synchronized DiskInfo add(Disks disks, String path) {
+    Path folder = HomeDisks.checked(path);
+    if (!isAbsent(disks, folder)) {
+      return use(
+          disks, DiskStore.openOrCreate(HomeDisks.made(path), home.node(), options(), ids, clock));
+    }
+    disks.noteAbsent(folder);
+    return use(
+        disks,
+        reopen(folder)
+            .orElseThrow(() ->
+                refusal(
+                    folder,
+                    "this node's disk is not there: mount it, or give it up first with 'millrace disks remove "
+                        + folder
+                        + "'")));
+  }
+
+  private DiskInfo use(Disks disks, DiskStore store) {
     boolean done = false;
     try {
+      if (disks.disks().stream().anyMatch(other -> VolumeMerge.overlap(store, other))) {
+        HomeDisks.remember(home, store.path());
+        disks.noteAbsent(store.path());
+        throw refusal(
+            store.path(),
+            "some of its volumes are on another disk too, and are merged when the node starts: restart the node");
+      }
       disks.add(store);
-      HomeDisks.remember(home, folder);
+      HomeDisks.remember(home, store.path());
       done = true;
       return store.info();
     } finally {
@@ -117,6 +162,41 @@ final class DiskSet {
         store.close();
       }
     }
+  }
+
+  /// Gives up an absent disk. A home always has a disk of its own, so that one is made again.
+  synchronized void remove(Disks disks, String path) {
+    Path folder = HomeDisks.checked(path);
+    if (!isAbsent(disks, folder)) {
+      throw refusal(
+          folder,
+          "it is not an absent disk of this node: choose one that 'millrace disks' shows as absent");
+    }
+    disks.noteAbsent(folder);
+    Optional<DiskStore> back = reopen(folder);
+    if (back.isPresent()) {
+      back.get().close();
+      throw refusal(
+          folder, "it is there again: take it in with 'millrace disks add " + folder + "'");
+    }
+    if (folder.equals(home.firstDisk())) {
+      use(disks, DiskStore.openOrCreate(folder, home.node(), options(), ids, clock));
+    } else {
+      HomeDisks.forget(home, folder);
+      disks.forgetAbsent(folder);
+    }
+    LOG.warn("event=disk-given-up path={}", folder);
+  }
+
+  private static boolean isAbsent(Disks disks, Path folder) {
+    disks.disks().forEach(DiskStore::checkPresence);
+    return disks.usage().disks().stream()
+        .anyMatch(disk -> disk.absent() && Path.of(disk.path()).equals(folder));
+  }
+
+  private static MillraceException refusal(Path folder, String whyAndRemedy) {
+    return new MillraceException(
+        ErrorCode.PRECONDITION_FAILED, "disk " + folder + ": " + whyAndRemedy);
   }
 
   private StoreOptions options() {

@@ -17,7 +17,6 @@ import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.Operation;
-import dev.millrace.cluster.OpenVolumes;
 import dev.millrace.cluster.alert.AlertDuty;
 import dev.millrace.cluster.alert.AlertRules;
 import dev.millrace.content.SealedContentStore;
@@ -36,7 +35,6 @@ import dev.millrace.recovery.CatalogCopier;
 import dev.millrace.service.Service;
 import dev.millrace.storage.LocalStorageNodes;
 import dev.millrace.storage.StorageNode;
-import dev.millrace.storage.StorageVolumes;
 import dev.millrace.storage.upkeep.SoleWriter;
 import dev.millrace.volumes.Disks;
 import dev.millrace.wire.seal.MasterKeys;
@@ -45,7 +43,6 @@ import java.net.URI;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -63,6 +60,7 @@ public final class EmbeddedNode implements Millrace {
   private final ServiceAssembly assembly;
   private final Jobs jobs;
   private final NodeAdmin admin;
+  private final MachineHealth health;
   private final Catalog records;
   private final Supplier<VolunteerDesk> newDesk;
   private volatile Optional<String> publicUrl = Optional.empty();
@@ -89,7 +87,7 @@ public final class EmbeddedNode implements Millrace {
     this.config = ConfigReader.read(home.folder().resolve("millrace.toml"), settings);
     MasterKeys keys = HomeKeys.open(home, random);
     DiskSet diskSet = new DiskSet(home, config, ids, clock);
-    Disks disks = closing.add(diskSet.open(!java.nio.file.Files.exists(home.catalog())));
+    Disks disks = closing.add(diskSet.openAlone());
     refuseLostCatalog(home, disks);
     RaftCatalog raft =
         closing.add(
@@ -98,8 +96,8 @@ public final class EmbeddedNode implements Millrace {
     ids.startAfter(raft.lastId());
     CountedCatalog catalog = new CountedCatalog(raft);
     StorageNodes nodes = new LocalStorageNodes(new StorageNode(home.node(), disks));
-    VolumeLeases leases =
-        new OpenVolumes(catalog, List.of(new StorageVolumes(home.node(), disks, nodes)), random);
+    this.health = closing.add(new MachineHealth(home, disks, nodes, catalog, clock));
+    VolumeLeases leases = health.leases();
     SealedContentStore content =
         closing.add(new SealedContentStore(catalog, nodes, leases, keys, ids));
     SystemBuckets.ensure(catalog, SYSTEM_POLICY);
@@ -123,6 +121,7 @@ public final class EmbeddedNode implements Millrace {
             config,
             clock,
             ids);
+    health.follow(upkeep.scrubber());
     closing.add(() -> upkeep.lastRound(new SoleWriter()));
     Compute compute = closing.add(new Compute(home, config, ids, clock));
     ResumeRule underWay = compute.resumeRule();
@@ -149,7 +148,8 @@ public final class EmbeddedNode implements Millrace {
                 upkeep.scrubber(),
                 raft::verify,
                 new KeyRotationTask(catalog, keys, keys::addKey)::run,
-                compute::checkup),
+                compute::checkup,
+                health::report),
             compute.slots());
   }
 
@@ -264,9 +264,13 @@ public final class EmbeddedNode implements Millrace {
     closing.close();
   }
 
-  /// Sends the alerts that the settings ask for, until the result is closed.
+  /// Keeps the ledger, and sends the alerts that the settings ask for, until the result is closed.
   Registration startAlerts() {
-    return AlertDuty.start(
-        records, config.alerts(), told -> AlertRules.ofMachine(admin.nodes(), told));
+    return Registration.of(
+        health.start(),
+        AlertDuty.start(
+            records,
+            config.alerts(),
+            told -> AlertRules.ofMachine(admin.nodes(), admin.ledger(false).redundancy(), told)));
   }
 }

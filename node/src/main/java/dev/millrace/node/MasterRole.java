@@ -18,6 +18,7 @@ import dev.millrace.content.ChunkRewriter;
 import dev.millrace.gateway.PeerApi;
 import dev.millrace.home.HomeTime;
 import dev.millrace.home.config.ClusterConfig;
+import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.net.Periodic;
 import dev.millrace.net.Registration;
@@ -57,6 +58,9 @@ final class MasterRole implements AutoCloseable {
 
   /// Absent while this master does not lead.
   private volatile @Nullable KeyRotationTask rotation;
+
+  /// Absent while this master does not lead.
+  private volatile @Nullable VolumeKeeper keeper;
 
   /// A term whose commands are counted, so that the catalog is copied only when it has changed.
   private record CountedTerm(Term term, CountedCatalog catalog) implements Term {
@@ -157,6 +161,8 @@ final class MasterRole implements AutoCloseable {
         duties.add(
             VolumeKeeper.start(
                 term, nodes, raft.voters(), network.peers(), procedures, repair, clock));
+    keeper = volumes;
+    duties.add(() -> keeper = null);
     Bytes secret = membership.tokenSecret();
     duties.add(
         new LeaseDuty(
@@ -215,6 +221,11 @@ final class MasterRole implements AutoCloseable {
   /// Rotates the master key; absent when this master does not lead.
   Optional<KeyRotation> rotateKey() {
     return Optional.ofNullable(rotation).map(KeyRotationTask::run);
+  }
+
+  /// As [VolumeKeeper#report]; absent when this master does not lead.
+  Optional<LedgerReport> ledger(boolean current) {
+    return Optional.ofNullable(keeper).map(volumes -> volumes.report(current));
   }
 
   /// Reads and verifies this master's tables.

@@ -8,6 +8,7 @@ import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ScrubSummary;
+import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.net.storage.DiskThreads;
 import dev.millrace.sandbox.SandboxReport.Property;
 import dev.millrace.storage.upkeep.Scrubber;
@@ -16,6 +17,7 @@ import dev.millrace.volumes.StoreUsage;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// The administration of a node, for the owner of its home.
@@ -33,11 +35,13 @@ final class NodeAdmin implements Admin {
   /// The tasks that the owner can start.
   ///
   /// @param catalogCheck reads and verifies the catalog's tables; throws CORRUPT_CATALOG
+  /// @param ledger as [Admin#ledger]
   record Tasks(
       Scrubber scrubber,
       Runnable catalogCheck,
       Supplier<KeyRotation> rotation,
-      Supplier<List<Property>> checkup) {}
+      Supplier<List<Property>> checkup,
+      Function<Boolean, LedgerReport> ledger) {}
 
   NodeAdmin(NodeId node, DiskSet diskSet, Disks disks, Tasks tasks, int slots) {
     this.node = node;
@@ -82,6 +86,16 @@ final class NodeAdmin implements Admin {
   @Override
   public DiskInfo addDisk(String path) {
     return DiskThreads.call(() -> diskSet.add(disks, path));
+  }
+
+  @Override
+  public void removeDisk(String path) {
+    DiskThreads.run(() -> diskSet.remove(disks, path));
+  }
+
+  @Override
+  public LedgerReport ledger(boolean current) {
+    return tasks.ledger().apply(current);
   }
 
   @Override

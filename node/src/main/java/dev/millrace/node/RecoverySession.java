@@ -60,7 +60,7 @@ final class RecoverySession implements AutoCloseable {
     Disks disks =
         closing.add(
             new DiskSet(home, ConfigReader.read(home.folder().resolve("millrace.toml")), ids, clock)
-                .open(false));
+                .openAll(false));
     this.parts = parts(home, disks, keys, clock, closing);
   }
 

@@ -119,12 +119,30 @@ abstract class AbstractAdminTest {
     close();
     Path elsewhere = temp.resolve("elsewhere");
     java.nio.file.Files.move(folder, elsewhere);
-    assertThat(failureOf(() -> door.open(temp.resolve("home"))))
-        .hasMessageContaining(folder + ": no disk is there")
-        .extracting(e -> e.code())
-        .isEqualTo(ErrorCode.NO_SUCH_FILE);
-    java.nio.file.Files.move(elsewhere, folder);
+    java.nio.file.Files.createDirectory(folder);
     open();
+    assertThat(only(admin().nodes()).disks()).contains(DiskInfo.absentAt(folder.toString()));
+    assertThat(admin().ledger(true).healthy()).isFalse();
+    assertThat(failureOf(() -> admin().addDisk(folder.toString())))
+        .hasMessageContaining("mount it");
+    assertThat(folder).isEmptyDirectory();
+
+    java.nio.file.Files.delete(folder);
+    java.nio.file.Files.move(elsewhere, folder);
+    assertThat(failureOf(() -> admin().removeDisk(folder.toString())))
+        .hasMessageContaining("it is there again");
+    assertThat(admin().addDisk(folder.toString()).writable()).isTrue();
+    assertThat(admin().ledger(true).healthy()).isTrue();
+    assertThat(failureOf(() -> admin().removeDisk(folder.toString())))
+        .hasMessageContaining("not an absent disk");
+
+    java.nio.file.Files.move(folder, elsewhere); // while the node runs
+    assertThat(admin().ledger(true).problems())
+        .anyMatch(problem -> problem.what().equals("disk " + folder + " is absent"));
+    admin().removeDisk(folder.toString());
+    assertThat(admin().ledger(true).healthy()).isTrue();
+    restart();
+    assertThat(only(admin().nodes()).disks()).hasSize(1);
   }
 
   @Test

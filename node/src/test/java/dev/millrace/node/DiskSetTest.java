@@ -7,39 +7,88 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.home.Home;
 import dev.millrace.home.config.ConfigReader;
-import dev.millrace.model.DiskId;
-import dev.millrace.volumes.DiskStore;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.DiskInfo;
+import dev.millrace.model.VolumeId;
+import dev.millrace.testkit.SampleChunks;
 import dev.millrace.volumes.Disks;
+import dev.millrace.volumes.VolumeUsage;
+import dev.millrace.wire.volume.VolumeEpoch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DiskSetTest {
   @TempDir private Path folder;
 
+  private final IdSource ids = new IdSource(Clock.system(), new SecureRandom());
+
+  private DiskSet disksOf(Home home) {
+    return new DiskSet(
+        home, ConfigReader.read(folder.resolve("settings.toml")), ids, Clock.system());
+  }
+
   @Test
-  void onlyANodeOfAClusterStartsWithEmptyOrMissingDisks() throws IOException {
-    IdSource ids = new IdSource(Clock.system(), new SecureRandom());
+  void anEmptyFolderBecomesADiskOnlyWhenItsDiskIsGivenUp() throws IOException {
+    Path second = folder.resolve("second");
+    Files.writeString(folder.resolve("settings.toml"), "[storage]\ndisks = [\"" + second + "\"]\n");
     try (Home home = Home.open(folder.resolve("home"), ids).orElseThrow()) {
-      DiskSet set =
-          new DiskSet(home, ConfigReader.read(folder.resolve("none.toml")), ids, Clock.system());
-      DiskId old;
-      try (Disks disks = set.open(true)) {
-        old = disks.disks().getFirst().id();
-        set.add(disks, folder.resolve("added").toString());
+      DiskSet set = disksOf(home);
+      set.open(true).close();
+      for (Path disk : List.of(home.firstDisk(), second)) {
+        Files.move(disk, folder.resolve("unmounted-" + disk.getFileName()));
+        Files.createDirectory(disk);
       }
-      Files.move(home.firstDisk(), folder.resolve("broken"));
-      Files.move(folder.resolve("added"), folder.resolve("unmounted"));
-      assertThatThrownBy(() -> set.open(false)).hasMessageContaining("no disk is there");
+      assertThatThrownBy(() -> set.openAll(false)).hasMessageContaining("no disk is there");
 
       home.enterCluster();
       try (Disks disks = set.open(false)) {
-        assertThat(disks.disks()).extracting(DiskStore::id).hasSize(1).doesNotContain(old);
+        assertThat(disks.usage().disks()).hasSize(2).allMatch(DiskInfo::absent);
+        assertThat(home.firstDisk()).isEmptyDirectory();
+        set.remove(disks, home.firstDisk().toString());
+        set.remove(disks, second.toString());
       }
-      assertThat(folder.resolve("added")).doesNotExist();
+      try (Disks disks = set.open(false)) {
+        assertThat(disks.usage().disks()).singleElement().matches(DiskInfo::writable);
+        assertThat(second).isEmptyDirectory();
+        set.add(disks, second.toString());
+      }
+      try (Disks disks = set.open(false)) {
+        assertThat(disks.disks()).hasSize(2);
+      }
+    }
+  }
+
+  @Test
+  void aDiskThatComesBackKeepsTheChunksThatARepairDidNotCopy() throws IOException {
+    var volume = new VolumeId(1);
+    List<ChunkId> chunks = List.of(new ChunkId(1, 1), new ChunkId(1, 2), new ChunkId(1, 3));
+    try (Home home = Home.open(folder.resolve("home"), ids).orElseThrow()) {
+      DiskSet set = disksOf(home);
+      try (Disks disks = set.open(true)) {
+        disks.enter(volume, new VolumeEpoch(1, true));
+        chunks.subList(0, 2).forEach(chunk -> disks.append(SampleChunks.of(chunk, 100), 1));
+        set.add(disks, folder.resolve("second").toString());
+      }
+      Files.move(home.firstDisk(), folder.resolve("unmounted"));
+      try (Disks disks = set.open(false)) {
+        disks.enter(volume, new VolumeEpoch(2, true));
+        chunks.subList(1, 3).forEach(chunk -> disks.append(SampleChunks.of(chunk, 100), 2));
+        disks.enter(volume, new VolumeEpoch(2, false));
+        Files.move(folder.resolve("unmounted"), home.firstDisk());
+        assertThatThrownBy(() -> set.add(disks, home.firstDisk().toString()))
+            .hasMessageContaining("restart the node");
+      }
+      try (Disks disks = set.open(false)) {
+        assertThat(disks.volumes())
+            .singleElement()
+            .returns(new VolumeEpoch(2, false), VolumeUsage::epoch);
+        assertThat(chunks).allMatch(disks::isIntact);
+      }
     }
   }
 }

@@ -103,6 +103,7 @@ final class RouteRightsTest {
           "GET /stat/{bucket}?key={key}",
           "GET /versions/{bucket}?key={key}",
           "GET /copies/{bucket}?key={key}",
+          "POST /lost {'versions':[" + REF + "]}",
           "POST /copy {'source':" + REF + ",'bucket':'bert','key':'stolen'}",
           "POST /copy {'source':" + MINE + ",'bucket':'{bucket}','key':'{key}'}",
           "POST /copy {'source':{'bucket':'bert','key':'mine','version':'{version}'},'bucket':'bert','key':'stolen'}",
@@ -335,7 +336,9 @@ final class RouteRightsTest {
       real.forEach((name, value) -> absent.put(name, absent(value)));
       for (String request : FOREIGN) {
         String answer = send(lab.token("bert"), request, real);
-        assertThat(answer).as(request).matches("(?s)(40[34]|501) .*|200 \\{\"entries\": ?\\[].*");
+        assertThat(answer)
+            .as(request)
+            .matches("(?s)(40[34]|501) .*|200 \\{\"(entries|versions)\": ?\\[].*");
         for (String value :
             real.values().stream()
                 .sorted(Comparator.comparingInt(String::length).reversed())

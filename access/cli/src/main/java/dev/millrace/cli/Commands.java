@@ -168,7 +168,7 @@ final class Commands {
               List.of(
                   new Summary("health", "", "Show what is lost or at risk, and what to do"),
                   new Summary("nodes", "", "List nodes, their disks and damage"),
-                  new Summary("disks", "[add PATH]", "List disks, or add one"),
+                  new Summary("disks", "[add|remove PATH]", "List disks, add one, or give one up"),
                   new Summary("scrub", "", "Read and verify all stored data"),
                   new Summary(
                       "key", "rotate", "Create a new master key and wrap all data keys with it"),

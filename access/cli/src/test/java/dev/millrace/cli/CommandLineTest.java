@@ -183,15 +183,12 @@ final class CommandLineTest {
 
   @Test
   void theHealthOfOneMachineHasTheFieldsOfACluster() {
-    shell.store("lab", "a", "1");
-    shell.store("lab", "a", "2");
-    shell.run("rm", "lab/a");
     assertThat(shell.run("health", "--json").json().toString())
         .contains(
             "\"versions\":2,\"lost\":0,\"at_risk\":0,\"below_target\":0,\"counting\":false",
             "\"volumes\":0,\"bytes\":0,\"eta_s\":0");
     shell.millrace.damaged.add("chunk 1 in v1 at 4096");
-    assertThat(shell.run("health", "--json").json().get("lost").isNull()).isTrue();
+    assertThat(shell.run("health", "--json").json().get("lost").asInt()).isEqualTo(1);
   }
 
   @Test

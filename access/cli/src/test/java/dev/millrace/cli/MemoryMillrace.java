@@ -31,6 +31,9 @@ import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.cluster.LedgerReport;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.cluster.Redundancy;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.SettableClock;
@@ -38,6 +41,7 @@ import dev.millrace.testkit.TestKeys;
 import dev.millrace.testkit.WatchedLeases;
 import java.io.ByteArrayOutputStream;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -155,6 +159,20 @@ public final class MemoryMillrace implements Millrace {
       public DiskInfo addDisk(String path) {
         disks.add(disk(path));
         return disks.getLast();
+      }
+
+      @Override
+      public LedgerReport ledger(boolean current) {
+        return new LedgerReport(
+            new Redundancy(
+                2,
+                damaged.size(),
+                0,
+                0,
+                false,
+                0,
+                new Redundancy.Repairing(0, 0, 0, Duration.ZERO)),
+            List.of(new Problem("this home is on one machine", "start a cluster", true)));
       }
 
       @Override

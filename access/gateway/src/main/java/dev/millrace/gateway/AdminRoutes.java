@@ -3,9 +3,12 @@ package dev.millrace.gateway;
 import dev.millrace.client.Admin;
 import dev.millrace.client.api.AdminJson;
 import dev.millrace.client.api.ApiNames;
+import dev.millrace.client.api.ClusterJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.gateway.schema.AdminSchemas;
+import dev.millrace.gateway.schema.ClusterSchemas;
 import dev.millrace.http.Exchange;
+import dev.millrace.http.Response;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +31,18 @@ final class AdminRoutes {
               .takes(AdminSchemas.NewDisk.class)
               .answers(AdminSchemas.Disk.class)
               .handledBy(AdminRoutes::addDisk),
+          RouteSchema.at(
+                  "remove-disk",
+                  "DELETE",
+                  DISKS,
+                  "Gives up an absent disk of the node that answers")
+              .requiredQuery("path", "The folder of the disk")
+              .answersNothing()
+              .handledBy(AdminRoutes::removeDisk),
+          RouteSchema.of("ledger", "GET /ledger", "Counts the versions by their copies")
+              .query("current", boolean.class, "Look at the disks first, and wait for the count")
+              .answers(ClusterSchemas.Ledger.class)
+              .handledBy(AdminRoutes::ledger),
           RouteSchema.of("rotate-key", "POST /keys/rotate", "Makes a new master key")
               .answers(AdminSchemas.KeyRotation.class)
               .handledBy(AdminRoutes::rotateKey),
@@ -54,6 +69,15 @@ final class AdminRoutes {
   private void addDisk(Exchange exchange, Map<String, String> path) {
     JsonObject body = Json.read(exchange, Json.REQUEST_BYTES).allow(Set.of("path"));
     Json.respond(exchange, AdminJson.of(admin.addDisk(body.text("path"))));
+  }
+
+  private void removeDisk(Exchange exchange, Map<String, String> path) {
+    admin.removeDisk(exchange.query().required("path"));
+    exchange.respond(Response.empty());
+  }
+
+  private void ledger(Exchange exchange, Map<String, String> path) {
+    Json.respond(exchange, ClusterJson.of(admin.ledger(exchange.query().flag("current"))));
   }
 
   private void rotateKey(Exchange exchange, Map<String, String> path) {

@@ -5,6 +5,7 @@ import dev.millrace.client.Millrace;
 import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobState;
 import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Redundancy;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -31,7 +32,11 @@ final class ClusterMetrics {
 
   void update() {
     gauges.values().forEach(gauge -> gauge.register(List.of(), true));
-    millrace.admin().cluster().status().ifPresent(this::show);
+    millrace
+        .admin()
+        .cluster()
+        .status()
+        .ifPresentOrElse(this::show, () -> show(millrace.admin().ledger(false)));
     try {
       JobCounts counts = millrace.jobs().count(Optional.empty());
       show(
@@ -45,7 +50,7 @@ final class ClusterMetrics {
     }
   }
 
-  private void show(ClusterStatus status) {
+  private void show(LedgerReport status) {
     Redundancy ledger = status.redundancy();
     show("millrace.healthy", status.healthy() ? 1 : 0);
     show("millrace.problems", status.problems().stream().filter(one -> !one.reminder()).count());
@@ -57,6 +62,10 @@ final class ClusterMetrics {
     show("millrace.repair.active", ledger.repairing().active());
     show("millrace.repair.volumes", ledger.repairing().volumes());
     show("millrace.repair.bytes", ledger.repairing().bytes());
+  }
+
+  private void show(ClusterStatus status) {
+    show(status.report());
     show(
         "millrace.node.lost",
         status.members().stream()

@@ -176,6 +176,8 @@ class AnswersTest {
         "GET /api/v1/instructions",
         "GET /api/v1/nodes",
         "POST /api/v1/disks {\"path\":\"/d\"}",
+        "DELETE /api/v1/disks?path=/d",
+        "GET /api/v1/ledger",
         "POST /api/v1/keys/rotate",
         "POST /api/v1/scrub",
         "POST /api/v1/scrub/all",

@@ -13,6 +13,10 @@ import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ScrubSummary;
+import dev.millrace.model.cluster.LedgerReport;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.cluster.Redundancy;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +54,20 @@ final class FakeAdmin implements Admin {
         new DiskInfo(new DiskId(new Id128(9, disks.size())), path, 1L << 40, 1L << 39, 42, true);
     disks.add(disk);
     return disk;
+  }
+
+  @Override
+  public synchronized void removeDisk(String path) {
+    failIfTold();
+    disks.removeIf(disk -> disk.path().equals(path));
+  }
+
+  @Override
+  public LedgerReport ledger(boolean current) {
+    failIfTold();
+    return new LedgerReport(
+        new Redundancy(9, 1, 0, 0, !current, 1, new Redundancy.Repairing(0, 0, 0, Duration.ZERO)),
+        List.of(new Problem("a version is lost", "store it again", false)));
   }
 
   @Override

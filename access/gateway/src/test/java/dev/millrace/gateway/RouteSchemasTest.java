@@ -264,6 +264,8 @@ final class RouteSchemasTest {
   private static void callAdministration(DescribedApi api) throws Exception {
     api.call(json("POST /disks {'path':'/disk'}"));
     api.call("GET /nodes");
+    api.call("DELETE /disks?path=/other");
+    api.call("GET /ledger?current=true");
     api.call("POST /keys/rotate");
     api.call("POST /scrub");
     api.call("POST /scrub/all");

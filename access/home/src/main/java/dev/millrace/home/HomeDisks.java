@@ -6,49 +6,72 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The folders with a home's volumes: its own, the configured ones, and those that were added while
 /// the node ran. The file `disks` lists every folder that was ever used, except the home's own,
-/// with one path on each line.
+/// with one path on each line. The file `disks.removed` lists those that were given up, so that the
+/// settings do not bring them back as new disks.
 public final class HomeDisks {
+  private static final String KNOWN = "disks";
+  private static final String REMOVED = "disks.removed";
+
   private HomeDisks() {}
 
   /// All folders, the home's own first.
   public static List<Path> folders(Home home, List<Path> configured) {
+    List<Path> removed = read(home, REMOVED);
     Set<Path> folders = new LinkedHashSet<>();
     folders.add(home.firstDisk());
-    folders.addAll(configured);
+    configured.stream().filter(folder -> !removed.contains(folder)).forEach(folders::add);
     folders.addAll(remembered(home));
     return List.copyOf(folders);
   }
 
   /// Remembers a folder for the next start.
   public static void remember(Home home, Path folder) {
-    List<Path> folders = new ArrayList<>(remembered(home));
-    if (!folders.contains(folder)) {
-      folders.add(folder);
-      StringBuilder text = new StringBuilder();
-      folders.forEach(line -> text.append(line).append('\n'));
-      HomeFiles.writeAtomically(file(home), text.toString());
+    if (!folder.equals(home.firstDisk())) {
+      change(home, KNOWN, folders -> folders.add(folder));
+      change(home, REMOVED, folders -> folders.remove(folder));
     }
+  }
+
+  /// Gives a folder up, until it is remembered again.
+  public static void forget(Home home, Path folder) {
+    change(home, REMOVED, folders -> folders.add(folder));
+    change(home, KNOWN, folders -> folders.remove(folder));
   }
 
   /// The folders with the home's volumes, except its own.
   public static List<Path> remembered(Home home) {
+    return read(home, KNOWN);
+  }
+
+  /// @param change returns whether it has changed the folders
+  private static void change(Home home, String name, Predicate<Set<Path>> change) {
+    Set<Path> folders = new LinkedHashSet<>(read(home, name));
+    if (change.test(folders)) {
+      StringBuilder text = new StringBuilder();
+      folders.forEach(line -> text.append(line).append('\n'));
+      HomeFiles.writeAtomically(home.folder().resolve(name), text.toString());
+    }
+  }
+
+  private static List<Path> read(Home home, String name) {
+    Path file = home.folder().resolve(name);
     try {
-      return Files.readAllLines(file(home)).stream()
+      return Files.readAllLines(file).stream()
           .filter(line -> !line.isBlank())
           .map(Path::of)
           .toList();
     } catch (NoSuchFileException e) {
       return List.of();
     } catch (IOException e) {
-      throw HomeFiles.failure("read", file(home), e);
+      throw HomeFiles.failure("read", file, e);
     }
   }
 
@@ -87,9 +110,5 @@ public final class HomeDisks {
             + folder
             + ": not a folder in which this user can write, nor can one be made there: name another",
         cause);
-  }
-
-  private static Path file(Home home) {
-    return home.folder().resolve("disks");
   }
 }

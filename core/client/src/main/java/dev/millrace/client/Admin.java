@@ -1,9 +1,12 @@
 package dev.millrace.client;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ScrubSummary;
+import dev.millrace.model.cluster.LedgerReport;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,6 +22,24 @@ public interface Admin {
   /// Takes another folder into service, which should lie on a disk of its own. It is made when it
   /// isn't there. A folder of another home is refused.
   DiskInfo addDisk(String path);
+
+  /// Gives up an absent disk, so that the node stops waiting for it. Nothing is deleted, and
+  /// [#addDisk] takes the disk in again. The home's own disk is replaced by an empty one.
+  /// PRECONDITION_FAILED for a disk that is there.
+  default void removeDisk(String path) {
+    throw new MillraceException(
+        ErrorCode.UNSUPPORTED, "disks: this node can't give one up: upgrade the node");
+  }
+
+  /// The count of the versions by their copies, on one machine or in a cluster, with the problems
+  /// of volumes and disks. UNSUPPORTED at a node of release 0.2.
+  ///
+  /// @param current whether to look at the disks first, and to wait for the count
+  default LedgerReport ledger(boolean current) {
+    throw new MillraceException(
+        ErrorCode.UNSUPPORTED,
+        "ledger: this node does not offer it: upgrade the node, and restart it");
+  }
 
   /// Makes a new master key and wraps every data key with it.
   KeyRotation rotateKey();

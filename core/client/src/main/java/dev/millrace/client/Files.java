@@ -204,6 +204,21 @@ public interface Files {
   /// What is known of a version. NO_SUCH_KEY when the current one is a delete marker.
   ObjectInfo stat(ObjectRef ref);
 
+  /// Selects the versions whose bytes are known to be unreadable, because chunks are missing or
+  /// damaged, or their disks or nodes are absent. No bytes are read. Ask this before you skip a
+  /// file because it is stored already. Versions that do not exist, or that the caller may not
+  /// read, are left out. A node of release 0.2 knows of no loss.
+  ///
+  /// @param versions as [#stat] or [#list] named them
+  default List<ObjectRef> lost(List<ObjectRef> versions) {
+    return List.of();
+  }
+
+  /// Whether [#lost] selects one version.
+  default boolean isLost(ObjectRef version) {
+    return !lost(List.of(version)).isEmpty();
+  }
+
   /// Opens a part of an object for reading. The catalog is asked once, here. Fails as [#stat] does,
   /// and with INVALID_RANGE.
   OpenObject open(ObjectRef ref, ByteRange range);

@@ -1,5 +1,7 @@
 package dev.millrace.model;
 
+import java.util.Optional;
+
 /// One line of a listing.
 ///
 /// @param current whether this is the key's newest version
@@ -26,5 +28,10 @@ public record Listed(
       long createdMillis,
       FileAttributes file) {
     this(key, version, current, deleteMarker, sizeBytes, etag, createdMillis, file, false);
+  }
+
+  /// This version, in the bucket that was listed.
+  public ObjectRef in(BucketName bucket) {
+    return new ObjectRef(bucket, key, Optional.of(version));
   }
 }

@@ -69,6 +69,11 @@ public interface VolumeLeases {
   /// Whether content has all the copies that a policy asks for.
   default boolean hasAllCopies(Content content, StoragePolicy policy) {
     return !(content instanceof Content.Chunked(Manifest manifest))
-        || shortfall(policy, manifest.volumes()).isEmpty();
+        || (shortfall(policy, manifest.volumes()).isEmpty() && !losses().affect(content));
+  }
+
+  /// What is known to be lost of the chunks in the volumes.
+  default Losses losses() {
+    return Losses.NONE;
   }
 }

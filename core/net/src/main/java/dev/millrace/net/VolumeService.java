@@ -23,6 +23,11 @@ public interface VolumeService {
   /// The node's disks and volumes, after a check that their files are still there.
   Inventory inventory();
 
+  /// Whether the node has a volume, with or without chunks.
+  default boolean holds(VolumeId volume) {
+    return inventory().volumes().containsKey(volume);
+  }
+
   /// Lets the volume take writes that name this epoch, and no others; makes it if it isn't there.
   void open(VolumeId volume, long epoch);
 

@@ -111,7 +111,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
     this.programs = new OfferedPrograms(programs, workers, inCluster);
     this.ids = ids;
     this.admission = new JobAdmission(catalog, this.programs, inCluster);
-    this.each = new EachInputs(catalog, this.programs);
+    this.each = new EachInputs(catalog, content::losses, this.programs);
     this.reuse = new Reuse(catalog, content);
     this.partial = new PartialReuse(catalog, content);
     this.origins = new Origins(catalog);

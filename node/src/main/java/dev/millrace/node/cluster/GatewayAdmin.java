@@ -6,6 +6,7 @@ import dev.millrace.client.ClusterAdmin;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ScrubSummary;
+import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.ClusterView;
@@ -46,6 +47,16 @@ final class GatewayAdmin implements Admin {
   @Override
   public DiskInfo addDisk(String path) {
     return own.addDisk(path);
+  }
+
+  @Override
+  public void removeDisk(String path) {
+    own.removeDisk(path);
+  }
+
+  @Override
+  public LedgerReport ledger(boolean current) {
+    return leader.ledger(current);
   }
 
   @Override

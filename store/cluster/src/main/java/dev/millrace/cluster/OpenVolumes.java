@@ -10,6 +10,7 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.Losses;
 import dev.millrace.net.Pages;
 import dev.millrace.net.VolumeLease;
 import dev.millrace.net.VolumeLeases;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -47,15 +49,28 @@ public final class OpenVolumes implements VolumeLeases {
 
   private final Catalog catalog;
   private final Map<NodeId, VolumeService> nodes = new LinkedHashMap<>();
+  private final Losses losses;
   private final RandomGenerator random;
   private final Map<StoragePolicy, Shelf> shelves = new ConcurrentHashMap<>();
   private volatile @Nullable Count count;
 
   /// @param nodes those that may hold volumes
   public OpenVolumes(Catalog catalog, List<VolumeService> nodes, RandomGenerator random) {
+    this(catalog, nodes, Losses.NONE, random);
+  }
+
+  /// The same for nodes whose lost chunks are known.
+  public OpenVolumes(
+      Catalog catalog, List<VolumeService> nodes, Losses losses, RandomGenerator random) {
+    this.losses = losses;
     this.catalog = catalog;
     this.random = random;
     nodes.forEach(node -> this.nodes.put(node.node(), node));
+  }
+
+  @Override
+  public Losses losses() {
+    return losses;
   }
 
   @Override
@@ -90,10 +105,14 @@ public final class OpenVolumes implements VolumeLeases {
 
   /// The disks of a node that take writes; none of one that can't be asked.
   private static List<DiskInfo> disks(VolumeService node) {
+    return allDisks(node).stream()
+        .filter(disk -> disk.writable() && disk.freeBytes() > disk.headRoomBytes())
+        .toList();
+  }
+
+  private static List<DiskInfo> allDisks(VolumeService node) {
     try {
-      return node.disks().stream()
-          .filter(disk -> disk.writable() && disk.freeBytes() > disk.headRoomBytes())
-          .toList();
+      return node.disks();
     } catch (MillraceException e) {
       LOG.info("event=node-not-used node={} reason=\"{}\"", node.node(), e.getMessage());
       return List.of();
@@ -121,9 +140,26 @@ public final class OpenVolumes implements VolumeLeases {
           .filter(volume ->
               volume.state() == Volume.State.OPEN
                   && volume.policy().equals(policy)
+                  && !isAway(volume)
                   && openedAgain(volume))
           .limit(MAX_SPREAD)
           .toList();
+    }
+
+    /// Whether its chunks lie on a disk that is absent. Opening it would make it on another disk.
+    private boolean isAway(Volume volume) {
+      return volume.members().stream()
+              .map(nodes::get)
+              .anyMatch(node -> node != null && !holds(node, volume))
+          && !catalog.query(new CatalogQuery.ListChunks(volume.id(), Optional.empty())).isEmpty();
+    }
+
+    private static boolean holds(VolumeService node, Volume volume) {
+      try {
+        return node.holds(volume.storedAs(node.node()));
+      } catch (MillraceException _) {
+        return false;
+      }
     }
 
     private boolean openedAgain(Volume volume) {
@@ -146,11 +182,29 @@ public final class OpenVolumes implements VolumeLeases {
                 .orElse(0);
         candidates.add(new Candidate(id, id.toString(), room));
       });
+      if (candidates.stream().allMatch(candidate -> candidate.roomBytes() == 0)) {
+        refuseAbsentDisks();
+      }
       List<NodeId> members = VolumePlacement.place(candidates, policy, avoid, random);
       Volume volume = catalog.execute(new CatalogCommand.CreateVolume(policy, members));
       openAtMembers(volume);
       LOG.info("event=volume-opened volume={} policy={} members={}", volume.id(), policy, members);
       return volume;
+    }
+
+    /// To free space is the wrong advice then.
+    private void refuseAbsentDisks() {
+      for (VolumeService node : nodes.values()) {
+        for (DiskInfo disk : allDisks(node)) {
+          if (disk.absent()) {
+            throw new MillraceException(
+                ErrorCode.DISK_FULL,
+                "write: disk "
+                    + disk.path()
+                    + " is absent, and no other has room: mount it, or see 'millrace health'");
+          }
+        }
+      }
     }
 
     private void openAtMembers(Volume volume) {

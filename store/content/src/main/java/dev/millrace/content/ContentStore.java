@@ -11,6 +11,7 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.model.Volume;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.model.WriteOrder;
+import dev.millrace.net.Losses;
 import java.util.List;
 import java.util.Optional;
 
@@ -69,7 +70,12 @@ public interface ContentStore {
         ErrorCode.UNSUPPORTED, "customer's key: this store takes none: leave it out");
   }
 
-  /// Whether content has all the copies that a policy asks for. Only a cluster counts copies.
+  /// What is known to be lost of the stored bytes.
+  default Losses losses() {
+    return Losses.NONE;
+  }
+
+  /// Whether content has all the copies that a policy asks for. Lost content does not.
   default boolean hasAllCopies(Content content, StoragePolicy policy) {
     return true;
   }

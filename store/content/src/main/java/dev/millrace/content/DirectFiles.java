@@ -141,6 +141,11 @@ public final class DirectFiles implements Files {
   }
 
   @Override
+  public List<ObjectRef> lost(List<ObjectRef> versions) {
+    return gateway.lost(versions);
+  }
+
+  @Override
   public ObjectInfo stat(ObjectRef ref) {
     return gateway.stat(ref);
   }

@@ -37,6 +37,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.LocatedVersion;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.Losses;
 import dev.millrace.net.Pages;
 import dev.millrace.net.VolumeLeases;
 import java.io.InputStream;
@@ -192,6 +193,14 @@ public final class LocalFiles implements Files {
               + ": its time is more than a day ahead of the node's: set the caller's clock");
     }
     return id;
+  }
+
+  @Override
+  public List<ObjectRef> lost(List<ObjectRef> versions) {
+    Losses losses = leases.losses();
+    return versions.isEmpty() || !losses.possible()
+        ? List.of()
+        : versions.stream().filter(ref -> losses.affect(ref, catalog)).toList();
   }
 
   @Override

@@ -20,6 +20,7 @@ import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.BufferPool;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.Losses;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.wire.seal.DataKey;
@@ -222,6 +223,11 @@ public final class SealedContentStore implements ContentStore, AutoCloseable {
   @Override
   public ContentWriter write(WriteOrder order, Bytes customerKey) {
     return transfers.write(order, new CustomerCustody(custody, customerKey));
+  }
+
+  @Override
+  public Losses losses() {
+    return leases.losses();
   }
 
   @Override

@@ -29,6 +29,7 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.Losses;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -80,6 +81,9 @@ public final class CatalogCopier {
   /// Far less than the minute for which chunks stay that the catalog has stopped naming.
   private static final Duration HURRY = Duration.ofSeconds(10);
 
+  /// Between two checks that no copy is lost.
+  private static final Duration CHECK_PAUSE = Duration.ofMinutes(10);
+
   /// The most log bytes in one copy.
   private static final long COPY_BYTES = 4 * ByteUnits.MIB;
 
@@ -101,6 +105,7 @@ public final class CatalogCopier {
   private long checkpointBytes;
   private long steppedNanos;
   private long steppedBytes;
+  private long checkedNanos;
 
   /// The source and the target of the copies.
   ///
@@ -122,6 +127,7 @@ public final class CatalogCopier {
     this.changes = changes;
     this.scratch = scratch;
     this.steppedNanos = clock.nanoTime();
+    this.checkedNanos = steppedNanos;
   }
 
   /// Has the next copy made within [#HURRY], whatever the interval is. Any thread may call this.
@@ -147,7 +153,13 @@ public final class CatalogCopier {
     steppedNanos = clock.nanoTime();
     steppedBytes = backup.executedBytes();
     long now = changes.getAsLong();
-    if (now == changesCopied) {
+    if (steppedNanos - checkedNanos >= CHECK_PAUSE.toNanos()) {
+      checkedNanos = steppedNanos;
+      if (content.losses().possible()) {
+        findLastCopy();
+      }
+    }
+    if (now == changesCopied && !checkpointDue) {
       return;
     }
     if (copiedIndex < 0) {
@@ -163,7 +175,7 @@ public final class CatalogCopier {
   }
 
   /// Finds the last copy of an earlier process, to continue after it. Copies of earlier lives don't
-  /// count.
+  /// count. After a lost copy, only a new checkpoint lets a restore reach the present.
   private void findLastCopy() {
     String life = new CopyName.Log(backup.lineage(), 0, 0).life();
     Optional<Copy> last =
@@ -175,6 +187,10 @@ public final class CatalogCopier {
     }
     // Without a tagged checkpoint, a restore must read the headers of all chunks.
     boolean due = !isTagged(last.get());
+    Losses losses = content.losses();
+    boolean anyLost = losses.possible();
+    Predicate<Copy> lost = copy -> anyLost && losses.affect(copy.ref(), catalog);
+    due |= lost.test(last.get());
     long end = last.get().name().lastIndex();
     checkpointBytes = last.get().sizeBytes();
     logBytes = 0;
@@ -187,7 +203,7 @@ public final class CatalogCopier {
         logs.hasNext(); ) {
       Copy log = logs.next();
       // A process can end between a gap in the log and the end of the checkpoint that closes it.
-      due |= log.name().firstIndex() > end + 1;
+      due = due || log.name().firstIndex() > end + 1 || lost.test(log);
       end = Math.max(end, log.name().lastIndex());
       logBytes += log.sizeBytes();
       logCopies++;
@@ -197,8 +213,7 @@ public final class CatalogCopier {
   }
 
   private boolean isTagged(Copy copy) {
-    var ref = new ObjectRef(BucketName.CATALOG, copy.name().key(), Optional.of(copy.version()));
-    return catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
+    return catalog.query(new CatalogQuery.GetVersion(copy.ref())) instanceof StoredVersion version
         && version.stored().content() instanceof Content.Chunked(Manifest manifest)
         && manifest.extents().stream().map(Extent::chunk).allMatch(CatalogTag::isOn);
   }
@@ -332,7 +347,11 @@ public final class CatalogCopier {
   }
 
   /// A copy in the bucket.
-  private record Copy(CopyName name, VersionId version, long sizeBytes) {}
+  private record Copy(CopyName name, VersionId version, long sizeBytes) {
+    ObjectRef ref() {
+      return new ObjectRef(BucketName.CATALOG, name.key(), Optional.of(version));
+    }
+  }
 
   /// In the order of their keys, one page at a time.
   private Stream<Copy> copies(ListRequest first) {

@@ -67,7 +67,8 @@ public final class StorageVolumes implements VolumeService {
   }
 
   /// @param overdue whether the last scrub of a volume is too long ago
-  StorageVolumes(NodeId node, Disks store, StorageNodes others, Predicate<VolumeId> overdue) {
+  public StorageVolumes(
+      NodeId node, Disks store, StorageNodes others, Predicate<VolumeId> overdue) {
     this.node = node;
     this.store = store;
     this.others = others;
@@ -114,6 +115,11 @@ public final class StorageVolumes implements VolumeService {
         revision.incrementAndGet();
       }
     }
+  }
+
+  @Override
+  public boolean holds(VolumeId volume) {
+    return store.disks().stream().anyMatch(disk -> disk.holds(volume));
   }
 
   @Override

@@ -42,8 +42,7 @@ record DiskFolder(DiskIo io, Path path, DiskIdentity identity) {
       boolean there = io.exists(path.resolve(IDENTITY));
       if (!there && !create) {
         throw new MillraceException(
-            ErrorCode.NO_SUCH_FILE,
-            "disk " + path + ": no disk is there: mount it, or take it out of the configuration");
+            ErrorCode.NO_SUCH_FILE, "disk " + path + ": no disk is there: mount it");
       }
       if (!there) {
         io.createFolder(path);

@@ -193,6 +193,25 @@ public final class DiskStore implements ChunkStore {
         : ChunkSet.of(volume.damagedLocals().stream().mapToLong(Long::longValue));
   }
 
+  void markDamaged(ChunkId id) {
+    DiskVolume volume = isIntact(id) ? volumes.get(volumeOf(id)) : null;
+    if (volume != null) {
+      volume.markDamaged(id);
+    }
+  }
+
+  boolean isIntact(ChunkId id) {
+    try {
+      return call(volumeOf(id), it -> it.contains(id) && !it.damagedLocals().contains(id.local()))
+          .orElse(false);
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.IO_ERROR) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
   /// Whether the disk has this volume.
   public boolean holds(VolumeId volume) {
     return volumes.get(volume) != null;

@@ -443,6 +443,11 @@ final class DiskVolume {
     return damage;
   }
 
+  void markDamaged(ChunkId chunk) {
+    damaged.add(chunk.local());
+    figures.changed();
+  }
+
   Set<Long> damagedLocals() {
     return Collections.unmodifiableSet(damaged);
   }

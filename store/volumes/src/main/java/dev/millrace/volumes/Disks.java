@@ -11,6 +11,7 @@ import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.VolumeEpoch;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
@@ -39,6 +41,7 @@ public final class Disks implements ChunkStore {
   private final Map<VolumeId, CompletableFuture<Boolean>> placing = new ConcurrentHashMap<>();
 
   private final Set<VolumeId> suspect = ConcurrentHashMap.newKeySet();
+  private final Set<Path> absent = new ConcurrentSkipListSet<>();
 
   /// Takes over `first`, in this order. Closes them when it is closed.
   public Disks(List<DiskStore> first) {
@@ -71,9 +74,26 @@ public final class Disks implements ChunkStore {
         }
       }
       disks.add(disk);
+      absent.remove(disk.path());
     } finally {
       adding.unlock();
     }
+  }
+
+  /// Lists a folder as an absent disk, until it is added or forgotten. Closes the disk that was
+  /// open there.
+  public void noteAbsent(Path folder) {
+    absent.add(folder);
+    for (DiskStore disk : disks) {
+      if (disk.path().equals(folder) && disks.remove(disk)) {
+        disk.volumes().forEach(volume -> disk.forgetVanished(volume.id()));
+        disk.close();
+      }
+    }
+  }
+
+  public void forgetAbsent(Path folder) {
+    absent.remove(folder);
   }
 
   private static MillraceException copy(DiskStore disk, DiskStore other, String what) {
@@ -257,6 +277,20 @@ public final class Disks implements ChunkStore {
     return disk == null ? ChunkSet.EMPTY : disk.damaged(volume);
   }
 
+  /// Takes over damage that an earlier process has found. A read of a whole chunk clears it.
+  public void markDamaged(ChunkId id) {
+    DiskStore disk = holding(id.volume());
+    if (disk != null) {
+      disk.markDamaged(id);
+    }
+  }
+
+  /// Whether a chunk is here, and not known to be damaged.
+  public boolean isIntact(ChunkId id) {
+    DiskStore disk = holding(id.volume());
+    return disk != null && disk.isIntact(id);
+  }
+
   @Override
   public void drop(VolumeId volume, long epoch) {
     for (DiskStore disk : disks) {
@@ -373,7 +407,8 @@ public final class Disks implements ChunkStore {
     for (DiskStore disk : disks) {
       sum = sum.plus(disk.usage());
     }
-    return sum;
+    List<DiskInfo> missing = absent.stream().map(it -> DiskInfo.absentAt(it.toString())).toList();
+    return sum.plus(new StoreUsage(missing, 0, 0, 0, 0, 0, 0, 0));
   }
 
   @Override

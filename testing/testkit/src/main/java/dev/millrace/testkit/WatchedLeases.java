@@ -5,6 +5,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VolumeId;
+import dev.millrace.net.Losses;
 import dev.millrace.net.VolumeLease;
 import dev.millrace.net.VolumeLeases;
 import java.util.List;
@@ -43,6 +44,11 @@ public final class WatchedLeases implements VolumeLeases {
   @Override
   public Optional<Shortfall> shortfall(StoragePolicy policy, Set<VolumeId> volumes) {
     return storedShortfall;
+  }
+
+  @Override
+  public Losses losses() {
+    return real.losses();
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.local.PathNames;
 import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Shapes;
 import dev.millrace.cli.show.Table;
 import dev.millrace.model.DiskInfo;
@@ -19,15 +20,21 @@ import dev.millrace.model.cluster.NodeStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
-/// Lists disks, and adds new ones.
+/// Lists disks, adds new ones, and gives up absent ones.
 public final class DisksCommand implements Command {
   @Override
   public void define(Syntax syntax) {
     syntax
-        .words("[add PATH…]", 0, Syntax.ANY, "Folders to add, each on its own disk")
-        .example("millrace disks add /mnt/second");
+        .words(
+            "[add PATH… | remove PATH…]",
+            0,
+            Syntax.ANY,
+            "Folders to add, each on its own disk, or absent disks to give up")
+        .example("millrace disks add /mnt/second")
+        .example("millrace disks remove /mnt/dead");
   }
 
   @Override
@@ -46,15 +53,41 @@ public final class DisksCommand implements Command {
           session);
       return;
     }
-    SubWords.oneOf(words.getFirst(), "add");
+    SubWords.oneOf(words.getFirst(), "add", "remove");
     if (words.size() == 1) {
-      throw new UsageException("no folder given: write 'millrace disks add PATH'");
+      throw new UsageException(
+          "no folder given: write 'millrace disks " + words.getFirst() + " PATH'");
     }
     List<String> paths =
         words.stream().skip(1).map(word -> text(session.path(word).normalize())).toList();
+    if (words.getFirst().equals("remove")) {
+      remove(paths, session);
+      return;
+    }
     List<DiskInfo> added = new ArrayList<>();
     session.each(paths, path -> added.add(session.atOwnNode(node -> node.addDisk(path))));
     show(added, session);
+  }
+
+  private static void remove(List<String> paths, Session session) {
+    List<String> removed = new ArrayList<>();
+    session.each(
+        paths,
+        path ->
+            removed.add(
+                session.atOwnNode(node -> {
+                  node.removeDisk(path);
+                  return path;
+                })));
+    if (session.json()) {
+      JsonOut.object(session.out(), Map.of("removed", removed));
+      return;
+    }
+    for (String path : removed) {
+      session
+          .out()
+          .line("gave up disk " + Printable.of(path) + ": 'millrace health' shows what is missing");
+    }
   }
 
   private static String text(Path path) {
@@ -88,10 +121,10 @@ public final class DisksCommand implements Command {
     Table table = new Table("DISK", ">CAPACITY", ">FREE", "STATE", "PATH");
     for (DiskInfo disk : disks) {
       table.row(
-          disk.id(),
+          disk.id().equals(DiskInfo.UNREAD) ? "-" : disk.id(),
           ByteUnits.format(disk.capacityBytes()),
           ByteUnits.format(disk.freeBytes()),
-          disk.writable() ? "writable" : "read-only",
+          disk.absent() ? "absent" : disk.writable() ? "writable" : "read-only",
           disk.path());
     }
     table.print(session.out());

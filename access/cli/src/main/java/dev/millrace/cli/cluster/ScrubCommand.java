@@ -1,22 +1,30 @@
 package dev.millrace.cli.cluster;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ExitStatus;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.ClusterShapes;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.Admin.NodeScrub;
 import dev.millrace.model.ScrubSummary;
+import dev.millrace.model.cluster.LedgerReport;
+import dev.millrace.model.cluster.MachineNames;
+import dev.millrace.model.cluster.Problem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Verifies all stored data. It fails when damage is left, or a node could not be scrubbed.
+/// Verifies all stored data. It fails when damage is left, a version is lost, or a node could not
+/// be scrubbed.
 public final class ScrubCommand implements Command {
   @Override
   public void define(Syntax syntax) {}
@@ -29,11 +37,21 @@ public final class ScrubCommand implements Command {
     List<NodeScrub> nodes = session.millrace().admin().scrubAll();
     ScrubSummary total = ScrubSummary.total(nodes.stream().map(NodeScrub::summary).toList());
     boolean failed = nodes.stream().anyMatch(node -> node.failure().isPresent());
-    if (failed || total.damaged().size() > total.repaired()) {
+    Optional<LedgerReport> ledger = ledger(session);
+    long lost = ledger.map(report -> report.redundancy().lost()).orElse(0L);
+    List<Problem> problems =
+        ledger.stream()
+            .filter(_ -> lost > 0)
+            .flatMap(report -> report.problems().stream())
+            .filter(problem -> !problem.reminder())
+            .toList();
+    if (failed || lost > 0 || total.damaged().size() > total.repaired()) {
       session.status(ExitStatus.FAILED);
     }
     if (session.json()) {
       Map<String, @Nullable Object> fields = fields(total);
+      fields.put("lost", ledger.isPresent() ? lost : null);
+      fields.put("problems", problems.stream().map(ClusterShapes::problem).toList());
       fields.put("nodes", nodes.stream().map(ScrubCommand::fields).toList());
       JsonOut.object(session.out(), fields);
       return;
@@ -46,6 +64,25 @@ public final class ScrubCommand implements Command {
               .orElseGet(() -> text(node.summary()));
       session.out().line(name + result);
       byFile(node.summary().damaged()).forEach(line -> session.out().line(Printable.of(line)));
+    }
+    HealthCommand.print(problems, MachineNames.of(List.of()), session.out());
+  }
+
+  /// A scrub reads only the chunks that are there. The ledger knows those that should be.
+  ///
+  /// @return absent when the node is of a release that can't be asked
+  private static Optional<LedgerReport> ledger(Session session) {
+    try {
+      LedgerReport report = session.millrace().admin().ledger(true);
+      if (report.redundancy().counting()) {
+        session.remark("the count of the lost versions is not final: see 'millrace health'");
+      }
+      return Optional.of(report);
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.UNSUPPORTED) {
+        throw e;
+      }
+      return Optional.empty();
     }
   }
 

@@ -6,9 +6,12 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectRef;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 
 /// A listing of any length, in order. It holds one page in memory at a time. Not thread-safe.
 public final class StoredListing implements Iterator<StoredListing.Item> {
@@ -22,7 +25,7 @@ public final class StoredListing implements Iterator<StoredListing.Item> {
     }
   }
 
-  private final Files files;
+  private final Function<ListRequest, ListPage> pages;
   private ListRequest request;
   private ListPage page;
   private int nextEntry;
@@ -30,9 +33,30 @@ public final class StoredListing implements Iterator<StoredListing.Item> {
 
   /// NO_SUCH_BUCKET.
   public StoredListing(Files files, ListRequest request) {
-    this.files = files;
+    this(files::list, request);
+  }
+
+  private StoredListing(Function<ListRequest, ListPage> pages, ListRequest request) {
+    this.pages = pages;
     this.request = request;
-    this.page = files.list(request);
+    this.page = pages.apply(request);
+  }
+
+  /// The current objects under a prefix, without those that are known to be unreadable.
+  public static StoredListing readable(Files files, BucketName bucket, String prefix) {
+    return new StoredListing(
+        request -> withoutLost(files, request), ListRequest.all(bucket, prefix));
+  }
+
+  private static ListPage withoutLost(Files files, ListRequest request) {
+    ListPage page = files.list(request);
+    BucketName bucket = request.bucket();
+    Set<ObjectRef> lost =
+        Set.copyOf(files.lost(page.entries().stream().map(listed -> listed.in(bucket)).toList()));
+    return new ListPage(
+        page.entries().stream().filter(listed -> !lost.contains(listed.in(bucket))).toList(),
+        page.commonPrefixes(),
+        page.next());
   }
 
   /// All current objects under a prefix.
@@ -47,7 +71,7 @@ public final class StoredListing implements Iterator<StoredListing.Item> {
         return false;
       }
       request = request.from(page.next().get());
-      page = files.list(request);
+      page = pages.apply(request);
       nextEntry = 0;
       nextPrefix = 0;
     }

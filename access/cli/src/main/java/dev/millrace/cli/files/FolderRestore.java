@@ -12,6 +12,7 @@ import dev.millrace.cli.show.Shapes;
 import dev.millrace.client.Files;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectRef;
 import java.time.Instant;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -78,7 +79,7 @@ final class FolderRestore {
   private void settle(
       Selected selected, Listed current, Optional<Listed> wanted, Parallel parallel) {
     if (wanted.isPresent()) {
-      if (!same(current, wanted.get())) {
+      if (!same(current, wanted.get()) || mends(selected, current, wanted.get())) {
         start(parallel, () -> restore(selected, wanted.get(), current));
       }
     } else if (!current.deleteMarker() && delete) {
@@ -86,6 +87,13 @@ final class FolderRestore {
     } else if (!current.deleteMarker()) {
       newer++;
     }
+  }
+
+  /// Whether the current version is lost, and the wanted one has the same bytes in other chunks.
+  private boolean mends(Selected selected, Listed current, Listed wanted) {
+    ObjectRef now = selected.ref(current);
+    return !current.equals(wanted)
+        && files.lost(List.of(now, selected.ref(wanted))).equals(List.of(now));
   }
 
   private static boolean same(Listed current, Listed wanted) {

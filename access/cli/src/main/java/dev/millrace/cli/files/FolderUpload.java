@@ -17,9 +17,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /// Stores a folder. It compares the folder with the bucket's listing, both in the order of keys,
-/// and sends every file that is not stored with the same size and MD5. Only files of equal size are
-/// digested. When only the time or the mode differs, it creates a new version with the same bytes,
-/// by reference.
+/// and sends every file that is not stored with the same size and MD5, or is lost. Only files of
+/// equal size are digested. When only the time or the mode differs, it creates a new version with
+/// the same bytes, by reference.
 final class FolderUpload {
   /// Options for storing a folder.
   ///
@@ -51,7 +51,7 @@ final class FolderUpload {
     SideBySide sides =
         new SideBySide(
             tree,
-            StoredListing.all(session.millrace().files(), bucket, prefix),
+            StoredListing.readable(session.millrace().files(), bucket, prefix),
             prefix,
             how.filter());
     try (Parallel parallel = new Parallel(session.stop())) {

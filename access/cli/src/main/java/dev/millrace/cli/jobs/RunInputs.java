@@ -285,7 +285,7 @@ public final class RunInputs {
   private ObjectInfo store(LocalFile file, LongConsumer sent) {
     ObjectKey key = key(file);
     ObjectInfo known = file.regular() ? known(key) : null;
-    if (known != null && known.sizeBytes() == file.sizeBytes()) {
+    if (known != null && known.sizeBytes() == file.sizeBytes() && !files.isLost(known.ref())) {
       return known;
     }
     Uploads uploads = new Uploads(files, session.stop());

@@ -100,7 +100,10 @@ final class ShippedUploads {
 
   private ObjectInfo stored(LocalFile file, ObjectKey key, ObjectRef current) {
     try {
-      return session.millrace().files().stat(current);
+      ObjectInfo known = session.millrace().files().stat(current);
+      if (!session.millrace().files().isLost(known.ref())) {
+        return known;
+      }
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.NO_SUCH_KEY) {
         throw e;

@@ -159,7 +159,7 @@ public final class ClusterShapes {
     return fields;
   }
 
-  private static Map<String, Object> problem(Problem problem) {
+  public static Map<String, Object> problem(Problem problem) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("what", problem.what());
     fields.put("remedy", problem.remedy());

@@ -178,6 +178,7 @@ public final class Shapes {
     fields.put("freeBytes", disk.freeBytes());
     fields.put("headRoomBytes", disk.headRoomBytes());
     fields.put("writable", disk.writable());
+    fields.put("absent", disk.absent());
     return fields;
   }
 

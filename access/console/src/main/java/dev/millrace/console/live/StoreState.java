@@ -10,6 +10,7 @@ import dev.millrace.console.admin.MachinePages;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.model.cluster.Redundancy;
 import java.time.Duration;
 import java.util.List;
@@ -22,11 +23,13 @@ import java.util.stream.Stream;
 ///
 /// @param singleCopyBuckets the viewer's buckets that keep one copy of each file
 /// @param cluster absent on one machine
+/// @param ledger of a cluster or of one machine
 /// @param samples of the last seconds, oldest first
 public record StoreState(
     Health health,
     List<String> singleCopyBuckets,
     Optional<ClusterStatus> cluster,
+    Optional<LedgerReport> ledger,
     List<Machine> machines,
     List<Sample> samples) {
   /// Nodes report every few seconds, so a rate needs a longer time.
@@ -45,7 +48,8 @@ public record StoreState(
             .map(Object::toString)
             .toList();
     if (!administrator) {
-      return new StoreState(health, singleCopy, Optional.empty(), List.of(), List.of());
+      return new StoreState(
+          health, singleCopy, Optional.empty(), Optional.empty(), List.of(), List.of());
     }
     Optional<ClusterStatus> cluster = millrace.admin().cluster().status();
     List<Machine> machines = MachinePages.machines(millrace.admin(), cluster);
@@ -58,7 +62,9 @@ public record StoreState(
             .flatMap(it -> it.samples.stream())
             .filter(it -> nowNanos - it.nanos <= RATE_WINDOW.toNanos());
     List<Sample> samples = Stream.concat(earlier, Stream.of(new Sample(nowNanos, stored))).toList();
-    return new StoreState(health, singleCopy, cluster, machines, samples);
+    LedgerReport ledger =
+        cluster.map(ClusterStatus::report).orElseGet(() -> millrace.admin().ledger(false));
+    return new StoreState(health, singleCopy, cluster, Optional.of(ledger), machines, samples);
   }
 
   /// How fast the stored bytes grow, all copies counted. Absent until there are two samples.
@@ -107,7 +113,7 @@ public record StoreState(
     return List.of(
             health,
             singleCopyBuckets,
-            cluster.map(it -> List.of(it.problems(), shown(it.redundancy()))),
+            ledger.map(it -> List.of(it.problems(), shown(it.redundancy()))),
             machines.stream().map(StoreState::shown).toList(),
             growthBytesPerSecond())
         .hashCode();

@@ -2,12 +2,11 @@ package dev.millrace.console.overview;
 
 import dev.millrace.console.admin.Machine;
 import dev.millrace.console.live.StoreState;
-import dev.millrace.model.DiskInfo;
 import dev.millrace.model.cluster.Problem;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What needs an administrator: the problems that a cluster reports, and those of disks.
+/// What needs an administrator: the problems that the ledger reports, and disks that fill up.
 final class Concerns {
   private static final int NEARLY_FULL_PERCENT = 95;
 
@@ -15,18 +14,13 @@ final class Concerns {
 
   static List<Problem> of(StoreState state) {
     List<Problem> all = new ArrayList<>();
-    state
-        .cluster()
-        .ifPresent(cluster ->
-            cluster
-                .problems()
-                .forEach(it ->
-                    all.add(new Problem(state.named(it.what()), it.remedy(), it.reminder()))));
+    state.ledger().stream()
+        .flatMap(ledger -> ledger.problems().stream())
+        // The page says in its own words that one machine keeps one copy.
+        .filter(it -> state.cluster().isPresent() || !it.reminder())
+        .forEach(it -> all.add(new Problem(state.named(it.what()), it.remedy(), it.reminder())));
     for (Machine machine : state.machines()) {
       String name = state.name(machine.id());
-      if (state.cluster().isEmpty()) {
-        all.addAll(ofSingle(name, machine));
-      }
       if (!machine.lost()
           && !full(machine)
           && Space.of(machine).usedPercent() >= NEARLY_FULL_PERCENT) {
@@ -34,34 +28,6 @@ final class Concerns {
             new Problem(
                 name + " is nearly full",
                 "delete files and old versions, or add a disk with 'millrace disks add'",
-                false));
-      }
-    }
-    return all;
-  }
-
-  /// A cluster reports these itself.
-  private static List<Problem> ofSingle(String name, Machine machine) {
-    List<Problem> all = new ArrayList<>();
-    if (machine.damagedChunks() > 0) {
-      all.add(
-          new Problem(
-              name + " has damaged data",
-              "check all stored bytes on the page Machines to see where, and store those files again",
-              false));
-    }
-    for (DiskInfo disk : machine.disks()) {
-      if (!disk.writable()) {
-        all.add(
-            new Problem(
-                "the disk at " + disk.path() + " takes no files",
-                "check that it is there and works, then restart the node",
-                false));
-      } else if (disk.freeBytes() <= disk.headRoomBytes()) {
-        all.add(
-            new Problem(
-                "the disk at " + disk.path() + " is full",
-                "delete files and old versions, or add a disk with 'millrace disks add'. You can still read and delete",
                 false));
       }
     }

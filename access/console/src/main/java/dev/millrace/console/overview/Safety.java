@@ -4,8 +4,10 @@ import dev.millrace.client.operation.HealthOperations.Health;
 import dev.millrace.console.admin.Machine;
 import dev.millrace.console.live.StoreState;
 import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.model.cluster.Redundancy;
 import java.util.List;
+import java.util.Optional;
 
 /// The answer to "are my files safe?". It calls files safe only when they outlast a machine.
 ///
@@ -25,6 +27,14 @@ public record Safety(String tone, String sentence, String rest, String detail) {
           "Some stored bytes are damaged,",
           "and there is no second copy.",
           "Files without damage can still be read.");
+    }
+    Optional<Redundancy> copies = state.ledger().map(LedgerReport::redundancy);
+    if (copies.isPresent() && copies.get().lost() > 0) {
+      return new Safety(
+          "bad",
+          "Some files can’t be read.",
+          "",
+          versions(copies.get().lost()) + " no complete copy on the disks that are there.");
     }
     if (!health.healthy() && state.machines().isEmpty()) {
       return new Safety(

@@ -59,6 +59,8 @@ class SafetyTest {
 
   private static Safety of(
       Health health, List<String> singleCopy, Optional<ClusterStatus> cluster) {
-    return Safety.of(new StoreState(health, singleCopy, cluster, List.of(), List.of()));
+    return Safety.of(
+        new StoreState(
+            health, singleCopy, cluster, cluster.map(ClusterStatus::report), List.of(), List.of()));
   }
 }

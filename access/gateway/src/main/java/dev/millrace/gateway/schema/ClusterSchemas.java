@@ -65,6 +65,8 @@ public final class ClusterSchemas {
       long countedMillis,
       Repairing repairing) {}
 
+  public record Ledger(Redundancy redundancy, List<Problem> problems) {}
+
   record Repairing(int active, int volumes, long bytes, long etaMillis) {}
 
   record Problem(String what, String remedy, boolean reminder) {}

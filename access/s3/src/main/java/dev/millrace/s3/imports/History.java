@@ -10,10 +10,12 @@ import dev.millrace.s3.protocol.Hasher;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /// Decides what is missing of the versions of one key. An import keeps no journal: the id of an
@@ -67,25 +69,34 @@ final class History {
   }
 
   /// What follows the newest version that both sides have, without the delete markers that the
-  /// target has at its end.
+  /// target has at its end. When all copies of a version are lost, that version is missing, and so
+  /// are all later ones: only then does the newest stay the current one.
   ///
   /// @param source oldest first
   /// @param target newest first
-  static List<SourceVersion> missing(List<SourceVersion> source, List<VersionInfo> target) {
+  /// @param lost those of `target` that can't be read
+  static List<SourceVersion> missing(
+      List<SourceVersion> source, List<VersionInfo> target, Set<VersionId> lost) {
     Map<Long, Integer> places = new HashMap<>();
     for (int i = 0; i < source.size(); i++) {
       if (!source.get(i).deleteMarker()) {
         places.put(fingerprint(source.get(i)), i);
       }
     }
-    int next =
-        target.stream()
-                .map(VersionInfo::id)
-                .filter(History::isImported)
-                .mapToInt(id -> places.getOrDefault(id.value().low() >>> CHECK_BITS, -1))
-                .max()
-                .orElse(-1)
-            + 1;
+    int next = 0;
+    BitSet unreadable = new BitSet();
+    BitSet readable = new BitSet();
+    for (VersionInfo copy : target.reversed()) {
+      Integer place = places.get(copy.id().value().low() >>> CHECK_BITS);
+      if (place != null && isImported(copy.id())) {
+        next = place + 1;
+        (lost.contains(copy.id()) ? unreadable : readable).set(place);
+      }
+    }
+    unreadable.andNot(readable);
+    if (!unreadable.isEmpty() && unreadable.nextSetBit(0) < next) {
+      return source.subList(unreadable.nextSetBit(0), source.size());
+    }
     long markers = target.stream().takeWhile(DeleteMarker.class::isInstance).count();
     for (; markers > 0 && next < source.size() && source.get(next).deleteMarker(); markers--) {
       next++;

@@ -13,6 +13,8 @@ import dev.millrace.client.operation.ImportOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.s3.imports.VerifiedBody.Expected;
@@ -23,6 +25,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// Copies the missing versions of keys from one bucket of the source. Thread-safe for different
 /// keys.
@@ -79,7 +83,7 @@ public final class KeyImport {
   public void run(List<SourceVersion> versions) {
     ObjectKey key = new ObjectKey(versions.getFirst().key());
     List<VersionInfo> stored = stored(key);
-    List<SourceVersion> missing = History.missing(versions, stored);
+    List<SourceVersion> missing = History.missing(versions, stored, lost(stored));
     listener.present(versions.size() - missing.size());
     Optional<ObjectInfo> current =
         stored.stream()
@@ -104,6 +108,17 @@ public final class KeyImport {
       }
       listener.imported(version, current);
     }
+  }
+
+  private Set<VersionId> lost(List<VersionInfo> stored) {
+    List<ObjectRef> refs =
+        stored.stream()
+            .filter(ObjectInfo.class::isInstance)
+            .map(it -> ((ObjectInfo) it).ref())
+            .toList();
+    return target.files().lost(refs).stream()
+        .flatMap(ref -> ref.version().stream())
+        .collect(Collectors.toSet());
   }
 
   private List<VersionInfo> stored(ObjectKey key) {

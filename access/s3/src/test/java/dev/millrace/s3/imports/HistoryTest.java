@@ -10,9 +10,11 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -56,19 +58,50 @@ final class HistoryTest {
       List<SourceVersion> source =
           IntStream.range(0, length).mapToObj(i -> entry(i, (markers >> i & 1) == 1)).toList();
       for (int done = 0; done <= length; done++) {
-        assertThat(History.missing(source, copiesOf(source.subList(0, done))))
+        assertThat(History.missing(source, copiesOf(source.subList(0, done)), Set.of()))
             .isEqualTo(source.subList(done, length));
       }
     }
   }
 
   @Test
+  void aLostVersionComesAgainWithAllLaterOnesAlsoAfterAnInterruption() {
+    List<SourceVersion> source =
+        List.of(entry(0, false), entry(1, false), entry(2, true), entry(3, false));
+    List<VersionInfo> target = new ArrayList<>(copiesOf(source));
+    VersionId first = History.idOfCopy(source.get(1), new Id128(1L << 55, 7));
+    target.set(
+        2,
+        new ObjectInfo(
+            BUCKET,
+            KEY,
+            first,
+            1,
+            1,
+            1,
+            "etag",
+            Map.of(),
+            Optional.empty(),
+            FileAttributes.NONE,
+            Optional.empty()));
+
+    for (int next = 1; next < source.size(); next++) {
+      assertThat(History.missing(source, target, Set.of(first)))
+          .isEqualTo(source.subList(next, source.size()));
+      target.addFirst(copyOf(source.get(next)));
+    }
+    assertThat(History.missing(source, target, Set.of(first))).isEmpty();
+  }
+
+  @Test
   void versionsThatExpiredAtTheSourceDoNotRepeatTheOthers() {
     List<VersionInfo> target = copiesOf(List.of(entry(1, false), entry(2, false), entry(3, true)));
 
-    assertThat(History.missing(List.of(entry(2, false), entry(3, true), entry(4, false)), target))
+    assertThat(
+            History.missing(
+                List.of(entry(2, false), entry(3, true), entry(4, false)), target, Set.of()))
         .containsExactly(entry(4, false));
-    assertThat(History.missing(List.of(entry(3, true)), target)).isEmpty();
+    assertThat(History.missing(List.of(entry(3, true)), target, Set.of())).isEmpty();
   }
 
   @Test
@@ -78,8 +111,8 @@ final class HistoryTest {
     var same = new SourceVersion("key", "null", false, true, 1, "etag", 5);
     var replaced = new SourceVersion("key", "", false, true, 1, "etag", 6);
 
-    assertThat(History.missing(List.of(same), target)).isEmpty();
-    assertThat(History.missing(List.of(replaced), target)).containsExactly(replaced);
+    assertThat(History.missing(List.of(same), target, Set.of())).isEmpty();
+    assertThat(History.missing(List.of(replaced), target, Set.of())).containsExactly(replaced);
   }
 
   @Test

@@ -27,11 +27,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Answers [FileOperations#COPIES].
+/// Answers [FileOperations#COPIES] and [FileOperations#LOST].
 public final class FileCopies {
   private FileCopies() {}
 
-  /// Adds the handler.
+  /// Adds the handlers.
   ///
   /// @param files with the rights of a caller
   /// @param admin without a check of rights
@@ -41,6 +41,10 @@ public final class FileCopies {
       Catalog catalog,
       Supplier<Admin> admin,
       SharedReads shared) {
+    handlers.add(
+        FileOperations.LOST,
+        (caller, request) ->
+            new FileOperations.Versions(files.apply(caller).lost(request.versions())));
     handlers.add(
         FileOperations.COPIES,
         (caller, request) -> {

@@ -5,6 +5,7 @@ import dev.millrace.client.ClusterAdmin;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ScrubSummary;
+import dev.millrace.model.cluster.LedgerReport;
 import java.util.List;
 
 /// Reports what an administrator changes on a node. Thread-safe.
@@ -32,6 +33,17 @@ final class AuditedAdmin implements Admin {
     DiskInfo disk = admin.addDisk(path);
     trail.administered("add-disk", disk.path());
     return disk;
+  }
+
+  @Override
+  public void removeDisk(String path) {
+    admin.removeDisk(path);
+    trail.administered("remove-disk", path);
+  }
+
+  @Override
+  public LedgerReport ledger(boolean current) {
+    return admin.ledger(current);
   }
 
   @Override

@@ -64,6 +64,11 @@ final class AuditedFiles implements Files {
   }
 
   @Override
+  public List<ObjectRef> lost(List<ObjectRef> versions) {
+    return files.lost(versions);
+  }
+
+  @Override
   public ObjectInfo stat(ObjectRef ref) {
     return files.stat(ref);
   }

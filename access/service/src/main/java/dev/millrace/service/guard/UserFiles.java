@@ -62,6 +62,15 @@ final class UserFiles implements Files {
   }
 
   @Override
+  public List<ObjectRef> lost(List<ObjectRef> versions) {
+    return censored(() ->
+        files.lost(
+            versions.stream()
+                .filter(ref -> rights.may(Right.READ, ref.bucket(), ref.key().value()))
+                .toList()));
+  }
+
+  @Override
   public ObjectInfo stat(ObjectRef ref) {
     return censored(() -> files.stat(rights.require(Right.READ, ref)));
   }

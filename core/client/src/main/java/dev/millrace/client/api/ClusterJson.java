@@ -10,6 +10,7 @@ import dev.millrace.model.cluster.Addresses;
 import dev.millrace.model.cluster.ClientUsage;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Equipment;
+import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.MasterStatus;
 import dev.millrace.model.cluster.Member;
@@ -171,6 +172,17 @@ public final class ClusterJson {
         json.flag("leads"),
         json.flag("answers"),
         json.number("missingEntries"));
+  }
+
+  public static JsonObject of(LedgerReport report) {
+    return new JsonObject()
+        .with("redundancy", of(report.redundancy()))
+        .withObjects("problems", report.problems(), ClusterJson::of);
+  }
+
+  public static LedgerReport ledger(JsonObject json) {
+    return new LedgerReport(
+        redundancy(json.object("redundancy")), json.objects("problems", ClusterJson::problem));
   }
 
   private static JsonObject of(Redundancy ledger) {

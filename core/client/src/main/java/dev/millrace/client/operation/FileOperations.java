@@ -4,6 +4,7 @@ import static dev.millrace.client.access.Permission.SIGNED_IN;
 
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
 import java.util.List;
 import java.util.Optional;
 
@@ -57,7 +58,18 @@ public final class FileOperations {
           Copies.class,
           "Says which machines hold a file that the caller may read");
 
-  static final List<Operation<?, ?>> ALL = List.of(COPIES);
+  public record Versions(List<ObjectRef> versions) {}
+
+  public static final Operation<Versions, Versions> LOST =
+      Operation.of(
+          "lost-versions",
+          "POST /lost",
+          SIGNED_IN,
+          Versions.class,
+          Versions.class,
+          "Selects the versions that are known to be unreadable, among those that the caller may read");
+
+  static final List<Operation<?, ?>> ALL = List.of(COPIES, LOST);
 
   private FileOperations() {}
 }

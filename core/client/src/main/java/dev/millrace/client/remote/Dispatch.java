@@ -42,6 +42,12 @@ interface Dispatch extends AutoCloseable {
   @Override
   void close();
 
+  /// Whether a call failed because the node is of a release without its route.
+  static boolean lacksRoute(MillraceException failure) {
+    return failure.code() == ErrorCode.INVALID_ARGUMENT
+        && String.valueOf(failure.getMessage()).contains("': no such route");
+  }
+
   /// Whether another node may get a call that failed in this way.
   static boolean mayGoOn(MillraceException failure, BooleanSupplier repeatable) {
     boolean notExecuted =

@@ -1,15 +1,18 @@
 package dev.millrace.client.remote;
 
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin;
 import dev.millrace.client.ClusterAdmin;
 import dev.millrace.client.api.AdminJson;
 import dev.millrace.client.api.ApiNames;
+import dev.millrace.client.api.ClusterJson;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.Target;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ScrubSummary;
+import dev.millrace.model.cluster.LedgerReport;
 import java.util.List;
 
 /// `Admin` over the API.
@@ -29,6 +32,24 @@ final class RemoteAdmin implements Admin {
   public DiskInfo addDisk(String path) {
     return AdminJson.disk(
         api.ownNode().json(Call.of("POST", path("disks")), new JsonObject().with("path", path)));
+  }
+
+  @Override
+  public void removeDisk(String path) {
+    api.ownNode().json(Call.of("DELETE", path("disks").with("path", path)));
+  }
+
+  @Override
+  public LedgerReport ledger(boolean current) {
+    try {
+      return ClusterJson.ledger(
+          api.json(Call.of("GET", path("ledger").with("current", Boolean.toString(current)))));
+    } catch (MillraceException e) {
+      if (Dispatch.lacksRoute(e)) {
+        return Admin.super.ledger(current);
+      }
+      throw e;
+    }
   }
 
   @Override

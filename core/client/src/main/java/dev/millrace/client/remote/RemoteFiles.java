@@ -30,12 +30,16 @@ import dev.millrace.model.VersionInfo;
 import dev.millrace.model.catalog.Page;
 import java.io.InputStream;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// `Files` over the API.
 final class RemoteFiles implements Files {
+  /// With one more version, a request stays below the 64 KiB that a node takes.
+  private static final int LOST_REQUEST_BYTES = 48 << 10;
+
   private final Dispatch api;
 
   /// Names versions where a put may go to a second gateway, so that it is stored once.
@@ -83,6 +87,30 @@ final class RemoteFiles implements Files {
   @Override
   public ObjectInfo stat(ObjectRef ref) {
     return VersionJson.object(api.json(Call.of("GET", object("stat", ref))));
+  }
+
+  /// Writes the JSON of `FileOperations.LOST` by hand, so that file commands need no mapper.
+  @Override
+  public List<ObjectRef> lost(List<ObjectRef> versions) {
+    List<ObjectRef> lost = new ArrayList<>();
+    for (int from = 0, to = 0; from < versions.size(); from = to) {
+      for (int bytes = 0; to < versions.size() && bytes < LOST_REQUEST_BYTES; to++) {
+        bytes += VersionJson.ref(versions.get(to)).bytes().length;
+      }
+      var body =
+          new JsonObject().withObjects("versions", versions.subList(from, to), VersionJson::ref);
+      try {
+        lost.addAll(
+            api.idempotent(Call.of("POST", path("lost")), body)
+                .objects("versions", VersionJson::ref));
+      } catch (MillraceException e) {
+        if (!Dispatch.lacksRoute(e)) {
+          throw e;
+        }
+        break;
+      }
+    }
+    return lost;
   }
 
   @Override

@@ -22,7 +22,11 @@ public record ClusterStatus(
 
   /// Whether every version is known to have all its copies, and nothing needs a person.
   public boolean healthy() {
-    return redundancy.complete() && problems.stream().allMatch(Problem::reminder);
+    return report().healthy();
+  }
+
+  public LedgerReport report() {
+    return new LedgerReport(redundancy, problems);
   }
 
   public List<Member> members() {

@@ -10,6 +10,7 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.net.ClusterView;
+import dev.millrace.net.Losses;
 import dev.millrace.net.Registration;
 import dev.millrace.net.Term;
 import dev.millrace.net.VolumeLease;
@@ -65,9 +66,7 @@ public final class LeaseDuty implements Registration {
             procedures.serve(TransferCalls.KEY, this::key),
             procedures.serve(TransferCalls.LEASE, this::lease),
             procedures.serve(TransferCalls.WRITE_FAILED, (_, failure) -> report(failure)),
-            procedures.serve(
-                TransferCalls.SHORTFALL,
-                (_, asked) -> leases.shortfall(asked.policy(), asked.volumes())),
+            procedures.serve(TransferCalls.SHORTFALL, (_, asked) -> shortfall(asked)),
             procedures.serve(TransferCalls.ADMIT_POLICY, (_, policy) -> admit(policy)),
             procedures.serve(TransferCalls.DEFAULT_POLICY, (_, _) -> leases.defaultPolicy()));
   }
@@ -125,6 +124,15 @@ public final class LeaseDuty implements Registration {
       // As a failure, this would send the caller to look for another leader.
       return new LeaseAnswer(Optional.empty(), Duration.ZERO, 0, String.valueOf(e.getMessage()), 0);
     }
+  }
+
+  private TransferCalls.ShortfallAnswer shortfall(TransferCalls.ShortfallRequest asked) {
+    Losses losses = leases.losses();
+    return new TransferCalls.ShortfallAnswer(
+        leases.shortfall(asked.policy(), asked.volumes()),
+        losses.among(asked.chunks()),
+        // That takes a look at every volume, so only a request without any other question gets it.
+        !asked.volumes().isEmpty() || !asked.chunks().isEmpty() || losses.possible());
   }
 
   private Done admit(StoragePolicy policy) {

@@ -4,12 +4,15 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Extent;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.net.ClusterView;
+import dev.millrace.net.Losses;
 import dev.millrace.net.VolumeLease;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.peer.Peers;
@@ -17,12 +20,15 @@ import dev.millrace.wire.access.TransferCalls;
 import dev.millrace.wire.access.TransferCalls.LeaseAnswer;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +39,7 @@ public final class RemoteLeases implements VolumeLeases {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteLeases.class);
 
   private static final int KEPT_PER_POLICY = 4;
+  private static final int CHUNKS_PER_CALL = 20_000;
   private static final Duration KEPT_FOR = Duration.ofSeconds(2);
 
   /// Small chunks go to the next volume after this time.
@@ -123,10 +130,33 @@ public final class RemoteLeases implements VolumeLeases {
 
   @Override
   public Optional<Shortfall> shortfall(StoragePolicy policy, Set<VolumeId> volumes) {
+    return missing(policy, volumes, List.of()).shortfall();
+  }
+
+  private TransferCalls.ShortfallAnswer missing(
+      StoragePolicy policy, Set<VolumeId> volumes, List<Extent> chunks) {
     return peers.callLeader(
         TransferCalls.SHORTFALL,
-        new TransferCalls.ShortfallRequest(policy, volumes),
+        new TransferCalls.ShortfallRequest(policy, volumes, chunks),
         LeaseDuty.PATIENCE);
+  }
+
+  @Override
+  public Losses losses() {
+    return new Losses() {
+      @Override
+      public boolean possible() {
+        return missing(StoragePolicy.AUTO, Set.of(), List.of()).lossesPossible();
+      }
+
+      @Override
+      public Set<ChunkId> among(List<Extent> chunks) {
+        return chunks.stream()
+            .gather(Gatherers.windowFixed(CHUNKS_PER_CALL))
+            .flatMap(part -> missing(StoragePolicy.AUTO, Set.of(), part).lost().stream())
+            .collect(Collectors.toSet());
+      }
+    };
   }
 
   @Override

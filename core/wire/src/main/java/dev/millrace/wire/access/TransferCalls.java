@@ -3,6 +3,7 @@ package dev.millrace.wire.access;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.Extent;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
@@ -14,6 +15,7 @@ import dev.millrace.wire.catalog.RowCodec;
 import dev.millrace.wire.peer.Codec;
 import dev.millrace.wire.peer.Procedure;
 import dev.millrace.wire.peer.Service;
+import dev.millrace.wire.proto.Id;
 import dev.millrace.wire.proto.Policy;
 import dev.millrace.wire.proto.TransferMessages;
 import java.time.Duration;
@@ -49,8 +51,16 @@ public final class TransferCalls {
     }
   }
 
-  /// Asks whether volumes have the copies of a policy.
-  public record ShortfallRequest(StoragePolicy policy, Set<VolumeId> volumes) {}
+  /// Asks whether volumes have the copies of a policy, and whether chunks are lost.
+  public record ShortfallRequest(
+      StoragePolicy policy, Set<VolumeId> volumes, List<Extent> chunks) {}
+
+  /// What is missing. A leader of release 0.2 answers only with the shortfall.
+  ///
+  /// @param lost among the chunks of the request
+  /// @param lossesPossible whether any chunk of the cluster may be lost
+  public record ShortfallAnswer(
+      Optional<Shortfall> shortfall, Set<ChunkId> lost, boolean lossesPossible) {}
 
   /// A member did not take a chunk.
   public record WriteFailure(Volume volume, NodeId member, ErrorCode reason) {}
@@ -124,7 +134,7 @@ public final class TransferCalls {
           Codec.of(Policy.parser(), NounCodec::write, NounCodec::read),
           Codec.NOTHING);
 
-  public static final Procedure<ShortfallRequest, Optional<Shortfall>> SHORTFALL =
+  public static final Procedure<ShortfallRequest, ShortfallAnswer> SHORTFALL =
       new Procedure<>(
           Service.MEMBERS,
           "shortfall",
@@ -160,14 +170,22 @@ public final class TransferCalls {
     return TransferMessages.ShortfallRequest.newBuilder()
         .setPolicy(NounCodec.write(request.policy()))
         .addAllVolumes(request.volumes().stream().map(VolumeId::value).toList())
+        .addAllChunks(request.chunks().stream().map(extent -> write(extent.chunk())).toList())
+        .addAllChunkBytes(request.chunks().stream().map(Extent::lengthBytes).toList())
         .build();
   }
 
-  private static TransferMessages.ShortfallAnswer write(Optional<Shortfall> answer) {
+  private static TransferMessages.ShortfallAnswer write(ShortfallAnswer answer) {
     TransferMessages.ShortfallAnswer.Builder message =
-        TransferMessages.ShortfallAnswer.newBuilder();
-    answer.ifPresent(shortfall -> message.setShortfall(NounCodec.write(shortfall)));
+        TransferMessages.ShortfallAnswer.newBuilder()
+            .addAllLost(answer.lost().stream().map(TransferCalls::write).toList())
+            .setLossesPossible(answer.lossesPossible());
+    answer.shortfall().ifPresent(shortfall -> message.setShortfall(NounCodec.write(shortfall)));
     return message.build();
+  }
+
+  private static Id write(ChunkId chunk) {
+    return Id.newBuilder().setHigh(chunk.volumeNumber()).setLow(chunk.local()).build();
   }
 
   private static TransferMessages.Use write(ChunkUse use) {
@@ -258,16 +276,27 @@ public final class TransferCalls {
   }
 
   private static ShortfallRequest read(TransferMessages.ShortfallRequest message) {
+    List<ChunkId> chunks = chunks(message.getChunksList());
     return new ShortfallRequest(
         NounCodec.read(message.getPolicy()),
         message.getVolumesList().stream()
             .map(VolumeId::new)
-            .collect(Collectors.toUnmodifiableSet()));
+            .collect(Collectors.toUnmodifiableSet()),
+        IntStream.range(0, chunks.size())
+            .mapToObj(i -> new Extent(chunks.get(i), message.getChunkBytes(i)))
+            .toList());
   }
 
-  private static Optional<Shortfall> read(TransferMessages.ShortfallAnswer message) {
-    return message.hasShortfall()
-        ? Optional.of(NounCodec.read(message.getShortfall()))
-        : Optional.empty();
+  private static ShortfallAnswer read(TransferMessages.ShortfallAnswer message) {
+    return new ShortfallAnswer(
+        message.hasShortfall()
+            ? Optional.of(NounCodec.read(message.getShortfall()))
+            : Optional.empty(),
+        Set.copyOf(chunks(message.getLostList())),
+        message.getLossesPossible());
+  }
+
+  private static List<ChunkId> chunks(List<Id> ids) {
+    return ids.stream().map(id -> new ChunkId(id.getHigh(), id.getLow())).toList();
   }
 }

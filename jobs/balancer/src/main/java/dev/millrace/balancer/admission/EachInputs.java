@@ -22,6 +22,7 @@ import dev.millrace.model.Sha256;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.Losses;
 import dev.millrace.program.FileNames;
 import dev.millrace.wire.task.ResultKey;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -39,13 +41,15 @@ import java.util.stream.IntStream;
 ///
 /// An input is left out when its output is up to date: the current version of the output was
 /// written in this place by a job with the same program and owner, from the same version of the
-/// input. So the outputs themselves are the record, and one that was deleted or replaced is
+/// input. So the outputs themselves are the record, and one that was deleted, replaced or lost is
 /// computed again.
 public final class EachInputs {
   private final Catalog catalog;
+  private final Supplier<Losses> knownLosses;
   private final OfferedPrograms programs;
 
-  public EachInputs(Catalog catalog, OfferedPrograms programs) {
+  public EachInputs(Catalog catalog, Supplier<Losses> knownLosses, OfferedPrograms programs) {
+    this.knownLosses = knownLosses;
     this.catalog = catalog;
     this.programs = programs;
   }
@@ -149,6 +153,9 @@ public final class EachInputs {
     boolean folders = writesFolders(asked.program());
     Map<Id128, Set<Input>> byWriter = new HashMap<>();
     Set<String> upToDate = new HashSet<>();
+    Set<String> lost = new HashSet<>();
+    Losses losses = knownLosses.get();
+    boolean anyLost = losses.possible();
     Optional<ListRequest> next = Optional.of(ListRequest.all(asked.bucket(), below));
     while (next.isPresent()) {
       ListPage page = catalog.query(new CatalogQuery.ListObjects(next.get()));
@@ -158,10 +165,13 @@ public final class EachInputs {
                 byWriter
                     .computeIfAbsent(JobVersions.family(file.version()), _ -> sources(asked, file))
                     .contains(byOutput.get(output)))
-            .ifPresent(upToDate::add);
+            .ifPresent(output ->
+                (anyLost && losses.affect(file.in(asked.bucket()), catalog) ? lost : upToDate)
+                    .add(output));
       }
       next = page.next().map(next.get()::from);
     }
+    upToDate.removeAll(lost);
     return upToDate;
   }
 

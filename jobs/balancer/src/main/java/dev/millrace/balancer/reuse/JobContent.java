@@ -8,6 +8,7 @@ import dev.millrace.model.Content;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.Stored;
 import dev.millrace.model.WrappedKey;
+import dev.millrace.net.Losses;
 import dev.millrace.net.VolumeLeases;
 import java.util.function.Supplier;
 
@@ -17,6 +18,9 @@ public interface JobContent {
 
   /// As [ContentStore#hasAllCopies].
   boolean hasAllCopies(Content content, StoragePolicy policy);
+
+  /// As [ContentStore#losses].
+  Losses losses();
 
   /// Opens an answer for a reader in the balancer's own process.
   ContentReader open(Stored stored);
@@ -32,6 +36,11 @@ public interface JobContent {
       @Override
       public boolean hasAllCopies(Content content, StoragePolicy policy) {
         return store.hasAllCopies(content, policy);
+      }
+
+      @Override
+      public Losses losses() {
+        return store.losses();
       }
 
       @Override
@@ -52,6 +61,11 @@ public interface JobContent {
       @Override
       public boolean hasAllCopies(Content content, StoragePolicy policy) {
         return leases.hasAllCopies(content, policy);
+      }
+
+      @Override
+      public Losses losses() {
+        return leases.losses();
       }
 
       @Override

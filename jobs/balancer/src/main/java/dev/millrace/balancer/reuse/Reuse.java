@@ -3,6 +3,7 @@ package dev.millrace.balancer.reuse;
 import dev.millrace.balancer.admission.JobAdmission.Asked;
 import dev.millrace.balancer.run.JobViews;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
@@ -10,14 +11,22 @@ import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobVersions;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.RecordedResult;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand.ReuseResult;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.Losses;
+import dev.millrace.net.Pages;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,9 +62,9 @@ public final class Reuse {
     return job.map(given -> JobViews.recorded(given, sizeBytes(given)));
   }
 
-  /// An answer with too few copies for its new bucket is computed again. Many files are not counted
-  /// one by one: they must have been written under the same policy, and a missing copy must be
-  /// allowed.
+  /// An answer that is lost, or has too few copies for its new bucket, is computed again. Many
+  /// files are not counted one by one: they must have been written under the same policy, and a
+  /// missing copy must be allowed.
   private boolean suits(RecordedResult recorded, BucketName bucket) {
     Bucket target = catalog.query(new CatalogQuery.GetBucket(bucket));
     try {
@@ -63,11 +72,12 @@ public final class Reuse {
         case RecordedResult.One(ObjectRef ref) ->
             catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
                 && store.hasAllCopies(version.stored().content(), target.policy());
-        case RecordedResult.Many _ -> {
+        case RecordedResult.Many many -> {
           BucketName first =
               catalog.query(new CatalogQuery.GetJob(recorded.job())).spec().outputBucket();
           yield !target.fullWrites()
-              && catalog.query(new CatalogQuery.GetBucket(first)).policy().equals(target.policy());
+              && catalog.query(new CatalogQuery.GetBucket(first)).policy().equals(target.policy())
+              && !hasLostFile(many);
         }
       };
     } catch (MillraceException e) {
@@ -76,6 +86,36 @@ public final class Reuse {
       }
       return false; // It was removed since.
     }
+  }
+
+  /// The record does not name the bucket of the files, so each bucket is asked for their prefix.
+  private boolean hasLostFile(RecordedResult.Many answer) {
+    Losses losses = store.losses();
+    if (!losses.possible()) {
+      return false;
+    }
+    Set<VersionId> left = new HashSet<>(answer.versions());
+    for (Bucket bucket : Pages.all(catalog, CatalogQuery.ListBuckets::new, Bucket::name)) {
+      Optional<ListRequest> next =
+          Optional.of(
+              new ListRequest(
+                  bucket.name(),
+                  answer.prefix() + "/",
+                  "",
+                  true,
+                  Optional.empty(),
+                  Limits.PAGE_ENTRIES));
+      while (next.isPresent() && !left.isEmpty()) {
+        ListPage page = catalog.query(new CatalogQuery.ListObjects(next.get()));
+        for (Listed file : page.entries()) {
+          if (left.remove(file.version()) && losses.affect(file.in(bucket.name()), catalog)) {
+            return true;
+          }
+        }
+        next = page.next().map(next.get()::from);
+      }
+    }
+    return false;
   }
 
   /// Executed again it gives the same job, so a lost reply is no harm.

@@ -9,6 +9,7 @@ import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.NodeStatus;
 import dev.millrace.model.cluster.NodeUsage;
 import dev.millrace.model.cluster.Redundancy;
+import dev.millrace.model.cluster.Role;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,6 +22,7 @@ public final class AlertRules {
   private static final String FILES = "files-endangered";
   private static final String MACHINE = "machine-lost/";
   private static final String DISK = "disk-full/";
+  private static final String ABSENT = "disk-absent/";
 
   /// A disk is nearly full below this share of its room, and until it is above the second.
   private static final double FULL_BELOW = 0.10;
@@ -34,14 +36,7 @@ public final class AlertRules {
   /// @param before the alerts that hold so far
   public static Map<String, String> ofCluster(ClusterStatus status, Map<String, String> before) {
     Map<String, String> alerts = new TreeMap<>();
-    Redundancy ledger = status.redundancy();
-    if (ledger.counting()) {
-      keep(before, FILES, alerts);
-    } else if (ledger.lost() > 0 || ledger.atRisk() > 0) {
-      alerts.put(
-          FILES,
-          "files are endangered: " + ledger.lost() + " lost, " + ledger.atRisk() + " at risk");
-    }
+    addFiles(status.redundancy(), before, alerts);
     for (NodeStatus node : status.nodes()) {
       Member member = node.member();
       String id = member.id().brief();
@@ -53,23 +48,55 @@ public final class AlertRules {
       }
       if (node.usage().disks().isEmpty()) {
         keep(before, DISK + id, alerts);
+        keep(before, ABSENT + id, alerts);
       }
       addDisks(id, machine, node.usage().disks(), before, alerts);
+      if (member.has(Role.STORAGE)) {
+        addAbsent(id, machine, node.usage().disks(), alerts);
+      }
     }
     return alerts;
   }
 
   /// The same for a home that is not a part of a cluster.
-  public static Map<String, String> ofMachine(List<NodeInfo> nodes, Map<String, String> before) {
+  public static Map<String, String> ofMachine(
+      List<NodeInfo> nodes, Redundancy ledger, Map<String, String> before) {
     Map<String, String> alerts = new TreeMap<>();
+    addFiles(ledger, before, alerts);
     for (NodeInfo node : nodes) {
       String machine = "machine " + Text.printable(node.host());
       if (node.damagedChunks() > 0) {
-        alerts.put(FILES, "files are endangered: " + machine + " has damaged chunks");
+        alerts.putIfAbsent(FILES, "files are endangered: " + machine + " has damaged chunks");
       }
       addDisks(node.id().brief(), machine, node.disks(), before, alerts);
+      addAbsent(node.id().brief(), machine, node.disks(), alerts);
     }
     return alerts;
+  }
+
+  /// A count that is not final takes unknown copies for good, so its losses are real.
+  private static void addFiles(
+      Redundancy ledger, Map<String, String> before, Map<String, String> alerts) {
+    if (ledger.lost() > 0 || (!ledger.counting() && ledger.atRisk() > 0)) {
+      alerts.put(
+          FILES,
+          "files are endangered: " + ledger.lost() + " lost, " + ledger.atRisk() + " at risk");
+    } else if (ledger.counting()) {
+      keep(before, FILES, alerts);
+    }
+  }
+
+  /// The id of an absent disk may not be known, so its path is the key. A key has no spaces.
+  private static void addAbsent(
+      String node, String machine, List<DiskInfo> disks, Map<String, String> alerts) {
+    for (DiskInfo disk : disks) {
+      if (disk.absent()) {
+        String path = Text.printable(disk.path());
+        alerts.put(
+            ABSENT + node + path.replace(" ", "%20"),
+            "disk " + path + " of " + machine + " is absent");
+      }
+    }
   }
 
   private static void addDisks(

@@ -27,21 +27,12 @@ final class Advice {
       Ledger.Reading reading, Sites sites, List<Member> masters, boolean repairing) {
     Tally.Result figures = reading.figures();
     List<Problem> problems = new ArrayList<>();
-    if (figures.lost() > 0) {
-      problems.add(
-          new Problem(
-              "no complete copy is left of "
-                  + versions(figures.lost())
-                  + ": "
-                  + String.join(", ", figures.losses())
-                  + (figures.lost() > figures.losses().size() ? ", …" : ""),
-              "start the lost nodes with their disks, and run 'millrace scrub'; if the copies are gone for good, delete these versions and put the files again",
-              false));
-    }
+    lostVersions(reading, sites).ifPresent(problems::add);
     long chunked = figures.belowTarget() - figures.inlineShort();
     // A node that is off or cut off is a problem already, and the missing copies follow from it.
     boolean explained =
         sites.partitions().any()
+            || sites.lackDisks()
             || !sites.where(site -> site.member().liveness() == Liveness.LOST).isEmpty();
     if (chunked > 0 && !repairing && !reading.counting() && !explained) {
       problems.add(
@@ -62,10 +53,103 @@ final class Advice {
               false));
     }
     for (Site site : sites.where(site -> site.member().liveness() == Liveness.OPEN)) {
+      problems.addAll(absentDisks(site, " of node " + site.id().brief(), " on that node's home"));
       ofNode(site).ifPresent(problems::add);
     }
+    overdue(reading, sites).ifPresent(problems::add);
     fewDomains(sites).ifPresent(problems::add);
     return problems;
+  }
+
+  /// The same for a machine without a cluster.
+  static List<Problem> ofMachine(Ledger.Reading reading, Sites sites) {
+    List<Problem> problems = new ArrayList<>();
+    lostVersions(reading, sites).ifPresent(problems::add);
+    for (Site site : sites.where(site -> site.inventory().isPresent())) {
+      Inventory inventory = site.inventory().orElseThrow();
+      problems.addAll(absentDisks(site, "", ""));
+      long damaged =
+          inventory.volumes().values().stream().mapToLong(Inventory.Holding::damaged).sum();
+      if (damaged > 0) {
+        problems.add(
+            new Problem(
+                "this node has " + damaged + (damaged == 1 ? " damaged chunk" : " damaged chunks"),
+                "run 'millrace scrub' to see where, and check that disk",
+                false));
+      }
+      for (DiskInfo disk : inventory.disks()) {
+        if (!disk.absent() && (!disk.writable() || disk.freeBytes() <= disk.headRoomBytes())) {
+          problems.add(
+              new Problem(
+                  "disk " + disk.path() + " takes no writes",
+                  "check the disk, make room, or run 'millrace disks add PATH'",
+                  false));
+        }
+      }
+    }
+    overdue(reading, sites).ifPresent(problems::add);
+    return problems;
+  }
+
+  private static Optional<Problem> lostVersions(Ledger.Reading reading, Sites sites) {
+    Tally.Result figures = reading.figures();
+    if (figures.lost() == 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Problem(
+            "no complete copy is left of "
+                + versions(figures.lost())
+                + ": "
+                + String.join(", ", figures.losses())
+                + (figures.lost() > figures.losses().size() ? ", …" : ""),
+            remedyForLosses(reading, sites),
+            false));
+  }
+
+  /// Deleting is advised only when no disk that is known could bring the versions back.
+  private static String remedyForLosses(Ledger.Reading reading, Sites sites) {
+    if (sites.lackDisks()) {
+      return "mount the absent disks first: these versions may be whole on them, so keep them";
+    }
+    if (!sites.where(Site::lost).isEmpty()) {
+      return "start the lost nodes with their disks first: these versions may be whole there, so keep them. If a node is gone for good, 'millrace remove NODE --force' gives its copies up";
+    }
+    if (reading.counting()) {
+      return "the count is not final: keep these versions, and see 'millrace health' again";
+    }
+    return "if a disk or a backup of one still has them, put it back and run 'millrace scrub'. Otherwise store the files again, and delete the versions that 'millrace health --lost' lists with 'millrace rm --version'";
+  }
+
+  /// @param whose follows the path of a disk
+  /// @param where follows a command
+  private static List<Problem> absentDisks(Site site, String whose, String where) {
+    return site.absentDisks().stream()
+        .map(disk ->
+            new Problem(
+                "disk " + disk.path() + whose + " is absent",
+                "mount it, and restart the node if it runs; if it is gone for good, run 'millrace disks remove "
+                    + disk.path()
+                    + "'"
+                    + where,
+                false))
+        .toList();
+  }
+
+  /// Says why the figures stay `counting`.
+  private static Optional<Problem> overdue(Ledger.Reading reading, Sites sites) {
+    boolean any =
+        sites.where(_ -> reading.counting()).stream()
+            .flatMap(site -> site.inventory().stream())
+            .flatMap(inventory -> inventory.volumes().values().stream())
+            .anyMatch(Inventory.Holding::overdue);
+    return any
+        ? Optional.of(
+            new Problem(
+                "some stored data has not been verified lately, so it does not count as safe",
+                "run 'millrace scrub', or wait until a running node has done that by itself",
+                false))
+        : Optional.empty();
   }
 
   /// Tells how far the change between copies and stripes is.
@@ -145,15 +229,15 @@ final class Advice {
                   false));
     }
     Inventory inventory = site.inventory().get();
-    if (!inventory.disks().stream().allMatch(DiskInfo::writable)
+    if (!inventory.disks().stream().allMatch(disk -> disk.writable() || disk.absent())
         || !inventory.volumes().values().stream().allMatch(Inventory.Holding::writable)) {
       return Optional.of(
           new Problem(
-              node + " has a disk that failed or vanished",
+              node + " has a disk that failed",
               "check the disk that its log names, then restart the node",
               false));
     }
-    return site.serving() && site.roomBytes() == 0
+    return site.serving() && site.roomBytes() == 0 && site.absentDisks().isEmpty()
         ? Optional.of(new Problem(node + " is full", "free space, add a disk or add a node", false))
         : Optional.empty();
   }

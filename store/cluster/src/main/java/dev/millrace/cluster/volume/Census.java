@@ -2,47 +2,91 @@ package dev.millrace.cluster.volume;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
+import dev.millrace.model.VolumeId;
 import dev.millrace.net.Catalog;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.Inventory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Compares what nodes hold with what the catalog names, for each volume in which something may
-/// have changed. Not thread-safe.
+/// have changed. Thread-safe.
 final class Census {
   private static final Logger LOG = LoggerFactory.getLogger(Census.class);
   private static final Duration AT_LEAST_EVERY = Duration.ofDays(1);
 
+  /// From so many chunks on, a count is work enough to be rationed.
+  private static final int MANY_CHUNKS = 10_000;
+
+  /// After counting such a volume, no routine count of one begins for so many times as long.
+  private static final int REST_FACTOR = 50;
+
   private final Catalog catalog;
   private final VolumeBook book;
   private final Fleet fleet;
-  private final OrphanAges orphans;
+  private final BiConsumer<VolumeId, ChunkSet> unnamed;
   private final Clock clock;
+  private final ReentrantLock counting = new ReentrantLock();
+  private volatile long restEndNanos;
 
-  Census(Catalog catalog, VolumeBook book, Fleet fleet, OrphanAges orphans, Clock clock) {
+  /// @param unnamed is told the chunks of a volume that nothing names
+  Census(
+      Catalog catalog,
+      VolumeBook book,
+      Fleet fleet,
+      BiConsumer<VolumeId, ChunkSet> unnamed,
+      Clock clock) {
     this.catalog = catalog;
     this.book = book;
     this.fleet = fleet;
-    this.orphans = orphans;
+    this.unnamed = unnamed;
     this.clock = clock;
+    this.restEndNanos = clock.nanoTime();
   }
 
   /// Counts the volumes that are due.
   void step() {
-    Sites sites = fleet.sites();
-    for (VolumeFacts facts : book.all()) {
-      List<Site> holders = sites.holders(facts.row());
-      if (!book.isClaimed(facts.id())
-          && holders.stream().allMatch(Site::ready)
-          && isDue(facts, holders)
-          && !Thread.currentThread().isInterrupted()) {
-        count(facts, holders);
-        sites = fleet.sites();
+    counting.lock();
+    try {
+      Sites sites = fleet.sites();
+      for (VolumeFacts facts : book.all()) {
+        List<Site> holders = sites.holders(facts.row());
+        if (!book.isClaimed(facts.id())
+            && holders.stream().allMatch(Site::ready)
+            && isDue(facts, holders)
+            && !Thread.currentThread().isInterrupted()) {
+          countUnlessResting(facts, holders);
+          sites = fleet.sites();
+        }
       }
+    } finally {
+      counting.unlock();
+    }
+  }
+
+  /// A count is routine when only writes, deletes or the time ask for it. It then finds orphans,
+  /// and is not expected to find a loss.
+  private void countUnlessResting(VolumeFacts facts, List<Site> holders) {
+    boolean routine =
+        facts
+                .count()
+                .filter(it -> it.named() >= MANY_CHUNKS && it.epoch() == facts.row().epoch())
+                .isPresent()
+            && holders.stream()
+                .allMatch(site ->
+                    site.holding(facts.row()).isPresent()
+                        && facts.verified(site).filter(Count.Copy::complete).isPresent());
+    long startNanos = clock.nanoTime();
+    if (!routine) {
+      count(facts, holders);
+    } else if (startNanos - restEndNanos >= 0) {
+      count(facts, holders);
+      restEndNanos = clock.nanoTime() + REST_FACTOR * (clock.nanoTime() - startNanos);
     }
   }
 
@@ -57,14 +101,14 @@ final class Census {
             .allMatch(site ->
                 facts
                     .copy(site)
-                    .filter(copy -> unchanged(copy.holding(), site.holding(facts.row())))
+                    .filter(copy -> unchanged(copy, site.holding(facts.row())))
                     .isPresent());
   }
 
-  /// Whether a copy is as it was, apart from the writes to an open volume.
-  private static boolean unchanged(
-      Optional<Inventory.Holding> then, Optional<Inventory.Holding> now) {
-    if (then.isEmpty() || now.isEmpty() || !now.get().epoch().open()) {
+  /// Whether a copy is as it was, apart from the writes to an open volume that lacked nothing.
+  private static boolean unchanged(Count.Copy copy, Optional<Inventory.Holding> now) {
+    Optional<Inventory.Holding> then = copy.holding();
+    if (!copy.complete() || then.isEmpty() || now.isEmpty() || !now.get().epoch().open()) {
       return then.equals(now);
     }
     return then.get().damaged() == now.get().damaged() && then.get().chunks() <= now.get().chunks();
@@ -81,7 +125,7 @@ final class Census {
               .flatMap(site -> site.holding(facts.row()).stream())
               .map(Inventory.Holding::someDamaged)
               .reduce(survey.atAny(facts.row().members()), ChunkSet::plus);
-      orphans.sighted(facts.id(), stored.minus(survey.named()));
+      unnamed.accept(facts.id(), stored.minus(survey.named()));
       count
           .copies()
           .forEach((node, copy) -> {

@@ -136,10 +136,13 @@ final class Departures {
     }
   }
 
-  private static MillraceException lastCopy(Site site) {
+  private MillraceException lastCopy(Site site) {
     return refusal(
         site.id(),
-        "it may hold the last copy of some files: start it and drain it, or first delete the lost versions that 'millrace health' names");
+        "it may hold the last copy of some files: start it and drain it, or "
+            + (fleet.sites().lackDisks()
+                ? "mount the absent disks that 'millrace health' names"
+                : "add --force to 'millrace remove' if it is gone for good"));
   }
 
   private static MillraceException refusal(NodeId node, String rest) {

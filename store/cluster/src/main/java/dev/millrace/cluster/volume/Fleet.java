@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.cluster.Partitions;
 import dev.millrace.cluster.Roster;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Volume;
@@ -15,13 +16,16 @@ import dev.millrace.net.VolumeService;
 import dev.millrace.wire.volume.Inventory;
 import dev.millrace.wire.volume.VolumePart;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,12 +38,18 @@ final class Fleet {
 
   private static final Duration PAUSE_PER_VOLUME = Duration.ofMillis(3);
 
-  private final Roster roster;
+  private final Supplier<List<Member>> members;
+  private final Supplier<Partitions> partitions;
   private final VolumeBook book;
   private final Function<NodeId, VolumeService> services;
   private final Clock clock;
   private final Set<NodeId> asking = ConcurrentHashMap.newKeySet();
   private final Map<NodeId, Long> dueNanos = new ConcurrentHashMap<>();
+
+  private final AtomicLong questions = new AtomicLong();
+
+  @GuardedBy("this")
+  private final Map<NodeId, Long> answered = new HashMap<>();
 
   @GuardedBy("this")
   private final SiteTable table;
@@ -50,7 +60,29 @@ final class Fleet {
       Function<NodeId, VolumeService> services,
       Duration repairAfter,
       Clock clock) {
-    this.roster = roster;
+    this(
+        () -> roster.nodes().stream().map(NodeStatus::member).toList(),
+        roster::partitions,
+        book,
+        services,
+        repairAfter,
+        clock);
+  }
+
+  /// Of a machine without a cluster.
+  Fleet(Member only, VolumeService service, VolumeBook book, Clock clock) {
+    this(() -> List.of(only), () -> Partitions.NONE, book, _ -> service, Duration.ZERO, clock);
+  }
+
+  private Fleet(
+      Supplier<List<Member>> members,
+      Supplier<Partitions> partitions,
+      VolumeBook book,
+      Function<NodeId, VolumeService> services,
+      Duration repairAfter,
+      Clock clock) {
+    this.members = members;
+    this.partitions = partitions;
     this.book = book;
     this.services = services;
     this.clock = clock;
@@ -59,14 +91,13 @@ final class Fleet {
 
   /// The storage nodes now. A node that is still joining raises no target yet.
   synchronized Sites sites() {
-    List<Member> members =
-        roster.nodes().stream()
-            .map(NodeStatus::member)
+    List<Member> storing =
+        members.get().stream()
             .filter(member -> member.has(Role.STORAGE))
             .filter(
                 member -> member.liveness() != Liveness.JOINING || !book.of(member.id()).isEmpty())
             .toList();
-    return table.step(clock.nanoTime(), members).with(roster.partitions());
+    return table.step(clock.nanoTime(), storing).with(partitions.get());
   }
 
   VolumeService at(NodeId node) {
@@ -91,23 +122,27 @@ final class Fleet {
 
   /// Asks a node for its inventory now.
   void ask(NodeId node) {
+    long question = questions.incrementAndGet();
     try {
       Inventory inventory = at(node).inventory();
       dueNanos.put(
           node,
           clock.nanoTime()
               + PAUSE.plus(PAUSE_PER_VOLUME.multipliedBy(inventory.volumes().size())).toNanos());
-      heard(node, Optional.of(inventory));
+      heard(node, question, Optional.of(inventory));
     } catch (MillraceException e) {
       if (dueNanos.remove(node) != null) {
         LOG.info("event=inventory-missing node={} reason=\"{}\"", node, e.getMessage());
       }
-      heard(node, Optional.empty());
+      heard(node, question, Optional.empty());
     }
   }
 
-  private synchronized void heard(NodeId node, Optional<Inventory> inventory) {
-    table.heard(clock.nanoTime(), node, inventory);
+  /// An answer that is overtaken by that to a later question is dropped.
+  private synchronized void heard(NodeId node, long question, Optional<Inventory> inventory) {
+    if (answered.merge(node, question, Math::max) == question) {
+      table.heard(clock.nanoTime(), node, inventory);
+    }
   }
 
   /// Opens a volume at a node. A node that fails to do so is left alone for a while.

@@ -1,7 +1,9 @@
 package dev.millrace.cluster.volume;
 
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.NodeId;
@@ -12,8 +14,10 @@ import dev.millrace.model.UploadPart;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
+import dev.millrace.model.cluster.Redundancy;
+import dev.millrace.net.Catalog;
 import dev.millrace.net.Pages;
-import dev.millrace.net.Term;
+import dev.millrace.wire.volume.ChunkSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,84 +26,186 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the redundancy ledger: reads all versions, page by page, whenever they or their copies
-/// have changed. Thread-safe.
+/// Keeps the redundancy ledger, for a cluster and for one machine. Thread-safe.
+///
+/// Whether anything is missing is decided by the [Census], volume by volume. To say which versions
+/// that concerns, the ledger reads all versions, page by page. It does so only when they or their
+/// copies have changed, and with many versions it pauses between two counts:
+///
+/// | what has changed | pause, in the time of a count |
+/// |---|---|
+/// | a policy, the lost nodes, the volumes that may have lost chunks, or whether any copy is missing | 1 |
+/// | anything else, while copies are missing | [#PAUSE_FACTOR] |
+/// | only versions, while no copy is missing | [#CALM_FACTOR] |
 final class Ledger {
-  /// While only versions change, the pause after a count is this many times as long as the count.
   private static final int PAUSE_FACTOR = 30;
-
+  private static final int CALM_FACTOR = 300;
   private static final Duration LEAST_PAUSE = Duration.ofSeconds(3);
+
+  /// With fewer versions, every change of the copies is counted at once.
+  private static final int MANY_VERSIONS = 100_000;
 
   /// A count that takes less than this is made when a person asks for the figures.
   private static final Duration QUICK = Duration.ofSeconds(1);
 
+  /// What differs between a cluster and one machine.
+  interface Scope {
+    /// A number that changes whenever the catalog does.
+    long changes();
+
+    /// The failure domains of the voters that are not lost.
+    int masterDomains();
+
+    /// The volume of a chunk. It may have been made after the count began.
+    Optional<VolumeFacts> volume(VolumeId id);
+
+    /// Is told what the versions ask of a volume.
+    void demanded(VolumeId id, Demand demand);
+  }
+
   /// What the ledger says.
   ///
   /// @param counting whether copies are not verified yet, or have changed since they were counted
-  record Reading(Tally.Result figures, boolean counting, long countedMillis) {}
+  record Reading(Tally.Result figures, boolean counting, long countedMillis) {
+    Redundancy redundancy(Redundancy.Repairing repairing) {
+      return new Redundancy(
+          figures.versions(),
+          figures.lost(),
+          figures.atRisk(),
+          figures.belowTarget(),
+          counting,
+          countedMillis,
+          repairing);
+    }
+  }
 
   /// All that the figures depend on, except the versions.
   ///
+  /// @param silent the nodes that are not lost and have not reported
   /// @param flawed the volumes that are not known to have all their copies
   private record Basis(
       int domains,
       int masterDomains,
       List<NodeId> silent,
+      List<NodeId> lost,
       Map<BucketName, StoragePolicy> policies,
-      List<Flaw> flawed) {}
+      List<Flaw> flawed) {
+    /// The part of it whose change is counted at once.
+    List<Object> outline() {
+      return List.of(
+          domains,
+          masterDomains,
+          silent,
+          lost,
+          policies,
+          flawed.isEmpty(),
+          flawed.stream().filter(Flaw::endangered).map(Flaw::volume).toList());
+    }
 
-  /// @param lacking for each member that is not lost; absent when that is not known
-  private record Flaw(VolumeId volume, Map<NodeId, Optional<Integer>> lacking, boolean settled) {}
+    boolean known() {
+      return silent.isEmpty()
+          && flawed.stream().allMatch(flaw -> !flaw.gaps().containsValue(Optional.empty()));
+    }
+  }
+
+  /// @param gaps for each member that is not lost; absent when that is not known
+  private record Flaw(
+      VolumeId volume, Map<NodeId, Optional<Gap>> gaps, boolean settled, boolean endangered) {}
+
+  /// As in [Count.Copy].
+  private record Gap(int lacking, ChunkSet missing) {
+    static final Gap NONE = new Gap(0, ChunkSet.EMPTY);
+  }
 
   private record Last(
-      Basis basis,
-      long index,
-      Tally.Result figures,
-      long endMillis,
-      long endNanos,
-      Duration took) {}
+      Basis basis, long index, Tally.Result figures, long endMillis, long endNanos, Duration took) {
+    boolean many() {
+      return figures.versions() >= MANY_VERSIONS;
+    }
+
+    /// Whether new and removed versions change nothing but the number of versions.
+    boolean calm() {
+      return many()
+          && basis.flawed().isEmpty()
+          && !figures.unknown()
+          && figures.lost() + figures.belowTarget() + figures.unconverted() == 0;
+    }
+  }
 
   private record Policies(long index, Map<BucketName, StoragePolicy> byBucket) {}
 
-  private final Term term;
+  private final Catalog catalog;
   private final VolumeBook book;
   private final Fleet fleet;
-  private final IntSupplier masterDomains;
+  private final Scope scope;
   private final Clock clock;
   private final ReentrantLock counting = new ReentrantLock();
   private volatile @Nullable Last last;
   private volatile @Nullable Policies policies;
 
-  Ledger(Term term, VolumeBook book, Fleet fleet, IntSupplier masterDomains, Clock clock) {
-    this.term = term;
+  Ledger(Catalog catalog, VolumeBook book, Fleet fleet, Scope scope, Clock clock) {
+    this.catalog = catalog;
     this.book = book;
     this.fleet = fleet;
-    this.masterDomains = masterDomains;
+    this.scope = scope;
     this.clock = clock;
   }
 
   /// Counts when it is due.
   void step() {
-    Last known = last;
-    long idleNanos = known == null ? 0 : clock.nanoTime() - known.endNanos();
-    if (known == null || idleNanos >= known.took().toNanos()) {
-      refresh(
-          known == null
-              || idleNanos >= LEAST_PAUSE.plus(known.took().multipliedBy(PAUSE_FACTOR)).toNanos());
-    }
+    refresh(this::isDue);
   }
 
+  private boolean isDue(Last known) {
+    Duration idle = Duration.ofNanos(clock.nanoTime() - known.endNanos());
+    if (idle.compareTo(known.took()) < 0) {
+      return false;
+    }
+    Basis basis = basis(fleet.sites());
+    if (known.many()
+        ? !known.basis().outline().equals(basis.outline())
+        : !known.basis().equals(basis)) {
+      return true;
+    }
+    Duration pause =
+        LEAST_PAUSE.plus(known.took().multipliedBy(known.calm() ? CALM_FACTOR : PAUSE_FACTOR));
+    return idle.compareTo(pause) >= 0 && isStale(known, basis);
+  }
+
+  private boolean isStale(Last known, Basis basis) {
+    // A copy may have been unknown for just a moment, in the middle of the count.
+    return known.index() != scope.changes()
+        || (known.figures().unknown() && basis.known())
+        || !known.basis().equals(basis);
+  }
+
+  /// The figures, counted again if that is quick.
   Reading read() {
+    Last known = last;
+    if (known != null && !known.many() && known.took().compareTo(QUICK) < 0) {
+      refresh(before -> isStale(before, basis(fleet.sites())));
+    }
+    return lastReading();
+  }
+
+  /// The figures, counted again however long that takes. Only the number of versions may be old.
+  Reading await() {
+    refresh(known -> {
+      Basis basis = basis(fleet.sites());
+      return known.calm() ? !known.basis().equals(basis) : isStale(known, basis);
+    });
+    return lastReading();
+  }
+
+  /// The figures as they are. Does not wait for a count.
+  Reading lastReading() {
     Last known = last;
     if (known == null) {
       return new Reading(Tally.Result.NOTHING, true, 0);
-    }
-    if (known.took().compareTo(QUICK) < 0) {
-      known = refresh(true);
     }
     return new Reading(
         known.figures(),
@@ -107,19 +213,19 @@ final class Ledger {
         known.endMillis());
   }
 
-  /// @param forVersions whether a change of the versions alone is a reason to count
-  private Last refresh(boolean forVersions) {
+  /// Whether the last count has met so many versions that no one should wait for the next unasked.
+  boolean isLarge() {
+    Last known = last;
+    return known != null && known.many();
+  }
+
+  private void refresh(Predicate<Last> due) {
     counting.lock();
     try {
       Last known = last;
-      // A copy may have been unknown for just a moment, in the middle of the count.
-      if (known == null
-          || (forVersions && (known.index() != term.appliedIndex() || known.figures().unknown()))
-          || !known.basis().equals(basis(fleet.sites()))) {
-        known = count();
-        last = known;
+      if (known == null || due.test(known)) {
+        last = count();
       }
-      return known;
     } finally {
       counting.unlock();
     }
@@ -127,19 +233,22 @@ final class Ledger {
 
   private Last count() {
     long startNanos = clock.nanoTime();
-    long index = term.appliedIndex();
+    long index = scope.changes();
     book.reload();
     Sites sites = fleet.sites();
     Basis basis = basis(sites);
     List<VolumeFacts> before = book.all();
-    Tally tally = new Tally(sites, basis.masterDomains(), book::find);
+    Tally tally = new Tally(sites, basis.masterDomains(), scope::volume);
     Optional<ObjectRef> after = Optional.empty();
     do {
+      if (Thread.currentThread().isInterrupted()) {
+        throw new MillraceException(
+            ErrorCode.INTERRUPTED, "ledger: its count was interrupted: ask again");
+      }
       // Every master key is older than the last possible one, so these are all versions.
       Page<StoredVersion> page =
-          term.catalog()
-              .query(
-                  new CatalogQuery.VersionsToRewrap(Integer.MAX_VALUE, after, Limits.PAGE_ENTRIES));
+          catalog.query(
+              new CatalogQuery.VersionsToRewrap(Integer.MAX_VALUE, after, Limits.PAGE_ENTRIES));
       for (StoredVersion version : page.entries()) {
         StoragePolicy policy = basis.policies().get(UploadPart.policyBucket(version));
         if (policy != null) {
@@ -150,7 +259,7 @@ final class Ledger {
     } while (after.isPresent());
     Set<StoragePolicy> inUse = Set.copyOf(basis.policies().values());
     if (basis.policies().equals(policies())) {
-      before.forEach(facts -> book.demanded(facts.id(), tally.demand(facts, inUse)));
+      before.forEach(facts -> scope.demanded(facts.id(), tally.demand(facts, inUse)));
     }
     long now = clock.nanoTime();
     return new Last(
@@ -167,30 +276,34 @@ final class Ledger {
     for (VolumeFacts facts : book.all()) {
       List<Site> present =
           sites.members(facts.row()).stream().filter(site -> !site.lost()).toList();
-      Map<NodeId, Optional<Integer>> lacking = new HashMap<>();
-      present.forEach(
-          site -> lacking.put(site.id(), facts.verified(site).map(Count.Copy::lacking)));
+      Map<NodeId, Optional<Gap>> gaps = new HashMap<>();
+      present.forEach(site ->
+          gaps.put(
+              site.id(),
+              facts.verified(site).map(copy -> new Gap(copy.lacking(), copy.missing()))));
       StoragePolicy policy = facts.demanded(sites);
       boolean changing =
           !policy.equals(facts.row().policy()) || facts.conversion(sites).isPresent();
       if (changing
           || sites.copies(policy, present) < sites.target(policy)
-          || !lacking.values().stream().allMatch(Optional.of(0)::equals)) {
+          || !gaps.values().stream().allMatch(Optional.of(Gap.NONE)::equals)) {
         flawed.add(
             new Flaw(
                 facts.id(),
-                lacking,
+                gaps,
                 changing
                     && facts
                         .count()
                         .filter(count -> count.settled() && count.epoch() == facts.row().epoch())
-                        .isPresent()));
+                        .isPresent(),
+                facts.endangered(sites)));
       }
     }
     return new Basis(
         sites.domains(),
-        masterDomains.getAsInt(),
+        scope.masterDomains(),
         Sites.ids(sites.where(site -> !site.lost() && site.inventory().isEmpty())),
+        Sites.ids(sites.where(Site::lost)),
         policies(),
         flawed);
   }
@@ -198,12 +311,12 @@ final class Ledger {
   /// The policy of each bucket. An idle catalog is not asked again.
   private Map<BucketName, StoragePolicy> policies() {
     Policies known = policies;
-    long index = term.appliedIndex();
+    long index = scope.changes();
     if (known == null || known.index() != index) {
       known =
           new Policies(
               index,
-              Pages.all(term.catalog(), CatalogQuery.ListBuckets::new, Bucket::name).stream()
+              Pages.all(catalog, CatalogQuery.ListBuckets::new, Bucket::name).stream()
                   .collect(Collectors.toMap(Bucket::name, Bucket::policy)));
       policies = known;
     }

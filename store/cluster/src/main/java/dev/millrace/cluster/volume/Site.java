@@ -74,6 +74,10 @@ record Site(Member member, Presence presence, Optional<Inventory> inventory) {
         .toList();
   }
 
+  List<DiskInfo> absentDisks() {
+    return disks().stream().filter(DiskInfo::absent).toList();
+  }
+
   private List<DiskInfo> disks() {
     return inventory.map(Inventory::disks).orElse(List.of());
   }
@@ -105,6 +109,10 @@ record Site(Member member, Presence presence, Optional<Inventory> inventory) {
     boolean open = member.liveness() == Liveness.OPEN && serving();
     return "node "
         + id().brief()
-        + (!open ? " is " + member.state() : ready() ? " is full" : " does not answer");
+        + (!open
+            ? " is " + member.state()
+            : !ready()
+                ? " does not answer"
+                : absentDisks().isEmpty() ? " is full" : " lacks a disk");
   }
 }

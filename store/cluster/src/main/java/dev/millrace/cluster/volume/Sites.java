@@ -93,6 +93,11 @@ final class Sites {
     return sites.values().stream().filter(test).toList();
   }
 
+  /// Whether a node reports a disk that is absent.
+  boolean lackDisks() {
+    return sites.values().stream().anyMatch(site -> !site.absentDisks().isEmpty());
+  }
+
   /// The members of a volume, without those that were removed from the cluster.
   List<Site> members(Volume volume) {
     return volume.members().stream().flatMap(node -> site(node).stream()).toList();

@@ -93,21 +93,22 @@ final class Tally {
     /// How the volume is stored now.
     private final StoragePolicy layout;
 
+    private final Optional<VolumeFacts> found;
+
     Account(VolumeId volume) {
-      layout = lookUp.apply(volume).map(facts -> facts.row().policy()).orElse(StoragePolicy.AUTO);
-      lookUp
-          .apply(volume)
-          .ifPresent(facts ->
-              sites.members(facts.row()).stream()
-                  .filter(site -> !site.lost())
-                  .forEach(site -> {
-                    members.add(site);
-                    unknown |= facts.verified(site).isEmpty();
-                    facts
-                        .copy(site)
-                        .filter(copy -> !copy.complete())
-                        .ifPresent(copy -> incomplete.put(site.id(), copy));
-                  }));
+      found = lookUp.apply(volume);
+      layout = found.map(facts -> facts.row().policy()).orElse(StoragePolicy.AUTO);
+      found.ifPresent(facts ->
+          sites.members(facts.row()).stream()
+              .filter(site -> !site.lost())
+              .forEach(site -> {
+                members.add(site);
+                unknown |= facts.verified(site).isEmpty();
+                facts
+                    .copy(site)
+                    .filter(copy -> !copy.complete())
+                    .ifPresent(copy -> incomplete.put(site.id(), copy));
+              }));
     }
 
     Grade add(long local, StoragePolicy policy) {
@@ -122,6 +123,13 @@ final class Tally {
       return isStripes(layout) || isStripes(policy)
           ? gradeByTolerance(layout, policy, holders)
           : gradeByCopies(policy, holders);
+    }
+
+    /// Whether a chunk can be read although it has too few shards to be repaired.
+    boolean isReadable(Extent chunk) {
+      List<Site> holders =
+          members.stream().filter(site -> has(site, chunk.chunk().local())).toList();
+      return found.filter(facts -> facts.isReadable(chunk, holders)).isPresent();
     }
 
     private boolean has(Site site, long local) {
@@ -141,6 +149,9 @@ final class Tally {
         Account account = accounts.computeIfAbsent(extent.chunk().volume(), Account::new);
         Grade grade = account.add(extent.chunk().local(), policy);
         account.lost |= shown && grade == Grade.LOST;
+        if (grade == Grade.LOST && account.isReadable(extent)) {
+          grade = Grade.AT_RISK;
+        }
         (own ? account.own : account.asked).add(policy);
         converted &= !StoragePolicy.needsConversion(account.layout, policy);
         worst = grade.compareTo(worst) > 0 ? grade : worst;

@@ -1,7 +1,10 @@
 package dev.millrace.cluster.volume;
 
+import dev.millrace.model.Extent;
+import dev.millrace.model.NodeId;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Stripe;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.wire.volume.Inventory;
@@ -11,7 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// All that the leading master knows of one volume.
 ///
@@ -58,6 +63,39 @@ record VolumeFacts(Volume row, Optional<Count> count, Demand demand) {
   /// Returns how many named chunks have no good copy, or too few shards; 0 before a census.
   int unreadableCount() {
     return count.map(Count::unreadableCount).orElse(0);
+  }
+
+  /// Whether some chunk may have too few copies or shards to be read. A copy that was not counted
+  /// is taken for good.
+  boolean endangered(Sites sites) {
+    return holders(sites, Count.Copy::complete).size() < row.policy().needed();
+  }
+
+  /// Whether a chunk is known to have too few copies or shards on the members that are not lost.
+  boolean hasLost(Extent chunk, Sites sites) {
+    return !isReadable(chunk, holders(sites, copy -> copy.has(chunk.chunk().local())));
+  }
+
+  private List<Site> holders(Sites sites, Predicate<Count.Copy> good) {
+    return sites.members(row).stream()
+        .filter(site -> !site.lost() && copy(site).map(good::test).orElse(true))
+        .toList();
+  }
+
+  /// Whether these members are enough to read a chunk. A small chunk leaves some data shards empty,
+  /// and a reader does without those.
+  boolean isReadable(Extent chunk, List<Site> holders) {
+    if (holders.size() >= row.policy().needed()
+        || !(row.policy() instanceof StoragePolicy.Erasure policy)) {
+      return holders.size() >= row.policy().needed();
+    }
+    Stripe stripe = new Stripe(policy, chunk.lengthBytes());
+    List<NodeId> holding = Sites.ids(holders);
+    return IntStream.range(0, row.members().size())
+            .filter(index ->
+                stripe.shardBytes(index) == 0 || holding.contains(row.members().get(index)))
+            .count()
+        >= policy.needed();
   }
 
   /// Whether it is known that nothing names a chunk of it.

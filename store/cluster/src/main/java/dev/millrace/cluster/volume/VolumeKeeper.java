@@ -3,6 +3,7 @@ package dev.millrace.cluster.volume;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
 import dev.millrace.cluster.Copies;
 import dev.millrace.cluster.Roster;
 import dev.millrace.model.ChunkId;
@@ -12,6 +13,7 @@ import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
 import dev.millrace.model.cluster.NodeStatus;
@@ -19,6 +21,7 @@ import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Redundancy;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.ChunkReaders;
+import dev.millrace.net.Losses;
 import dev.millrace.net.Periodic;
 import dev.millrace.net.Registration;
 import dev.millrace.net.Term;
@@ -60,11 +63,13 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
   private static final Duration LEDGER_PAUSE = Duration.ofSeconds(1);
   private static final Duration GARBAGE_PAUSE = Duration.ofSeconds(10);
 
+  private static final int RECOUNTS = 10;
+
   /// Something that is done again and again, by one thread.
   record Loop(String name, Duration pause, Runnable step) {}
 
   /// What the keeper asks of other nodes.
-  record Nodes(Function<NodeId, VolumeService> volumes, ChunkReaders readers) {}
+  public record Nodes(Function<NodeId, VolumeService> volumes, ChunkReaders readers) {}
 
   private final Roster roster;
   private final Supplier<List<NodeId>> voters;
@@ -95,8 +100,8 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
     this.leasing = new Leasing(book, fleet, random, clock);
     OrphanAges orphans = new OrphanAges(term, clock);
     this.garbage = new Garbage(catalog, book, fleet, orphans, nodes.readers(), clock);
-    this.census = new Census(catalog, book, fleet, orphans, clock);
-    this.ledger = new Ledger(term, book, fleet, this::masterDomains, clock);
+    this.census = new Census(catalog, book, fleet, orphans::sighted, clock);
+    this.ledger = new Ledger(catalog, book, fleet, new ClusterScope(term), clock);
     this.repairs =
         new Repairs(catalog, roster, book, fleet, new Throttle(settings.bytesPerSecond()), clock);
     this.departures = new Departures(roster, book, fleet, repairs, ledger);
@@ -113,7 +118,7 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
       Clock clock) {
     Mandate mandate = new Mandate(term.lineage(), term.number());
     VolumeKeeper keeper =
-        new VolumeKeeper(
+        start(
             term,
             roster,
             () -> voters.list().stream().map(voter -> voter.master().id().node()).toList(),
@@ -121,16 +126,27 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
                 node -> new RemoteVolumes(node, mandate, peers),
                 new RemoteReads(roster, peers, voters::format)),
             settings,
-            new SecureRandom(),
             clock);
-    ExecutorService threads =
-        Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("millrace-orders").factory());
-    // Orders under way are not waited for: the term and the epochs fence them.
-    keeper.running.add(threads::shutdownNow);
     keeper.running.add(
         procedures.serve(
             VolumeCalls.ROW,
             (_, volume) -> term.catalog().query(new CatalogQuery.GetVolume(volume))));
+    return keeper;
+  }
+
+  /// The same for nodes that are reached in any other way.
+  public static VolumeKeeper start(
+      Term term,
+      Roster roster,
+      Supplier<List<NodeId>> voters,
+      Nodes nodes,
+      RepairSettings settings,
+      Clock clock) {
+    var keeper = new VolumeKeeper(term, roster, voters, nodes, settings, new SecureRandom(), clock);
+    ExecutorService threads =
+        Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("millrace-orders").factory());
+    // Orders under way are not waited for: the term and the epochs fence them.
+    keeper.running.add(threads::shutdownNow);
     keeper.fleet.step(threads);
     keeper
         .loops(threads)
@@ -157,13 +173,42 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
         .toList();
   }
 
-  private int masterDomains() {
-    return (int)
-        masters().stream()
-            .filter(member -> member.liveness() != Liveness.LOST)
-            .map(Member::domain)
-            .distinct()
-            .count();
+  private final class ClusterScope implements Ledger.Scope {
+    private final Term term;
+
+    ClusterScope(Term term) {
+      this.term = term;
+    }
+
+    @Override
+    public long changes() {
+      return term.appliedIndex();
+    }
+
+    @Override
+    public int masterDomains() {
+      return (int)
+          masters().stream()
+              .filter(member -> member.liveness() != Liveness.LOST)
+              .map(Member::domain)
+              .distinct()
+              .count();
+    }
+
+    @Override
+    public Optional<VolumeFacts> volume(VolumeId id) {
+      return book.find(id);
+    }
+
+    @Override
+    public void demanded(VolumeId id, Demand demand) {
+      book.demanded(id, demand);
+    }
+  }
+
+  @Override
+  public Losses losses() {
+    return new CountedLosses(book, fleet);
   }
 
   @Override
@@ -212,16 +257,26 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
 
   @Override
   public Redundancy redundancy() {
-    Ledger.Reading reading = ledger.read();
-    Tally.Result figures = reading.figures();
-    return new Redundancy(
-        figures.versions(),
-        figures.lost(),
-        figures.atRisk(),
-        figures.belowTarget(),
-        reading.counting(),
-        reading.countedMillis(),
-        repairs.progress());
+    return ledger.read().redundancy(repairs.progress());
+  }
+
+  /// The ledger and its problems.
+  ///
+  /// @param current whether to ask the nodes first, and to wait until their answers are counted. A
+  ///   volume that is being repaired is counted afterwards, so the figures may still be `counting`
+  public LedgerReport report(boolean current) {
+    if (current) {
+      for (int attempt = 1; recount().counting() && attempt < RECOUNTS; attempt++) {
+        Waits.pause("count", LEDGER_PAUSE);
+      }
+    }
+    return new LedgerReport(redundancy(), problems());
+  }
+
+  private Ledger.Reading recount() {
+    fleet.sites().where(Site::ready).forEach(site -> fleet.ask(site.id()));
+    census.step();
+    return ledger.await();
   }
 
   /// The volumes that keep their form for some of their versions, each with the policies that it

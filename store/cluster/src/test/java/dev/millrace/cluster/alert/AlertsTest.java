@@ -11,6 +11,7 @@ import dev.millrace.base.Id128;
 import dev.millrace.model.DiskId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.NodeInfo;
 import dev.millrace.model.cluster.Addresses;
 import dev.millrace.model.cluster.ClusterStatus;
 import dev.millrace.model.cluster.Equipment;
@@ -48,6 +49,7 @@ final class AlertsTest {
   private long atRisk;
   private boolean counting;
   private boolean broken;
+  private boolean absent;
 
   private final AlertChannel channel =
       new AlertChannel() {
@@ -78,7 +80,9 @@ final class AlertsTest {
             liveness);
     var disk = new DiskInfo(new DiskId(new Id128(0, 2)), "/srv", 100, freeBytes, 0, true);
     var contact = new NodeStatus.Contact(Duration.ZERO, true, Duration.ZERO, 0);
-    var usage = new NodeUsage(List.of(disk), 1, 0, 0, 0, 0);
+    var usage =
+        new NodeUsage(
+            absent ? List.of(disk, DiskInfo.absentAt("/mnt/a b")) : List.of(disk), 1, 0, 0, 0, 0);
     return new ClusterStatus(
         List.of(new NodeStatus(member, 0, "", 0, contact, usage, Equipment.UNKNOWN)),
         List.of(),
@@ -135,6 +139,40 @@ final class AlertsTest {
     assertThat(told(duty)).isEmpty();
     freeBytes = 20;
     assertThat(told(duty)).singleElement().asString().contains("resolved");
+  }
+
+  @Test
+  void anAbsentDiskIsToldOnceUntilItIsBack() {
+    absent = true;
+    assertThat(told(newLeader()))
+        .singleElement()
+        .asString()
+        .contains("disk /mnt/a b of machine beta (node 00000001) is absent");
+    assertThat(told(newLeader())).isEmpty();
+    absent = false;
+    assertThat(told(newLeader())).singleElement().asString().contains("resolved: disk /mnt/a b");
+  }
+
+  @Test
+  void oneMachineTellsOfLostVersionsAndAbsentDisks() {
+    var node =
+        new NodeInfo(
+            new NodeId(new Id128(0, 1)),
+            List.of(),
+            "up",
+            1,
+            "solo",
+            "",
+            List.of(DiskInfo.absentAt("/mnt/b")),
+            1,
+            0,
+            0,
+            0,
+            0);
+    var ledger =
+        new Redundancy(9, 2, 0, 0, false, 0, new Redundancy.Repairing(0, 0, 0, Duration.ZERO));
+    assertThat(AlertRules.ofMachine(List.of(node), ledger, Map.of()))
+        .containsOnlyKeys("files-endangered", "disk-absent/00000001/mnt/b");
   }
 
   @Test

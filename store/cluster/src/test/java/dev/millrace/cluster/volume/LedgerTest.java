@@ -7,17 +7,23 @@ import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Content;
+import dev.millrace.model.DiskInfo;
+import dev.millrace.model.Extent;
 import dev.millrace.model.Shortfall;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
+import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Redundancy;
 import dev.millrace.net.VolumeLease;
+import dev.millrace.wire.volume.Inventory;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +70,51 @@ final class LedgerTest {
     world.networkFault = false;
     assertThat(belowAtRiskLost()).containsExactly(0L, 0L, 0L);
     assertThat(world.holders(damaged)).hasSize(3);
+  }
+
+  @Test
+  void lostChunksAreKnownAndNoOneIsToldToDeleteWhatADiskMayBringBack() {
+    ChunkId lost = world.put();
+    ChunkId good = world.put();
+    world.run(3);
+    assertThat(world.keeper.losses().possible()).isFalse();
+    for (int node = 1; node <= 3; node++) {
+      world.nodes.node(node).rot(lost);
+      world.nodes.node(node).scrub();
+    }
+    assertThat(world.keeper.report(true).redundancy().lost()).isEqualTo(1);
+    assertThat(world.keeper.losses().possible()).isTrue();
+    assertThat(world.keeper.losses().among(List.of(new Extent(lost, 10), new Extent(good, 10))))
+        .containsExactly(lost);
+    assertThat(world.keeper.hasAllCopies(World.content(lost), StoragePolicy.AUTO)).isFalse();
+    assertThat(world.keeper.problems()).anyMatch(problem -> problem.remedy().contains("delete"));
+
+    world.reports =
+        (_, real) ->
+            new Inventory(real.revision(), List.of(DiskInfo.absentAt("/mnt/b")), real.volumes());
+    assertThat(world.keeper.report(true).problems())
+        .anyMatch(problem ->
+            problem.what().equals("disk /mnt/b of node " + World.id(2).brief() + " is absent"))
+        .noneMatch(problem -> problem.remedy().contains("delete"));
+  }
+
+  @Test
+  void anIdleLeaderReadsNoVersionsAlsoWhileACopyIsNotVerified() {
+    world.put();
+    world.reports =
+        (_, real) -> {
+          Map<VolumeId, Inventory.Holding> overdue = new HashMap<>(real.volumes());
+          overdue.replaceAll((_, it) ->
+              new Inventory.Holding(
+                  it.epoch(), it.chunks(), it.bytes(), 0, it.someDamaged(), true, true));
+          return new Inventory(real.revision(), real.disks(), overdue);
+        };
+    world.run(20);
+    int before = world.catalog.asked().size();
+    world.run(60);
+    assertThat(world.keeper.redundancy().counting()).isTrue();
+    assertThat(world.catalog.asked().stream().skip(before))
+        .noneMatch(CatalogQuery.VersionsToRewrap.class::isInstance);
   }
 
   @Test

@@ -70,6 +70,17 @@ final class StripeTest {
   }
 
   @Test
+  void aSmallChunkIsNotLostWhileAReaderCanDoWithoutItsEmptyShard() {
+    ChunkId chunk = world.write(world.lease());
+    world.commit(World.BUCKET, World.content(chunk, 10));
+    List.of(0, 1, 2).forEach(position -> world.set(member(chunk, position), Liveness.LOST));
+    world.run(2);
+    assertLedger(1, 1, 0);
+    assertThat(world.keeper.losses().affect(World.content(chunk, 10))).isFalse();
+    assertThat(world.keeper.losses().affect(World.content(chunk))).isTrue();
+  }
+
+  @Test
   void theLedgerCountsTheLossesThatAStripeStillSurvives() {
     ChunkId chunk = world.put();
     world.run(2);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Id128;
+import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cluster.Partitions;
 import dev.millrace.cluster.Roster;
@@ -240,7 +241,9 @@ final class World implements Roster {
     VersionId id = new VersionId(new Id128(1, random.nextLong()));
     Stored stored =
         new Stored(
-            CHUNK_BYTES,
+            content instanceof Content.Chunked(Manifest manifest)
+                ? manifest.sizeBytes()
+                : CHUNK_BYTES,
             "etag",
             content,
             new WrappedKey(1, Bytes.EMPTY),
@@ -252,7 +255,11 @@ final class World implements Roster {
   }
 
   static Content content(ChunkId chunk) {
-    return new Content.Chunked(new Manifest(List.of(new Extent(chunk, CHUNK_BYTES))));
+    return content(chunk, Limits.CHUNK_BYTES); // so that the ledger needs every data shard
+  }
+
+  static Content content(ChunkId chunk, int lengthBytes) {
+    return new Content.Chunked(new Manifest(List.of(new Extent(chunk, lengthBytes))));
   }
 
   void destroy(StoredVersion version) {

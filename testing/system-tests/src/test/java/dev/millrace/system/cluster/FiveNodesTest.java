@@ -66,10 +66,6 @@ final class FiveNodesTest {
         Server sixth = cluster.join("sixth", home(6))) {
       sixth.awaitOutput("listens on");
       anOldNodeLeaves(cluster);
-      for (int number = 1; number <= 5; number++) {
-        String log = Files.readString(home(number).resolve("logs/millrace.log"));
-        assertThat(log.contains("event=disk-empty")).as("node %d", number).isEqualTo(number >= 4);
-      }
       flippedBitsAreRepaired(cluster);
       Cluster.assertStored(cli, "lab/", files);
       theSixthDiesAgainAndAgain(sixth, cluster);
@@ -88,7 +84,7 @@ final class FiveNodesTest {
         NodeId id = Homes.id(home(number));
         local.killChild(Cluster.node(before, id).pid());
         awaitSuspect(cluster, id);
-        Homes.delete(home(number).resolve("disk"));
+        Homes.delete(home(number).resolve("disk/volumes"));
       }
       ClusterStatus counted =
           cluster.await("counted", status -> status.redundancy().belowTarget() > 0);

@@ -114,7 +114,7 @@ final class StripeFaultsTest {
     beginConversion();
     lost.forEach(Machine::kill);
     for (Machine machine : lost) {
-      Homes.delete(machine.home().resolve("disk"));
+      Homes.delete(machine.home().resolve("disk/volumes"));
     }
     var _ = cluster.leader();
     Cluster.assertStored(cluster.cli(), CHANGING + "/", files);

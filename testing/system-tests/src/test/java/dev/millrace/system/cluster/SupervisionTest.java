@@ -166,7 +166,7 @@ final class SupervisionTest {
     assertThat(Cluster.ends(other, 1, restore)).contains("not a master");
     assertThat(Cluster.ends(master, 1, restore)).contains("still has one");
     Homes.delete(home(1).resolve("catalog"));
-    Homes.delete(home(1).resolve("disk"));
+    Homes.delete(home(1).resolve("disk/volumes"));
     try (Server node = new Server("supervision-2", other, List.of("up"))) {
       node.awaitOutput("event=http-started");
       Await.until("restored", () -> master.run(restore), result -> result.status() == 0);

@@ -1,0 +1,88 @@
+package dev.millrace.cli.cluster;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.ExitStatus;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.client.Files;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ListPage;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.cluster.Redundancy;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Lists all versions that can't be read, for `health --lost`. It fails when there is one, and when
+/// the ledger is still counting.
+final class LostVersions {
+  private LostVersions() {}
+
+  static void print(Session session) {
+    Redundancy ledger = session.millrace().admin().ledger(true).redundancy();
+    if (ledger.counting()) {
+      session.remark(
+          "the count is not final, so the list may be incomplete: see 'millrace health'");
+    }
+    if (ledger.counting() || ledger.lost() > 0) {
+      session.status(ExitStatus.FAILED);
+    }
+    try (JsonOut json = session.json() ? JsonOut.array(session.out()) : null) {
+      if (ledger.lost() > 0) {
+        buckets(session.millrace().files()).forEach(bucket -> print(session, bucket, json));
+      }
+    }
+  }
+
+  /// The buckets whose versions the ledger counts.
+  private static List<BucketName> buckets(Files files) {
+    return Stream.of(
+            files.buckets().stream().map(Bucket::name),
+            BucketName.SYSTEM.stream(),
+            Stream.of(BucketName.UPLOADS))
+        .flatMap(names -> names)
+        .filter(name -> !name.equals(BucketName.CATALOG))
+        .toList();
+  }
+
+  private static void print(Session session, BucketName bucket, @Nullable JsonOut json) {
+    Files files = session.millrace().files();
+    Optional<ListRequest> next =
+        Optional.of(new ListRequest(bucket, "", "", true, Optional.empty(), Limits.PAGE_ENTRIES));
+    while (next.isPresent()) {
+      session.stop().check();
+      ListPage page = page(files, next.get());
+      for (ObjectRef ref :
+          files.lost(page.entries().stream().map(listed -> listed.in(bucket)).toList())) {
+        String version = ref.version().orElseThrow().toString();
+        if (json == null) {
+          session.out().line(version + "  " + Printable.of(bucket + "/" + ref.key()));
+        } else {
+          json.element(
+              new TreeMap<>(
+                  Map.of("bucket", bucket.value(), "key", ref.key().value(), "version", version)));
+        }
+      }
+      next = page.next().map(next.get()::from);
+    }
+  }
+
+  private static ListPage page(Files files, ListRequest request) {
+    try {
+      return files.list(request);
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_BUCKET) {
+        throw e;
+      }
+      return new ListPage(List.of(), List.of(), Optional.empty());
+    }
+  }
+}

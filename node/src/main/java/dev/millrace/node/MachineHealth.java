@@ -1,0 +1,71 @@
+package dev.millrace.node;
+
+import dev.millrace.base.Clock;
+import dev.millrace.cluster.OpenVolumes;
+import dev.millrace.cluster.volume.MachineLedger;
+import dev.millrace.home.Home;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.cluster.LedgerReport;
+import dev.millrace.net.Periodic;
+import dev.millrace.net.Registration;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.net.VolumeLeases;
+import dev.millrace.net.storage.DiskThreads;
+import dev.millrace.storage.DiskLosses;
+import dev.millrace.storage.StorageVolumes;
+import dev.millrace.storage.upkeep.Scrubber;
+import dev.millrace.volumes.Disks;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+
+/// Connects the ledger of a machine without a cluster to its disks. Thread-safe.
+final class MachineHealth implements AutoCloseable {
+  private static final Duration PAUSE = Duration.ofSeconds(5);
+
+  private final DiskLosses losses;
+  private final MachineLedger ledger;
+  private final VolumeLeases leases;
+  private volatile Predicate<VolumeId> overdue = _ -> false;
+
+  MachineHealth(Home home, Disks disks, StorageNodes nodes, CountedCatalog catalog, Clock clock) {
+    var volumes = new StorageVolumes(home.node(), disks, nodes, volume -> overdue.test(volume));
+    this.ledger = new MachineLedger(catalog, catalog::changes, volumes, clock);
+    this.losses = new DiskLosses(disks, home.folder().resolve("damaged"), ledger::isComplete);
+    this.leases = new OpenVolumes(catalog, List.of(volumes), losses, new SecureRandom());
+  }
+
+  /// The leases of this machine, which know its losses.
+  VolumeLeases leases() {
+    return leases;
+  }
+
+  /// Takes the times of the scrubs into account. A scrubber wants to read a damaged volume again
+  /// after a restart, which is not needed when its damage was saved.
+  void follow(Scrubber scrubber) {
+    overdue = volume -> scrubber.isOverdue(volume) && !losses.remembers(volume);
+  }
+
+  LedgerReport report(boolean current) {
+    DiskThreads.run(losses::save);
+    return ledger.report(current);
+  }
+
+  /// Keeps the ledger of a running node up to date, until the result is closed.
+  Registration start() {
+    return new Periodic(
+        "ledger",
+        PAUSE,
+        () -> {
+          DiskThreads.run(losses::save);
+          ledger.step();
+        });
+  }
+
+  /// Saves the damage that is known. The disks must still be open.
+  @Override
+  public void close() {
+    losses.save();
+  }
+}

@@ -1,0 +1,31 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Extent;
+import dev.millrace.net.Losses;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// The lost chunks of a cluster, by the last census of each volume. Thread-safe.
+record CountedLosses(VolumeBook book, Fleet fleet) implements Losses {
+  @Override
+  public boolean possible() {
+    book.load();
+    Sites sites = fleet.sites();
+    return book.all().stream().anyMatch(facts -> facts.endangered(sites));
+  }
+
+  @Override
+  public Set<ChunkId> among(List<Extent> chunks) {
+    book.load();
+    Sites sites = fleet.sites();
+    return chunks.stream()
+        .filter(extent ->
+            book.find(extent.chunk().volume())
+                .filter(facts -> facts.hasLost(extent, sites))
+                .isPresent())
+        .map(Extent::chunk)
+        .collect(Collectors.toSet());
+  }
+}

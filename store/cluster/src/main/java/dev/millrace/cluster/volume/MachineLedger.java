@@ -1,0 +1,172 @@
+package dev.millrace.cluster.volume;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.cluster.Addresses;
+import dev.millrace.model.cluster.LedgerReport;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.cluster.Redundancy;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.Standing;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.VolumeService;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+
+/// The redundancy ledger of a machine without a cluster. It is the [Census] and the [Ledger] of a
+/// cluster, over one node and without repairs. It has no thread. Thread-safe.
+public final class MachineLedger {
+  private static final Problem ONE_COPY =
+      new Problem(
+          "this home is on one machine, and keeps one copy of each file",
+          "keep another copy elsewhere, or start a cluster with 'millrace up --cluster'",
+          true);
+
+  /// How long a report that need not be current waits for a count that is under way.
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  /// A count is made again when a volume has changed in the middle of it.
+  private static final int ATTEMPTS = 3;
+
+  private final NodeId node;
+  private final LongSupplier changes;
+  private final VolumeBook book;
+  private final Fleet fleet;
+  private final Census census;
+  private final Ledger ledger;
+  private final ReentrantLock counting = new ReentrantLock();
+  private volatile long loadedChanges = -1;
+  private volatile boolean complete;
+
+  /// Reads nothing yet.
+  ///
+  /// @param changes a number that changes whenever the catalog does; not negative
+  public MachineLedger(Catalog catalog, LongSupplier changes, VolumeService volumes, Clock clock) {
+    this.node = volumes.node();
+    this.changes = changes;
+    this.book = new VolumeBook(catalog);
+    var only =
+        new Member(
+            node,
+            Bytes.EMPTY,
+            Set.of(Role.STORAGE),
+            Map.of(),
+            new Addresses("localhost", 0, 0, 0, 0),
+            1,
+            Standing.SERVING,
+            Liveness.OPEN);
+    this.fleet = new Fleet(only, volumes, book, clock);
+    this.census = new Census(catalog, book, fleet, (_, _) -> {}, clock);
+    this.ledger = new Ledger(catalog, book, fleet, new MachineScope(), clock);
+  }
+
+  private final class MachineScope implements Ledger.Scope {
+    @Override
+    public long changes() {
+      return changes.getAsLong();
+    }
+
+    @Override
+    public int masterDomains() {
+      return 1;
+    }
+
+    /// Writers make volumes without this ledger.
+    @Override
+    public Optional<VolumeFacts> volume(VolumeId id) {
+      if (book.find(id).flatMap(VolumeFacts::count).isEmpty()) {
+        takeCensus();
+      }
+      return book.find(id);
+    }
+
+    @Override
+    public void demanded(VolumeId id, Demand demand) {
+      // Nothing is repaired or converted here.
+    }
+  }
+
+  /// Counts what is due. A running node calls it every few seconds.
+  public void step() {
+    counting.lock();
+    try {
+      fleet.step(Runnable::run);
+      takeCensus();
+      ledger.step();
+    } finally {
+      counting.unlock();
+    }
+  }
+
+  private void takeCensus() {
+    long now = changes.getAsLong();
+    if (now != loadedChanges) {
+      book.reload();
+      loadedChanges = now;
+    }
+    census.step();
+    Sites sites = fleet.sites();
+    complete =
+        book.all().stream()
+            .allMatch(facts -> sites.members(facts.row()).stream().anyMatch(facts::completeAt));
+  }
+
+  /// Whether the last census has found every chunk. False before the first. Does not block.
+  public boolean isComplete() {
+    return complete;
+  }
+
+  /// The ledger and its problems.
+  ///
+  /// @param current whether to count first, however long that takes. Otherwise only a small store
+  ///   is counted first
+  public LedgerReport report(boolean current) {
+    Ledger.Reading reading = lock(current) ? countAndUnlock() : ledger.lastReading();
+    List<Problem> problems = new ArrayList<>(Advice.ofMachine(reading, fleet.sites()));
+    problems.add(ONE_COPY);
+    return new LedgerReport(
+        reading.redundancy(new Redundancy.Repairing(0, 0, 0, Duration.ZERO)), problems);
+  }
+
+  private boolean lock(boolean current) {
+    try {
+      if (current) {
+        counting.lockInterruptibly();
+        return true;
+      }
+      return !ledger.isLarge() && counting.tryLock(PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new MillraceException(
+          ErrorCode.INTERRUPTED, "ledger: interrupted while waiting for its count: ask again", e);
+    }
+  }
+
+  private Ledger.Reading countAndUnlock() {
+    try {
+      for (int attempt = 1; ; attempt++) {
+        fleet.ask(node);
+        takeCensus();
+        Ledger.Reading reading = ledger.await();
+        if (!reading.counting() || attempt == ATTEMPTS) {
+          return reading;
+        }
+      }
+    } finally {
+      counting.unlock();
+    }
+  }
+}

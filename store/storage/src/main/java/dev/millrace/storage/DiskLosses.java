@@ -1,0 +1,117 @@
+package dev.millrace.storage;
+
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Extent;
+import dev.millrace.model.VolumeId;
+import dev.millrace.net.Losses;
+import dev.millrace.net.storage.DiskThreads;
+import dev.millrace.volumes.Disks;
+import dev.millrace.volumes.VolumeUsage;
+import dev.millrace.wire.volume.ChunkSet;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The lost chunks of a machine without a cluster: those that its disks lack, or know to be
+/// damaged. Thread-safe.
+///
+/// Such a machine often runs for one command only. So the damage that one process has found is kept
+/// for the next, in a folder with one file for each damaged volume. A file has the local numbers of
+/// the chunks, one on each line, in hexadecimal.
+public final class DiskLosses implements Losses {
+  private static final Logger LOG = LoggerFactory.getLogger(DiskLosses.class);
+
+  private final Disks disks;
+  private final Path folder;
+  private final BooleanSupplier complete;
+  private final Map<VolumeId, ChunkSet> saved = new ConcurrentHashMap<>();
+
+  /// Tells the disks of the damage that was saved.
+  ///
+  /// @param complete whether a census has found every chunk; does not block
+  public DiskLosses(Disks disks, Path folder, BooleanSupplier complete) {
+    this.disks = disks;
+    this.folder = folder;
+    this.complete = complete;
+    if (Files.isDirectory(folder)) {
+      disks.volumes().forEach(volume -> load(volume.id()));
+    }
+  }
+
+  private void load(VolumeId volume) {
+    if (!Files.exists(file(volume))) {
+      return;
+    }
+    try (Stream<String> lines = Files.lines(file(volume))) {
+      ChunkSet chunks = ChunkSet.of(lines.mapToLong(line -> Long.parseUnsignedLong(line, 16)));
+      chunks.locals().forEach(local -> disks.markDamaged(new ChunkId(volume.value(), local)));
+      saved.put(volume, chunks);
+    } catch (IOException | UncheckedIOException | NumberFormatException e) {
+      LOG.warn("event=damage-not-loaded file={} reason=\"{}\"", file(volume), e.toString());
+    }
+  }
+
+  /// Whether the damage of a volume is saved, so that the volume need not be read again to know it.
+  public boolean remembers(VolumeId volume) {
+    return saved.containsKey(volume);
+  }
+
+  /// Writes what has changed. A failure is logged: the next scrub finds the damage again.
+  public synchronized void save() {
+    for (VolumeUsage usage : disks.volumes()) {
+      VolumeId volume = usage.id();
+      try {
+        if (usage.damagedChunks() > 0) {
+          write(volume, disks.damaged(volume));
+        } else if (saved.remove(volume) != null) {
+          Files.deleteIfExists(file(volume));
+        }
+      } catch (IOException e) {
+        LOG.warn("event=damage-not-saved file={} reason=\"{}\"", file(volume), e.toString());
+      }
+    }
+  }
+
+  private void write(VolumeId volume, ChunkSet chunks) throws IOException {
+    if (!chunks.equals(saved.get(volume))) {
+      Path fresh = Files.createDirectories(folder).resolve("new");
+      Iterable<String> lines = () -> chunks.locals().mapToObj(Long::toHexString).iterator();
+      Files.write(fresh, lines);
+      try (FileChannel written = FileChannel.open(fresh, StandardOpenOption.WRITE)) {
+        written.force(true);
+      }
+      Files.move(fresh, file(volume), StandardCopyOption.ATOMIC_MOVE);
+      saved.put(volume, chunks);
+    }
+  }
+
+  private Path file(VolumeId volume) {
+    return folder.resolve(volume.toString());
+  }
+
+  @Override
+  public boolean possible() {
+    return !complete.getAsBoolean() || DiskThreads.call(disks::usage).damagedChunks() > 0;
+  }
+
+  @Override
+  public Set<ChunkId> among(List<Extent> chunks) {
+    return chunks.stream()
+        .map(Extent::chunk)
+        .filter(chunk -> !disks.isIntact(chunk))
+        .collect(Collectors.toSet());
+  }
+}
