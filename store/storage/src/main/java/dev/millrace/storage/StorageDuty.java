@@ -66,7 +66,7 @@ public final class StorageDuty implements Registration {
         Registration.of(
             new VolumeOrders(volumes, disks, view, procedures),
             Periodic.atDisks("compact", Upkeep.COMPACT_PAUSE, disks::compact),
-            Periodic.atDisks("scrub", SCRUB_PAUSE, scrubber::round),
+            scrubber.start(SCRUB_PAUSE),
             Periodic.atDisks("check", CHECK_PAUSE, () -> scrubber.check(disks.takeSuspect())));
   }
 

@@ -51,11 +51,15 @@ public final class StorageVolumes implements VolumeService {
   /// The bytes of all chunks that are being pulled: two of the largest.
   private static final int PULL_BYTES = 2 * Limits.CHUNK_BYTES;
 
+  /// The chunks of all volumes that are listed at a time. Each takes 16 bytes meanwhile.
+  private static final int LISTED_CHUNKS = 2_000_000;
+
   private final NodeId node;
   private final Disks store;
   private final StorageNodes others;
   private final Predicate<VolumeId> overdue;
   private final Semaphore pullBytes = new Semaphore(PULL_BYTES, true);
+  private final Semaphore listedChunks = new Semaphore(LISTED_CHUNKS);
 
   /// Begins with a number that no earlier process had.
   private final AtomicLong revision = new AtomicLong(Clock.system().nanoTime());
@@ -225,6 +229,8 @@ public final class StorageVolumes implements VolumeService {
 
   private ChunkSet intact(VolumeId volume) {
     checkFiles(volume);
+    int chunks = Math.clamp(store.chunkCount(volume), 0, LISTED_CHUNKS);
+    listedChunks.acquireUninterruptibly(chunks);
     try {
       return ChunkSet.listed(after -> store.chunks(volume, after.orElse(null), Limits.PAGE_ENTRIES))
           .minus(store.damaged(volume));
@@ -233,6 +239,8 @@ public final class StorageVolumes implements VolumeService {
         throw e;
       }
       return ChunkSet.EMPTY; // Without its index, no chunk of the volume can be read.
+    } finally {
+      listedChunks.release(chunks);
     }
   }
 

@@ -79,7 +79,7 @@ final class Checkpoint {
         return null;
       }
       syncSegments();
-      if (markFullSegments()) {
+      if (markSegments()) {
         syncSegments();
       }
       return state();
@@ -99,10 +99,10 @@ final class Checkpoint {
     unsynced.forEach(volume::commit);
   }
 
-  private boolean markFullSegments() {
+  private boolean markSegments() {
     volume.lock.lock();
     try {
-      return volume.segments.mark(false);
+      return volume.segments.mark();
     } finally {
       volume.lock.unlock();
     }

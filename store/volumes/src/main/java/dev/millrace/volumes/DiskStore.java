@@ -212,6 +212,11 @@ public final class DiskStore implements ChunkStore {
     }
   }
 
+  long chunkCount(VolumeId id) {
+    DiskVolume volume = volumes.get(id);
+    return volume == null ? 0 : volume.usage().chunks();
+  }
+
   /// Whether the disk has this volume.
   public boolean holds(VolumeId volume) {
     return volumes.get(volume) != null;

@@ -11,11 +11,9 @@ import dev.millrace.wire.volume.RecordHeader;
 import dev.millrace.wire.volume.RecordShape;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -75,7 +73,7 @@ final class DiskVolume {
 
   private final VolumeReader reader;
   private final Admission admission;
-  private final Set<Long> damaged = ConcurrentHashMap.newKeySet();
+  private final DamagedChunks damaged = new DamagedChunks(this);
 
   private volatile @Nullable String readOnly;
   private volatile @Nullable String indexDamage;
@@ -432,7 +430,6 @@ final class DiskVolume {
   Damage damaged(ChunkId chunk, Segment segment, DamagedRecord e) {
     Damage damage = new Damage(chunk, segment.path(), e.offset(), e.what());
     if (damaged.add(chunk.local())) {
-      figures.changed();
       LOG.error(
           "event=chunk-damaged chunk={} file={} offset={} what=\"{}\"",
           chunk,
@@ -449,14 +446,12 @@ final class DiskVolume {
   }
 
   Set<Long> damagedLocals() {
-    return Collections.unmodifiableSet(damaged);
+    return damaged.locals();
   }
 
   /// Takes a chunk off the list of the damaged: it was just read whole.
   void sound(ChunkId chunk) {
-    if (damaged.remove(chunk.local())) {
-      figures.changed();
-    }
+    damaged.remove(chunk.local());
   }
 
   @Nullable Location locate(ChunkId chunk) {
@@ -551,12 +546,11 @@ final class DiskVolume {
 
   /// Takes over what was known of the volume before its index was rebuilt.
   void inherit(DiskVolume old) {
-    for (long local : old.damaged) {
+    for (long local : old.damagedLocals()) {
       if (contains(new ChunkId(id.value(), local))) {
         damaged.add(local);
       }
     }
-    figures.changed();
     String reason = old.readOnly;
     if (reason != null) {
       turnReadOnly(reason);
@@ -611,8 +605,8 @@ final class DiskVolume {
     changing.writeLock().lock();
     lock.lock();
     try {
-      if (opened && !closed && readOnly == null && (!discarded || needsRebuild())) {
-        segments.mark(true); // not synced, so after what the saved index knows
+      if (opened && !closed && readOnly == null && needsRebuild()) {
+        segments.mark(); // so that the scan takes no damaged record for an unfinished one
       }
       closeFiles();
     } finally {
@@ -627,6 +621,7 @@ final class DiskVolume {
     if (!closed) {
       closed = true;
       index.close();
+      damaged.release();
       segments.close();
       context.unsaved().remove(this);
       context.budget().volumeHeapBytes.add(-StoreBudget.VOLUME_HEAP_BYTES);

@@ -271,6 +271,12 @@ public final class Disks implements ChunkStore {
     receiver(copy.id().volume()).restore(copy, epoch);
   }
 
+  /// The number of chunks in a volume; 0 when it is not here.
+  public long chunkCount(VolumeId volume) {
+    DiskStore disk = holding(volume);
+    return disk == null ? 0 : disk.chunkCount(volume);
+  }
+
   /// The chunks of a volume that a read or a scrub has found damaged.
   public ChunkSet damaged(VolumeId volume) {
     DiskStore disk = holding(volume);

@@ -83,19 +83,30 @@ final class Scrub {
       return; // deleted or replaced meanwhile
     }
     Damage damage = volume.damaged(entry.id(), segment, e);
-    damaged.add(damage);
+    if (repaired(entry, damage)) {
+      if (repaired < ScrubReport.MOST_NAMED) {
+        repaired++;
+        damaged.add(damage);
+      }
+    } else if (damaged.size() - repaired < ScrubReport.MOST_NAMED) {
+      damaged.add(damage);
+    }
+  }
+
+  private boolean repaired(VolumeIndex.Entry entry, Damage damage) {
     Optional<SealedChunk> copy = repair.repair(damage);
     try {
       if (copy.isPresent()) {
         checkSame(entry, copy.get());
         if (volume.replace(copy.get())) {
-          repaired++;
           LOG.info("event=chunk-repaired chunk={} volume={}", entry.id(), volume.id);
+          return true;
         }
       }
     } catch (MillraceException failed) {
       LOG.warn("event=repair-failed chunk={} reason=\"{}\"", entry.id(), failed.getMessage());
     }
+    return false;
   }
 
   private static void checkSame(VolumeIndex.Entry entry, SealedChunk copy) {

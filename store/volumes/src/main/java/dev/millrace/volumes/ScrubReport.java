@@ -7,6 +7,9 @@ import java.util.List;
 /// @param bytes that were read
 /// @param damaged each damaged chunk, repaired or not
 public record ScrubReport(long chunks, long bytes, List<Damage> damaged, long repaired) {
+  /// A report has at most this many chunks that were repaired, and as many that were not.
+  public static final int MOST_NAMED = 10_000;
+
   public ScrubReport {
     damaged = List.copyOf(damaged);
   }

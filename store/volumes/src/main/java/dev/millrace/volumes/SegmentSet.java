@@ -187,12 +187,11 @@ final class SegmentSet {
 
   /// Writes down, for a scan without an index, that all is durable. The marks are not synced.
   ///
-  /// @param all whether the segment that takes new records gets a mark too
   /// @return whether any was written
-  boolean mark(boolean all) {
+  boolean mark() {
     boolean any = false;
     for (Segment segment : segments) {
-      if (segment.needsMark() && (all || segment != active)) {
+      if (segment.needsMark()) {
         any |= mark(segment);
       }
     }

@@ -20,6 +20,7 @@ final class StoreBudget {
 
   private static final int CHANGES = 16_384;
   private static final int HELD_CHANGES = 400_000;
+  private static final int DAMAGED_CHUNKS = 200_000;
 
   static final StoreBudget PROCESS = defaults();
 
@@ -33,6 +34,9 @@ final class StoreBudget {
 
   /// The heap that all volumes and their segments take.
   final Gauge volumeHeapBytes;
+
+  final Gauge damagedChunks =
+      new Gauge("damaged-chunks", DAMAGED_CHUNKS, "replace the disk that fails");
 
   final AtomicInteger disks = new AtomicInteger();
 

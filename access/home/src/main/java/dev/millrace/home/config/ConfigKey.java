@@ -109,7 +109,7 @@ enum ConfigKey {
       "32MiB",
       ByteUnits.MIB,
       ByteUnits.TIB,
-      "How much scrubbing may read per second."),
+      "Scrubbing reads this much per second on each disk, or more to keep its period."),
   SLOTS(
       "compute.slots",
       Unit.COUNT,

@@ -2,12 +2,16 @@ package dev.millrace.storage.upkeep;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Sightings;
+import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.volumes.ChunkStore;
+import dev.millrace.volumes.VolumeUsage;
+import dev.millrace.wire.volume.ChunkSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +28,9 @@ import org.slf4j.LoggerFactory;
 /// refused after days of work is a matter of time: no writer of this process that is still at work
 /// may be older than the time for which the chunk has been seen, and that must hold for an hour,
 /// far longer than from a writer's end to its commit. Times count from the first sight in this
-/// process. Single-threaded.
+/// process.
+///
+/// A pass over many chunks is spread over up to 24 rounds, by volume. Single-threaded.
 public final class OrphanSweep {
   /// For how long a chunk must have been unknown.
   static final Duration AGE = Duration.ofDays(1);
@@ -34,6 +40,8 @@ public final class OrphanSweep {
   static final Duration SETTLE = Duration.ofHours(1);
 
   private static final int MAX_NOTED = 200_000;
+  private static final int CHUNKS_OF_A_ROUND = 100_000;
+  private static final int MOST_ROUNDS = 24;
   private static final Logger LOG = LoggerFactory.getLogger(OrphanSweep.class);
 
   private final ChunkStore store;
@@ -44,6 +52,14 @@ public final class OrphanSweep {
   private final long settleNanos;
   private final Sightings sightings = new Sightings(MAX_NOTED);
   private final Sightings abandoned = new Sightings(MAX_NOTED);
+  private final int chunksOfARound;
+
+  /// Counts the rounds. It begins at the day, so that processes that make one round a day take
+  /// turns.
+  private long turn;
+
+  private int roundsOfPass;
+  private int roundsLeft;
 
   /// A sweep that has seen nothing yet.
   ///
@@ -70,6 +86,18 @@ public final class OrphanSweep {
       Supplier<Optional<Duration>> oldestWriterAge,
       Clock clock,
       Duration age) {
+    this(store, catalog, oldestWriterAge, clock, age, CHUNKS_OF_A_ROUND);
+  }
+
+  OrphanSweep(
+      ChunkStore store,
+      Catalog catalog,
+      Supplier<Optional<Duration>> oldestWriterAge,
+      Clock clock,
+      Duration age,
+      int chunksOfARound) {
+    this.chunksOfARound = chunksOfARound;
+    this.turn = Duration.ofMillis(clock.currentMillis()).toDays();
     this.age = age;
     this.settleNanos = Math.min(age.toNanos(), SETTLE.toNanos());
     this.store = store;
@@ -78,24 +106,53 @@ public final class OrphanSweep {
     this.clock = clock;
   }
 
-  /// Goes through all chunks of the node once.
+  /// Goes through the next part of the volumes: through all, when the node has few chunks.
   ///
-  /// @return how many were deleted
+  /// @return how many chunks were deleted
   public long round() {
+    if (roundsLeft == 0) {
+      roundsOfPass =
+          Math.clamp(Math.ceilDiv(store.usage().chunks(), chunksOfARound), 1, MOST_ROUNDS);
+      roundsLeft = roundsOfPass;
+    }
     long deleted = 0;
-    @Nullable ChunkId after = null;
-    List<ChunkId> page;
-    do {
-      page = store.chunks(after, Limits.PAGE_ENTRIES);
-      deleted += sweep(page);
-      after = page.isEmpty() ? null : page.getLast();
-    } while (page.size() == Limits.PAGE_ENTRIES && !Thread.currentThread().isInterrupted());
-    sightings.endPass();
-    abandoned.endPass();
+    for (VolumeUsage volume : store.volumes()) {
+      if (Math.floorMod(ChunkSet.hash(volume.id().value()), roundsOfPass)
+          == Math.floorMod(turn, roundsOfPass)) {
+        deleted += sweep(volume.id());
+      }
+    }
+    turn++;
+    if (--roundsLeft == 0) {
+      sightings.endPass();
+      abandoned.endPass();
+    }
     if (deleted > 0) {
       LOG.warn("event=orphans-swept chunks={}", deleted);
     }
     return deleted;
+  }
+
+  private long sweep(VolumeId volume) {
+    long deleted = 0;
+    @Nullable ChunkId after = null;
+    List<ChunkId> page;
+    do {
+      page = Thread.currentThread().isInterrupted() ? List.of() : page(volume, after);
+      deleted += sweep(page);
+      after = page.isEmpty() ? null : page.getLast();
+    } while (page.size() == Limits.PAGE_ENTRIES);
+    return deleted;
+  }
+
+  /// A volume that can't be listed holds up no other.
+  private List<ChunkId> page(VolumeId volume, @Nullable ChunkId after) {
+    try {
+      return store.chunks(volume, after, Limits.PAGE_ENTRIES);
+    } catch (MillraceException e) {
+      LOG.warn("event=volume-not-swept volume={} reason=\"{}\"", volume, e.getMessage());
+      return List.of();
+    }
   }
 
   private long sweep(List<ChunkId> page) {

@@ -14,7 +14,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -51,19 +50,21 @@ final class ScrubTimes {
     }
   }
 
-  /// The volume to scrub now: the one that has waited longest, if it has waited long enough. One
-  /// that is new waits from now on; times of volumes that are gone are forgotten.
-  synchronized Optional<VolumeId> due(
-      Collection<VolumeId> volumes, long nowMillis, long everyMillis) {
-    millis.keySet().retainAll(Set.copyOf(volumes));
+  /// Some volumes, by the time since their last scrub, the longest first. One that is new waits
+  /// from now on.
+  synchronized List<VolumeId> longestWaiting(Collection<VolumeId> volumes, long nowMillis) {
     for (VolumeId volume : volumes) {
       // A time ahead of the clock would never be due.
       millis.merge(volume, nowMillis, Math::min);
     }
-    return millis.entrySet().stream()
-        .filter(entry -> nowMillis - entry.getValue() >= everyMillis)
-        .min(Comparator.comparingLong(Map.Entry::getValue))
-        .map(Map.Entry::getKey);
+    return volumes.stream()
+        .sorted(Comparator.comparingLong(it -> -ageMillis(it, nowMillis)))
+        .toList();
+  }
+
+  /// Forgets the times of all other volumes.
+  synchronized void retain(Collection<VolumeId> volumes) {
+    millis.keySet().retainAll(Set.copyOf(volumes));
   }
 
   /// The time since the last scrub; 0 for a new volume.

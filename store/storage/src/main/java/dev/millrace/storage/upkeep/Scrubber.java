@@ -1,39 +1,69 @@
 package dev.millrace.storage.upkeep;
 
 import dev.millrace.base.Clock;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.ScrubSummary;
 import dev.millrace.model.VolumeId;
+import dev.millrace.net.Periodic;
+import dev.millrace.net.Registration;
 import dev.millrace.volumes.ChunkRepair;
-import dev.millrace.volumes.ChunkStore;
 import dev.millrace.volumes.Damage;
+import dev.millrace.volumes.DiskStore;
+import dev.millrace.volumes.Disks;
 import dev.millrace.volumes.ScrubPace;
 import dev.millrace.volumes.ScrubReport;
+import dev.millrace.volumes.StoreUsage;
 import dev.millrace.volumes.VolumeUsage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Reads every chunk of the node on a schedule, verifies it, and has it repaired from another
-/// member. Thread-safe; scrubs may overlap.
+/// member. Each disk has a thread and a pace of its own. Thread-safe; scrubs may overlap.
 public final class Scrubber {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
 
   /// How often and how fast.
   ///
   /// @param every each volume is read once in this time
-  /// @param bytesPerSecond of a scheduled scrub; one that was asked for goes as fast as it can
-  public record Schedule(Duration every, long bytesPerSecond) {}
+  /// @param bytesPerSecond of a scheduled scrub on one disk, unless that is too slow for `every`.
+  ///   One that was asked for goes as fast as it can
+  public record Schedule(Duration every, long bytesPerSecond) {
+    /// The pace of a disk that stores so much. It leaves a fifth of the period for delays.
+    long bytesPerSecondFor(long storedBytes) {
+      return Math.max(bytesPerSecond, (long) (storedBytes * 1250.0 / every.toMillis()));
+    }
+  }
+
+  /// While the figures of a disk stay the same and no volume is due, its volumes are looked at this
+  /// often. During a scrub, the times are saved this often.
+  private static final Duration SURVEY_PAUSE = Duration.ofMinutes(10);
+
+  /// What a disk had when no volume was due, and for how long that holds.
+  private record Survey(long volumes, long damagedChunks, long fromMillis, long untilMillis) {
+    boolean holds(StoreUsage usage, long nowMillis) {
+      return volumes == usage.volumes()
+          && damagedChunks == usage.damagedChunks()
+          && nowMillis >= fromMillis
+          && nowMillis < untilMillis;
+    }
+  }
 
   private static final Duration CHECK_PAUSE = Duration.ofMinutes(10);
 
   private final Map<VolumeId, Long> checkedNanos = new ConcurrentHashMap<>();
-  private final ChunkStore store;
+  private final Map<Path, Survey> surveys = new ConcurrentHashMap<>();
+  private final Disks store;
   private final ChunkRepair repair;
   private final Schedule schedule;
   private final Clock clock;
@@ -42,8 +72,7 @@ public final class Scrubber {
   /// A scrubber.
   ///
   /// @param timesFile where the times of the last scrubs are remembered
-  public Scrubber(
-      ChunkStore store, ChunkRepair repair, Schedule schedule, Clock clock, Path timesFile) {
+  public Scrubber(Disks store, ChunkRepair repair, Schedule schedule, Clock clock, Path timesFile) {
     this.store = store;
     this.repair = repair;
     this.schedule = schedule;
@@ -51,25 +80,86 @@ public final class Scrubber {
     this.times = new ScrubTimes(timesFile);
   }
 
-  /// Scrubs the volumes that are due, one after the other; stops when interrupted.
+  /// Starts a thread for each disk, also for those that are added later.
+  ///
+  /// @param pause how often to see whether a volume is due
+  /// @return stops the threads, and waits for them
+  public Registration start(Duration pause) {
+    Map<DiskStore, Periodic> threads = new HashMap<>();
+    Runnable follow =
+        () -> {
+          List<DiskStore> disks = store.disks();
+          for (DiskStore disk : disks) {
+            threads.computeIfAbsent(disk, _ -> Periodic.atDisks("scrub", pause, () -> round(disk)));
+          }
+          for (DiskStore disk : List.copyOf(threads.keySet())) {
+            if (!disks.contains(disk)) {
+              Objects.requireNonNull(threads.remove(disk)).close();
+            }
+          }
+        };
+    follow.run();
+    Periodic follower = new Periodic("scrub-disks", pause, follow);
+    return () -> {
+      follower.close();
+      threads.values().forEach(Periodic::close);
+    };
+  }
+
+  /// Scrubs the volumes of a disk that are due, one after the other; stops when interrupted.
   ///
   /// @return how many were scrubbed
-  public int round() {
+  int round(DiskStore disk) {
+    StoreUsage usage = disk.usage();
+    long begun = clock.currentMillis();
+    Survey last = surveys.get(disk.path());
+    if (last != null && last.holds(usage, begun)) {
+      return 0;
+    }
     int scrubbed = 0;
-    Optional<VolumeId> due = due();
-    while (due.isPresent()) {
-      // Real time: the pace waits, the schedule only compares.
-      ScrubPace pace = ScrubPace.bytesPerSecond(schedule.bytesPerSecond(), Clock.system());
-      scrub(due.get(), pace);
-      if (Thread.currentThread().isInterrupted()) {
-        break; // Not whole: it stays due.
+    long saved = begun;
+    long calmMillis = SURVEY_PAUSE.toMillis();
+    for (VolumeId volume : times.longestWaiting(ids(disk.volumes()), begun)) {
+      long leftMillis = schedule.every().toMillis() - times.ageMillis(volume, begun);
+      if (leftMillis > 0) {
+        calmMillis = Math.min(calmMillis, leftMillis);
+        break;
       }
-      times.scrubbed(due.get(), clock.currentMillis());
-      scrubbed++;
-      due = due();
+      scrubbed += scrubOnSchedule(disk, volume) ? 1 : 0;
+      if (Thread.currentThread().isInterrupted()) {
+        calmMillis = 0;
+        break;
+      }
+      if (clock.currentMillis() - saved >= SURVEY_PAUSE.toMillis()) {
+        saveTimes();
+        saved = clock.currentMillis();
+      }
     }
     saveTimes();
+    surveys.put(
+        disk.path(), new Survey(usage.volumes(), usage.damagedChunks(), begun, begun + calmMillis));
     return scrubbed;
+  }
+
+  /// A volume that was not read whole stays due, and holds up no other.
+  private boolean scrubOnSchedule(DiskStore disk, VolumeId volume) {
+    // Real time: the pace waits, the schedule only compares.
+    long bytesPerSecond = schedule.bytesPerSecondFor(disk.usage().liveBytes());
+    try {
+      scrub(volume, ScrubPace.bytesPerSecond(bytesPerSecond, Clock.system()));
+    } catch (MillraceException e) {
+      LOG.warn("event=scrub-failed volume={} reason=\"{}\"", volume, e.getMessage());
+      return false;
+    }
+    if (Thread.currentThread().isInterrupted()) {
+      return false;
+    }
+    times.scrubbed(volume, clock.currentMillis());
+    return true;
+  }
+
+  private static List<VolumeId> ids(List<VolumeUsage> volumes) {
+    return volumes.stream().map(VolumeUsage::id).toList();
   }
 
   /// Scrubs volumes in which reads have met damage, because there is often more of it. Members that
@@ -85,16 +175,13 @@ public final class Scrubber {
   }
 
   private void saveTimes() {
+    List<VolumeUsage> volumes = store.volumes();
+    times.retain(ids(volumes));
     times.save(
-        store.volumes().stream()
+        volumes.stream()
             .filter(volume -> volume.damagedChunks() > 0)
             .map(VolumeUsage::id)
             .toList());
-  }
-
-  private Optional<VolumeId> due() {
-    List<VolumeId> volumes = store.volumes().stream().map(VolumeUsage::id).toList();
-    return times.due(volumes, clock.currentMillis(), schedule.every().toMillis());
   }
 
   /// Whether a volume has missed a whole scrub, so that no one should rely on it.
@@ -102,21 +189,45 @@ public final class Scrubber {
     return times.ageMillis(volume, clock.currentMillis()) / 2 > schedule.every().toMillis();
   }
 
-  /// Scrubs everything now.
+  /// Scrubs everything now, all disks at the same time.
   public ScrubSummary scrubAll() {
+    Executor threads = task -> Thread.ofPlatform().daemon().name("millrace-scrub").start(task);
+    List<CompletableFuture<ScrubSummary>> disks =
+        store.disks().stream()
+            .map(disk -> CompletableFuture.supplyAsync(() -> scrubAll(disk), threads))
+            .toList();
+    try {
+      CompletableFuture.allOf(disks.toArray(CompletableFuture<?>[]::new)).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    } finally {
+      saveTimes();
+    }
+    List<ScrubSummary> all = disks.stream().map(CompletableFuture::join).toList();
+    return new ScrubSummary(
+        all.stream().mapToLong(ScrubSummary::chunks).sum(),
+        all.stream().mapToLong(ScrubSummary::bytes).sum(),
+        all.stream().flatMap(disk -> disk.damaged().stream()).toList(),
+        all.stream().mapToLong(ScrubSummary::repaired).sum());
+  }
+
+  private ScrubSummary scrubAll(DiskStore disk) {
     long chunks = 0;
     long bytes = 0;
     long repaired = 0;
     List<String> damaged = new ArrayList<>();
-    for (VolumeUsage volume : store.volumes()) {
+    for (VolumeUsage volume : disk.volumes()) {
       ScrubReport report = scrub(volume.id(), ScrubPace.UNBOUNDED);
       times.scrubbed(volume.id(), clock.currentMillis());
       chunks += report.chunks();
       bytes += report.bytes();
-      repaired += report.repaired();
-      report.damaged().stream().map(Damage::place).forEach(damaged::add);
+      // However long the list is, it must show that damage is left.
+      boolean firstLeft = damaged.size() == repaired && report.damaged().size() > report.repaired();
+      if (damaged.size() < ScrubReport.MOST_NAMED || firstLeft) {
+        repaired += report.repaired();
+        report.damaged().stream().map(Damage::place).forEach(damaged::add);
+      }
     }
-    saveTimes();
     return new ScrubSummary(chunks, bytes, damaged, repaired);
   }
 

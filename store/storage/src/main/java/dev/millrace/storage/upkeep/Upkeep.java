@@ -1,6 +1,7 @@
 package dev.millrace.storage.upkeep;
 
 import dev.millrace.net.Periodic;
+import dev.millrace.net.Registration;
 import dev.millrace.volumes.ChunkStore;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +17,7 @@ public final class Upkeep implements AutoCloseable {
   /// How often to see whether a volume is due.
   private static final Duration SCRUB_PAUSE = Duration.ofMinutes(10);
 
-  private final List<Periodic> threads;
+  private final List<Registration> threads;
 
   /// Starts all of it.
   public Upkeep(
@@ -26,12 +27,12 @@ public final class Upkeep implements AutoCloseable {
             new Periodic("collect", COLLECT_PAUSE, collector::round),
             new Periodic("compact", COMPACT_PAUSE, store::compact),
             new Periodic("sweep", SWEEP_PAUSE, sweep::round),
-            new Periodic("scrub", SCRUB_PAUSE, scrubber::round));
+            scrubber.start(SCRUB_PAUSE));
   }
 
   /// Stops, and waits for what is under way: the store may be closed afterwards.
   @Override
   public void close() {
-    threads.forEach(Periodic::close);
+    threads.forEach(Registration::close);
   }
 }

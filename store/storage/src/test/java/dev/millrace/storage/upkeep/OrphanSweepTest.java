@@ -11,18 +11,24 @@ import dev.millrace.content.ContentWriter;
 import dev.millrace.content.ContentWriter.Written;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
+import dev.millrace.model.ChunkId;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Stored;
 import dev.millrace.model.VersionId;
+import dev.millrace.model.VolumeId;
 import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.Precondition;
 import dev.millrace.storage.DiskSite;
+import dev.millrace.testkit.SampleChunks;
+import dev.millrace.wire.volume.VolumeEpoch;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -69,6 +75,29 @@ final class OrphanSweepTest {
       assertThat(site.disks.usage().chunks()).isEqualTo(1);
       site.files.get(
           ObjectRef.current(BUCKET, KEY), ByteRange.whole(), OutputStream.nullOutputStream());
+    }
+  }
+
+  @Test
+  void aPassOverManyChunksIsSpreadOverRounds() {
+    try (DiskSite site = new DiskSite(folder)) {
+      for (long volume = 1; volume <= 24; volume++) {
+        site.disks.enter(new VolumeId(volume), new VolumeEpoch(1, true));
+        site.disks.append(SampleChunks.of(new ChunkId(volume, 1), 100), 1);
+      }
+      OrphanSweep sweep =
+          new OrphanSweep(
+              site.disks, site.catalog, Optional::empty, site.clock, OrphanSweep.AGE, 6);
+      List<Long> deleted = new ArrayList<>();
+      for (int pass = 0; pass < 3; pass++) {
+        for (int round = 0; round < 4; round++) {
+          deleted.add(sweep.round());
+        }
+        site.clock.advanceMillis(DAY_MILLIS);
+      }
+      assertThat(deleted.subList(0, 8)).containsOnly(0L);
+      assertThat(deleted.subList(8, 12)).allMatch(chunks -> chunks > 0 && chunks < 12);
+      assertThat(site.disks.usage().chunks()).isZero();
     }
   }
 

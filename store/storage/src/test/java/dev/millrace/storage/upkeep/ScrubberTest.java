@@ -3,6 +3,7 @@ package dev.millrace.storage.upkeep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Bytes;
+import dev.millrace.base.Waits;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
@@ -19,8 +20,11 @@ import dev.millrace.storage.upkeep.Scrubber.Schedule;
 import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.SampleChunks;
 import dev.millrace.volumes.ChunkRepair;
+import dev.millrace.volumes.DiskStore;
+import dev.millrace.volumes.StoreOptions;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.volume.VolumeEpoch;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,8 +34,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ScrubberTest {
@@ -119,14 +125,15 @@ final class ScrubberTest {
   void eachVolumeIsReadOnceAWeekEvenOverRestarts() {
     try (DiskSite site = new DiskSite(folder)) {
       put(site);
-      assertThat(scrubber(site, ChunkRepair.NONE).round()).isZero();
+      assertThat(scrubber(site, ChunkRepair.NONE).round(site.disks.disks().getFirst())).isZero();
       for (int day = 1; day < 7; day++) {
         site.clock.advanceMillis(Duration.ofDays(1).toMillis());
-        assertThat(scrubber(site, ChunkRepair.NONE).round()).isZero();
+        assertThat(scrubber(site, ChunkRepair.NONE).round(site.disks.disks().getFirst())).isZero();
       }
       site.clock.advanceMillis(Duration.ofDays(1).toMillis());
-      assertThat(scrubber(site, ChunkRepair.NONE).round()).isEqualTo(1);
-      assertThat(scrubber(site, ChunkRepair.NONE).round()).isZero();
+      assertThat(scrubber(site, ChunkRepair.NONE).round(site.disks.disks().getFirst()))
+          .isEqualTo(1);
+      assertThat(scrubber(site, ChunkRepair.NONE).round(site.disks.disks().getFirst())).isZero();
     }
   }
 
@@ -140,11 +147,62 @@ final class ScrubberTest {
     times.scrubbed(two, 1000);
     times.save(List.of());
     ScrubTimes again = new ScrubTimes(file);
-    assertThat(again.due(List.of(one, two), 5000, 3500)).contains(two);
-    assertThat(again.due(List.of(one), 5000, 3500)).isEmpty();
-    assertThat(again.due(List.of(one), 5500, 3500)).contains(one);
+    assertThat(again.longestWaiting(List.of(one, two), 5000)).containsExactly(two, one);
+    assertThat(again.ageMillis(two, 5000)).isEqualTo(4000);
+    again.retain(List.of(one));
+    assertThat(again.ageMillis(two, 5000)).isZero();
     Files.writeString(file, "no times at all\n");
-    assertThat(new ScrubTimes(file).due(List.of(one, two), 9000, 3500)).isEmpty();
+    assertThat(new ScrubTimes(file).ageMillis(one, 9000)).isZero();
+  }
+
+  @Test
+  void aLargeDiskIsReadFastEnoughForItsPeriod() {
+    Schedule schedule = new Schedule(Duration.ofDays(7), 32 << 20);
+    assertThat(schedule.bytesPerSecondFor(1L << 40)).isEqualTo(32 << 20);
+    long stored = 40L << 40;
+    assertThat(Duration.ofSeconds(stored / schedule.bytesPerSecondFor(stored)))
+        .isBetween(Duration.ofDays(5), Duration.ofDays(6));
+  }
+
+  /// The repair of each disk waits until that of the other has begun.
+  @Test
+  @Timeout(60)
+  void eachDiskHasAScrubOfItsOwn() throws Exception {
+    try (DiskSite site = new DiskSite(folder)) {
+      damage(site, put(site));
+      DiskStore second =
+          DiskStore.openOrCreate(
+              folder.resolve("second"),
+              site.node.node(),
+              StoreOptions.defaults(),
+              site.ids,
+              site.clock);
+      VolumeId other = new VolumeId(77);
+      second.enter(other, new VolumeEpoch(1, true));
+      second.append(SampleChunks.of(new ChunkId(77, 1), 9_000), 1);
+      try (var data =
+          new RandomAccessFile(
+              second.path().resolve("volumes/" + other + "/00000001.seg").toFile(), "rw")) {
+        data.setLength(8_000);
+      }
+      ScrubTimes times = new ScrubTimes(folder.resolve("scrub-times"));
+      times.save(List.of(site.disks.volumes().getFirst().id(), other));
+
+      CountDownLatch both = new CountDownLatch(2);
+      Scrubber scrubber =
+          scrubber(
+              site,
+              _ -> {
+                both.countDown();
+                Waits.uninterrupted(both::await);
+                return Optional.empty();
+              });
+      site.disks.add(second);
+      try (var _ = scrubber.start(Duration.ofMillis(10))) {
+        both.await();
+      }
+      assertThat(site.disks.usage().damagedChunks()).isEqualTo(2);
+    }
   }
 
   @Test
@@ -156,8 +214,8 @@ final class ScrubberTest {
       scrubber(site, ChunkRepair.NONE).scrubAll();
       Scrubber restarted = scrubber(site, ChunkRepair.NONE);
       assertThat(restarted.isOverdue(chunk.volume())).isTrue();
-      assertThat(restarted.round()).isEqualTo(1);
-      assertThat(restarted.round()).isZero();
+      assertThat(restarted.round(site.disks.disks().getFirst())).isEqualTo(1);
+      assertThat(restarted.round(site.disks.disks().getFirst())).isZero();
     }
   }
 }
