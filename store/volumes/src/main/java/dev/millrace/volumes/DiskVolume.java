@@ -305,46 +305,9 @@ final class DiskVolume {
   void delete(ChunkId chunk) {
     beginChange();
     try {
-      delete(chunk.local());
+      new Deleter(this).delete(chunk);
     } finally {
       endChange();
-    }
-  }
-
-  private void delete(long local) {
-    while (true) {
-      Location at;
-      lock.lock();
-      try {
-        at = index.get(local);
-        if (at == null) {
-          return;
-        }
-        checkWritable();
-      } finally {
-        lock.unlock();
-      }
-      entomb(List.of(Grave.ofChunk(local, at)));
-      if (unpublish(local, at)) {
-        punch(at);
-        return;
-      }
-    }
-  }
-
-  /// Takes a chunk out of the index after its tombstone is durable.
-  ///
-  /// @return false when it was moved meanwhile, and needs another tombstone
-  private boolean unpublish(long local, Location at) {
-    lock.lock();
-    try {
-      if (!index.remove(local, at)) {
-        return false;
-      }
-      damaged.remove(local);
-      return true;
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -399,31 +362,6 @@ final class DiskVolume {
     }
   }
 
-  /// Gives the blocks of a dead record back. Its header stays, so that a scan can step over it. A
-  /// failure costs space until the next compaction, nothing else.
-  private void punch(Location at) {
-    Segment segment = segmentOf(at);
-    if (segment == null) {
-      return;
-    }
-    long from =
-        RecordShape.align(
-            at.offset() + RecordShape.GRANULE_BYTES, RecordShape.LARGE_ALIGNMENT_BYTES);
-    long end = at.offset() + at.shape().extentBytes();
-    long to = end & -RecordShape.LARGE_ALIGNMENT_BYTES;
-    try {
-      if (from < to && !segment.file.punch(from, to)) {
-        LOG.debug("event=punch-unsupported file={}", segment.path());
-      }
-    } catch (IOException e) {
-      LOG.info(
-          "event=punch-failed file={} offset={} reason=\"{}\"",
-          segment.path(),
-          from,
-          IoFailure.text(e));
-    }
-  }
-
   // --- looking up
 
   /// Notes a damaged chunk.
@@ -449,7 +387,7 @@ final class DiskVolume {
     return damaged.locals();
   }
 
-  /// Takes a chunk off the list of the damaged: it was just read whole.
+  /// Takes a chunk off the list of the damaged: it was just read whole, or deleted.
   void sound(ChunkId chunk) {
     damaged.remove(chunk.local());
   }

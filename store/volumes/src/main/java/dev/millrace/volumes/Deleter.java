@@ -1,0 +1,83 @@
+package dev.millrace.volumes;
+
+import dev.millrace.model.ChunkId;
+import dev.millrace.wire.volume.RecordShape;
+import java.io.IOException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Deletes chunks as [DiskVolume] describes: by a tombstone, then from the index, then their
+/// blocks. Thread-safe.
+final class Deleter {
+  private static final Logger LOG = LoggerFactory.getLogger(Deleter.class);
+
+  private final DiskVolume volume;
+
+  Deleter(DiskVolume volume) {
+    this.volume = volume;
+  }
+
+  void delete(ChunkId chunk) {
+    long local = chunk.local();
+    while (true) {
+      Location at;
+      volume.lock.lock();
+      try {
+        at = volume.index.get(local);
+        if (at == null) {
+          return;
+        }
+        volume.checkWritable();
+      } finally {
+        volume.lock.unlock();
+      }
+      volume.entomb(List.of(Grave.ofChunk(local, at)));
+      if (unpublish(chunk, at)) {
+        punch(at);
+        return;
+      }
+    }
+  }
+
+  /// Takes a chunk out of the index after its tombstone is durable.
+  ///
+  /// @return false when it was moved meanwhile, and needs another tombstone
+  private boolean unpublish(ChunkId chunk, Location at) {
+    volume.lock.lock();
+    try {
+      if (!volume.index.remove(chunk.local(), at)) {
+        return false;
+      }
+      volume.sound(chunk);
+      return true;
+    } finally {
+      volume.lock.unlock();
+    }
+  }
+
+  /// Gives the blocks of a dead record back. Its header stays, so that a scan can step over it. A
+  /// failure costs space until the next compaction, nothing else.
+  private void punch(Location at) {
+    Segment segment = volume.segmentOf(at);
+    if (segment == null) {
+      return;
+    }
+    long from =
+        RecordShape.align(
+            at.offset() + RecordShape.GRANULE_BYTES, RecordShape.LARGE_ALIGNMENT_BYTES);
+    long end = at.offset() + at.shape().extentBytes();
+    long to = end & -RecordShape.LARGE_ALIGNMENT_BYTES;
+    try {
+      if (from < to && !segment.file.punch(from, to)) {
+        LOG.debug("event=punch-unsupported file={}", segment.path());
+      }
+    } catch (IOException e) {
+      LOG.info(
+          "event=punch-failed file={} offset={} reason=\"{}\"",
+          segment.path(),
+          from,
+          IoFailure.text(e));
+    }
+  }
+}
