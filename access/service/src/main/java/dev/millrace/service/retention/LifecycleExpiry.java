@@ -34,10 +34,18 @@ import java.util.stream.Gatherers;
 /// Applies the lifecycle rules of all buckets. A step reads the versions under the prefixes of the
 /// rules. Each delete holds only while the key's current version is the one that was read, and the
 /// catalog keeps what is locked. One process of a cluster runs it. It stays correct when two do.
+/// Not thread-safe.
+///
+/// Versions become due at the beginning of a day, so each bucket has a pass then, and one when its
+/// rules change. Further passes find only what has changed since, and are rationed.
 public final class LifecycleExpiry {
   /// The catalog commits so many deletes in one batch.
   private static final int AT_ONCE = 64;
 
+  /// After a pass, a bucket rests for so many times as long, but not beyond the end of the day.
+  private static final int REST_FACTOR = 100;
+
+  private final Map<Row<StoredBucketRules.Lifecycle>, Long> restingUntilMillis = new HashMap<>();
   private final Catalog catalog;
   private final Records records;
   private final Clock clock;
@@ -58,16 +66,27 @@ public final class LifecycleExpiry {
 
   /// Does all that is due.
   public void step() {
+    restingUntilMillis.values().removeIf(until -> until <= clock.currentMillis());
     for (Row<StoredBucketRules.Lifecycle> row : records.all(StoredBucketRules.LIFECYCLES, "")) {
+      if (restingUntilMillis.containsKey(row)) {
+        continue;
+      }
       passingRefusals(() -> {
         var pass = new Pass(row);
         if (pass.bucketExists()) {
           pass.run();
+          restingUntilMillis.put(row, restEndMillis(pass.nowMillis));
         } else {
           records.change(StoredBucketRules.LIFECYCLES.delete(row));
         }
       });
     }
+  }
+
+  private long restEndMillis(long startMillis) {
+    long nextDayMillis = (Math.floorDiv(startMillis, dayMillis) + 1) * dayMillis;
+    long endMillis = clock.currentMillis();
+    return Math.min(nextDayMillis, endMillis + REST_FACTOR * (endMillis - startMillis));
   }
 
   /// What is locked, or has changed meanwhile, is looked at again in the next step.

@@ -16,7 +16,9 @@ import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.catalog.Amendment;
+import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
 import dev.millrace.service.uploads.UploadExpiry;
 import java.io.ByteArrayInputStream;
 import java.time.Duration;
@@ -70,6 +72,48 @@ final class LifecycleExpiryTest {
         "",
         it -> all.add(it.listed().key() + (it.listed().deleteMarker() ? " deleted" : "")));
     return all;
+  }
+
+  @Test
+  void aSlowPassIsRepeatedOnlyOnTheNextDayOrForNewRules() {
+    store.clock.advanceMillis(DAY - store.clock.currentMillis() % DAY);
+    store.put(LAB, "tmp/a", "x");
+    rule(LAB, List.of(), Optional.empty());
+    int[] passes = {0};
+    var slow =
+        new Catalog() {
+          @Override
+          public <R> R execute(CatalogCommand<R> command) {
+            return store.catalog.execute(command);
+          }
+
+          @Override
+          public <R> R query(CatalogQuery<R> query) {
+            if (query instanceof CatalogQuery.ListObjects list
+                && list.request().bucket().equals(LAB)) {
+              passes[0]++;
+              store.clock.advanceMillis(DAY / 48);
+            }
+            return store.catalog.query(query);
+          }
+
+          @Override
+          public void close() {}
+        };
+    var expiry = new LifecycleExpiry(slow, store.clock, store.ids, Duration.ofDays(1));
+    for (int hour = 0; hour < 12; hour++) {
+      expiry.step();
+      store.clock.advanceMillis(DAY / 24);
+    }
+    assertThat(passes[0]).isEqualTo(1);
+
+    rule(LAB, List.of(), Optional.of(new LifecycleRule.Noncurrent(9, Optional.empty())));
+    expiry.step();
+    assertThat(passes[0]).isEqualTo(2);
+
+    store.clock.advanceMillis(DAY / 2);
+    expiry.step();
+    assertThat(passes[0]).isEqualTo(3);
   }
 
   @Test
