@@ -131,6 +131,11 @@ public final class JobRun {
     return stage;
   }
 
+  /// The results of the finished tasks of all stages.
+  public List<TaskResult> finishedResults() {
+    return stages.stream().flatMap(one -> one.finishedResults().stream()).toList();
+  }
+
   public AttemptLog attempts() {
     return attempts;
   }

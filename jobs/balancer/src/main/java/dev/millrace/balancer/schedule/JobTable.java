@@ -340,6 +340,18 @@ final class JobTable {
     }
   }
 
+  /// The results whose outputs the running jobs depend on.
+  List<TaskResult> results() {
+    List<TaskResult> results = new ArrayList<>();
+    for (LiveJob live : jobs.values()) {
+      if (!live.run.ended()) {
+        results.addAll(live.run.finishedResults());
+        live.unreleased.forEach(won -> results.add(won.result()));
+      }
+    }
+    return results;
+  }
+
   /// Repeats the unchecked pieces of volunteers that were suspended or revoked.
   private void repeatDoubted(LiveJob live, long now) {
     boolean reducing = live.run.reducing();

@@ -16,6 +16,7 @@ import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpread;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.task.Directive;
 import dev.millrace.model.task.JobHistory;
@@ -38,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The jobs that run here: adds the lock, the waiting and the threads to [JobTable]. One virtual
@@ -75,7 +77,7 @@ public final class LiveJobs implements AutoCloseable {
     this.workers = workers;
     this.epoch = epoch;
     this.clock = clock;
-    this.volumes = new VolumeWatch(catalog, clock);
+    this.volumes = new VolumeWatch(catalog, clock, this::outputVolumes);
     this.volunteers = new VolunteerWatch(this::withTrust, clock);
     this.table =
         new JobTable(
@@ -448,6 +450,12 @@ public final class LiveJobs implements AutoCloseable {
       next = duty(live);
     }
     return next;
+  }
+
+  private Set<VolumeId> outputVolumes() {
+    return locked(JobTable::results).stream()
+        .flatMap(VolumeSites::volumes)
+        .collect(Collectors.toSet());
   }
 
   private Optional<Duty> duty(LiveJob live) {

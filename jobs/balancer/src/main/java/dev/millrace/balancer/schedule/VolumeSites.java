@@ -9,45 +9,59 @@ import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The volume map as the balancer last read it. Immutable.
 final class VolumeSites {
   static final VolumeSites NONE = new VolumeSites(List.of());
 
-  private final Map<VolumeId, List<NodeId>> members = new HashMap<>();
-  private final Map<VolumeId, StoragePolicy.Erasure> striped = new HashMap<>();
-  private final Set<VolumeId> lost = new HashSet<>();
+  private final Map<VolumeId, Volume> rows;
+  private final Set<VolumeId> lost;
 
   VolumeSites(List<Volume> volumes) {
-    for (Volume volume : volumes) {
-      members.put(volume.id(), volume.members());
-      if (volume.policy() instanceof StoragePolicy.Erasure policy) {
-        striped.put(volume.id(), policy);
-      }
-      if (volume.state() == Volume.State.LOST) {
-        lost.add(volume.id());
-      }
+    this(Map.of(), volumes);
+  }
+
+  private VolumeSites(Map<VolumeId, Volume> earlier, Collection<Volume> read) {
+    boolean same = read.stream().allMatch(row -> row.equals(earlier.get(row.id())));
+    this.rows = same ? earlier : new HashMap<>(earlier);
+    if (!same) {
+      read.forEach(row -> rows.put(row.id(), row));
     }
+    this.lost =
+        read.stream()
+            .filter(row -> row.state() == Volume.State.LOST)
+            .map(Volume::id)
+            .collect(Collectors.toSet());
+  }
+
+  /// This map with rows that were just read. Only these can count as lost, because a volume may
+  /// have come back since an older row was read.
+  VolumeSites with(Collection<Volume> read) {
+    return new VolumeSites(rows, read);
   }
 
   /// Empty for an unknown volume.
   List<NodeId> members(VolumeId volume) {
-    return members.getOrDefault(volume, List.of());
+    Volume row = rows.get(volume);
+    return row == null ? List.of() : row.members();
   }
 
   /// Absent for a volume of whole chunks.
   Optional<StoragePolicy.Erasure> stripes(VolumeId volume) {
-    return Optional.ofNullable(striped.get(volume));
+    Volume row = rows.get(volume);
+    return row != null && row.policy() instanceof StoragePolicy.Erasure policy
+        ? Optional.of(policy)
+        : Optional.empty();
   }
 
   boolean knows(Collection<VolumeId> volumes) {
-    return members.keySet().containsAll(volumes);
+    return rows.keySet().containsAll(volumes);
   }
 
   boolean anyLost() {
@@ -68,7 +82,7 @@ final class VolumeSites {
                 < stripes(volume).map(StoragePolicy::needed).orElse(1));
   }
 
-  private static Stream<VolumeId> volumes(TaskResult result) {
+  static Stream<VolumeId> volumes(TaskResult result) {
     return result.output().extents().stream()
         .map(Extent::chunk)
         .filter(chunk -> !chunk.inline())

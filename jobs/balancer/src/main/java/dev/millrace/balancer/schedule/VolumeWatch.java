@@ -1,19 +1,34 @@
 package dev.millrace.balancer.schedule;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Volume;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
-import dev.millrace.net.Pages;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads the volume map for all jobs, about once a second while any runs. Thread-safe.
+/// Keeps the volume map for all jobs while any runs. Thread-safe.
+///
+/// About once per second it reads the pages with the volumes that jobs depend on, the new volumes,
+/// and one further page in turn. So the loss of an output is noticed at once, however large the map
+/// is. The other rows only guide the placement of tasks, and may be older.
 final class VolumeWatch {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeWatch.class);
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -21,9 +36,19 @@ final class VolumeWatch {
   private final Catalog catalog;
   private final Clock clock;
   private final AtomicLong askedNanos;
+  private final Supplier<Set<VolumeId>> outputs;
+  private final ReentrantLock reading = new ReentrantLock();
   private volatile VolumeSites sites = VolumeSites.NONE;
 
-  VolumeWatch(Catalog catalog, Clock clock) {
+  @GuardedBy("reading")
+  private Optional<VolumeId> newest = Optional.empty();
+
+  @GuardedBy("reading")
+  private Optional<VolumeId> cursor = Optional.empty();
+
+  /// @param outputs gives the volumes with the outputs of finished tasks
+  VolumeWatch(Catalog catalog, Clock clock, Supplier<Set<VolumeId>> outputs) {
+    this.outputs = outputs;
     this.catalog = catalog;
     this.clock = clock;
     this.askedNanos = new AtomicLong(clock.nanoTime() - FRESH_NANOS);
@@ -37,12 +62,51 @@ final class VolumeWatch {
     long asked = askedNanos.get();
     if ((now - asked >= FRESH_NANOS && askedNanos.compareAndSet(asked, now))
         || !sites.knows(needed)) {
+      NavigableSet<VolumeId> wanted = new TreeSet<>(outputs.get());
+      wanted.addAll(needed);
+      reading.lock();
       try {
-        sites = new VolumeSites(Pages.all(catalog, CatalogQuery.ListVolumes::new, Volume::id));
+        refresh(wanted);
       } catch (MillraceException e) {
         LOG.debug("event=volume-map-kept reason=\"{}\"", e.getMessage());
+      } finally {
+        reading.unlock();
       }
     }
     return sites;
+  }
+
+  @GuardedBy("reading")
+  private void refresh(NavigableSet<VolumeId> wanted) {
+    Map<VolumeId, Volume> read = new HashMap<>();
+    Page<Volume> turn = readPage(cursor, read, wanted);
+    boolean atEnd = turn.last();
+    while (!wanted.isEmpty()) {
+      long before = wanted.removeFirst().value() - 1;
+      readPage(before == 0 ? Optional.empty() : Optional.of(new VolumeId(before)), read, wanted);
+    }
+    for (Optional<VolumeId> after = newest; !atEnd; ) {
+      Page<Volume> page = readPage(after, read, wanted);
+      atEnd = page.last();
+      after = next(page);
+    }
+    cursor = next(turn);
+    newest = Stream.concat(newest.stream(), read.keySet().stream()).max(Comparator.naturalOrder());
+    sites = sites.with(read.values());
+  }
+
+  /// Adds a page to `read`, and takes its volumes out of `wanted`.
+  private Page<Volume> readPage(
+      Optional<VolumeId> after, Map<VolumeId, Volume> read, Set<VolumeId> wanted) {
+    Page<Volume> page = catalog.query(new CatalogQuery.ListVolumes(after));
+    for (Volume row : page.entries()) {
+      read.put(row.id(), row);
+      wanted.remove(row.id());
+    }
+    return page;
+  }
+
+  private static Optional<VolumeId> next(Page<Volume> page) {
+    return page.last() ? Optional.empty() : Optional.of(page.entries().getLast().id());
   }
 }
