@@ -29,6 +29,7 @@ final class Census {
   private final Catalog catalog;
   private final VolumeBook book;
   private final Fleet fleet;
+  private final VolumeVisits visits;
   private final BiConsumer<VolumeId, ChunkSet> unnamed;
   private final Clock clock;
   private final ReentrantLock counting = new ReentrantLock();
@@ -44,6 +45,7 @@ final class Census {
     this.catalog = catalog;
     this.book = book;
     this.fleet = fleet;
+    this.visits = new VolumeVisits(book, fleet);
     this.unnamed = unnamed;
     this.clock = clock;
     this.restEndNanos = clock.nanoTime();
@@ -53,15 +55,19 @@ final class Census {
   void step() {
     counting.lock();
     try {
+      List<VolumeFacts> volumes = visits.next(List.of());
       Sites sites = fleet.sites();
-      for (VolumeFacts facts : book.all()) {
+      for (VolumeFacts facts : volumes) {
         List<Site> holders = sites.holders(facts.row());
         if (!book.isClaimed(facts.id())
             && holders.stream().allMatch(Site::ready)
-            && isDue(facts, holders)
-            && !Thread.currentThread().isInterrupted()) {
-          countUnlessResting(facts, holders);
-          sites = fleet.sites();
+            && isDue(facts, holders)) {
+          // The next visit finds out whether it was counted.
+          visits.defer(facts.id());
+          if (!Thread.currentThread().isInterrupted()) {
+            countUnlessResting(facts, holders);
+            sites = fleet.sites();
+          }
         }
       }
     } finally {

@@ -8,12 +8,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The lost chunks of a cluster, by the last census of each volume. Thread-safe.
-record CountedLosses(VolumeBook book, Fleet fleet) implements Losses {
+record CountedLosses(VolumeBook book, Fleet fleet, VolumeView<Boolean> endangered)
+    implements Losses {
+  CountedLosses(VolumeBook book, Fleet fleet) {
+    this(book, fleet, VolumeView.where(book, fleet, VolumeFacts::endangered));
+  }
+
   @Override
   public boolean possible() {
     book.load();
-    Sites sites = fleet.sites();
-    return book.all().stream().anyMatch(facts -> facts.endangered(sites));
+    return !endangered.get().isEmpty();
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Standing;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Lets nodes leave without a loss: checks drains and removals, and ends drains. Thread-safe.
 final class Departures {
@@ -65,7 +66,7 @@ final class Departures {
       return Optional.of("it is the last storage node, and has the last copy of everything");
     }
     RepairPlanner planner = repairs.planner(sites);
-    for (VolumeFacts facts : needed(node)) {
+    for (VolumeFacts facts : needed(node).toList()) {
       if (!planner.fitsWithout(facts, node)) {
         StoragePolicy policy = facts.demanded(sites);
         return Optional.of(
@@ -80,10 +81,9 @@ final class Departures {
   }
 
   /// A node's volumes, without those that are lost and empty.
-  private List<VolumeFacts> needed(NodeId node) {
-    return book.of(node).stream()
-        .filter(facts -> facts.row().state() != Volume.State.LOST || !facts.unused())
-        .toList();
+  private Stream<VolumeFacts> needed(NodeId node) {
+    return book.of(node)
+        .filter(facts -> facts.row().state() != Volume.State.LOST || !facts.unused());
   }
 
   void checkRemoval(NodeId node, boolean lost) {
@@ -93,7 +93,7 @@ final class Departures {
     if (site != null && site.member().standing() != Standing.DRAINED) {
       refuseLastShards(site);
     }
-    if (site == null || needed(node).isEmpty()) {
+    if (site == null || needed(node).findAny().isEmpty()) {
       return;
     }
     if (!lost) {
@@ -116,7 +116,7 @@ final class Departures {
 
   private void refuseLastCopy(Site site, Sites sites) {
     boolean counted = site.lost() && !ledger.read().counting();
-    for (VolumeFacts facts : needed(site.id())) {
+    for (VolumeFacts facts : needed(site.id()).toList()) {
       boolean elsewhere =
           sites.members(facts.row()).stream()
                   .filter(other ->
@@ -154,15 +154,18 @@ final class Departures {
   void step() {
     book.load();
     for (Site site : draining(fleet.sites())) {
-      boolean dropping =
-          book.all().stream()
-              .anyMatch(facts ->
-                  site.holding(facts.id()).isPresent()
-                      && (book.isClaimed(facts.id()) || !sufficient(facts)));
-      if (needed(site.id()).isEmpty() && !dropping && !keepsShards(site)) {
+      if (needed(site.id()).findAny().isEmpty() && !keepsCopies(site) && !keepsShards(site)) {
         roster.setStanding(site.id(), Standing.DRAINED);
       }
     }
+  }
+
+  /// Whether a node has stray copies that are being dropped, or may be needed.
+  private boolean keepsCopies(Site site) {
+    return book.all().stream()
+        .anyMatch(facts ->
+            site.holding(facts.id()).isPresent()
+                && (book.isClaimed(facts.id()) || !sufficient(facts)));
   }
 
   /// Whether a node has strays of a volume with shards that are being dropped, or may be needed.

@@ -7,6 +7,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.cluster.Partitions;
 import dev.millrace.cluster.Roster;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Shard;
 import dev.millrace.model.Volume;
 import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Member;
@@ -54,6 +55,9 @@ final class Fleet {
   @GuardedBy("this")
   private final SiteTable table;
 
+  @GuardedBy("this")
+  private List<Object> outline = List.of();
+
   Fleet(
       Roster roster,
       VolumeBook book,
@@ -94,10 +98,22 @@ final class Fleet {
     List<Member> storing =
         members.get().stream()
             .filter(member -> member.has(Role.STORAGE))
-            .filter(
-                member -> member.liveness() != Liveness.JOINING || !book.of(member.id()).isEmpty())
+            .filter(member ->
+                member.liveness() != Liveness.JOINING || book.of(member.id()).findAny().isPresent())
             .toList();
-    return table.step(clock.nanoTime(), storing).with(partitions.get());
+    Sites sites = table.step(clock.nanoTime(), storing).with(partitions.get());
+    List<Object> now =
+        List.of(sites.partitions(), sites.where(_ -> true).stream().map(Site::outline).toList());
+    if (!now.equals(outline)) {
+      outline = now;
+      book.touchAll();
+    }
+    return sites;
+  }
+
+  /// Tells the book when the state of a node has changed.
+  void noteChanges() {
+    var _ = sites();
   }
 
   VolumeService at(NodeId node) {
@@ -141,8 +157,23 @@ final class Fleet {
   /// An answer that is overtaken by that to a later question is dropped.
   private synchronized void heard(NodeId node, long question, Optional<Inventory> inventory) {
     if (answered.merge(node, question, Math::max) == question) {
-      table.heard(clock.nanoTime(), node, inventory);
+      Optional<Inventory> before = table.heard(clock.nanoTime(), node, inventory);
+      if (before.isPresent() && inventory.isPresent()) {
+        touchDifferent(before.get(), inventory.get());
+        touchDifferent(inventory.get(), before.get());
+      } else if (before.isPresent() || inventory.isPresent()) {
+        book.touchAll();
+      }
     }
+  }
+
+  private void touchDifferent(Inventory one, Inventory other) {
+    one.volumes()
+        .forEach((stored, holding) -> {
+          if (!holding.equals(other.volumes().get(stored))) {
+            book.touch(Shard.owner(stored));
+          }
+        });
   }
 
   /// Opens a volume at a node. A node that fails to do so is left alone for a while.

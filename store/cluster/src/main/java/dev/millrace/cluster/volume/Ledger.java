@@ -19,7 +19,6 @@ import dev.millrace.net.Catalog;
 import dev.millrace.net.Pages;
 import dev.millrace.wire.volume.ChunkSet;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +92,7 @@ final class Ledger {
       List<NodeId> silent,
       List<NodeId> lost,
       Map<BucketName, StoragePolicy> policies,
-      List<Flaw> flawed) {
+      Map<VolumeId, Flaw> flawed) {
     /// The part of it whose change is counted at once.
     List<Object> outline() {
       return List.of(
@@ -103,12 +102,13 @@ final class Ledger {
           lost,
           policies,
           flawed.isEmpty(),
-          flawed.stream().filter(Flaw::endangered).map(Flaw::volume).toList());
+          flawed.values().stream().filter(Flaw::endangered).map(Flaw::volume).toList());
     }
 
     boolean known() {
       return silent.isEmpty()
-          && flawed.stream().allMatch(flaw -> !flaw.gaps().containsValue(Optional.empty()));
+          && flawed.values().stream()
+              .allMatch(flaw -> !flaw.gaps().containsValue(Optional.empty()));
     }
   }
 
@@ -141,6 +141,7 @@ final class Ledger {
   private final Catalog catalog;
   private final VolumeBook book;
   private final Fleet fleet;
+  private final VolumeView<Flaw> flaws;
   private final Scope scope;
   private final Clock clock;
   private final ReentrantLock counting = new ReentrantLock();
@@ -151,6 +152,7 @@ final class Ledger {
     this.catalog = catalog;
     this.book = book;
     this.fleet = fleet;
+    this.flaws = new VolumeView<>(book, fleet, Ledger::flaw);
     this.scope = scope;
     this.clock = clock;
   }
@@ -165,7 +167,7 @@ final class Ledger {
     if (idle.compareTo(known.took()) < 0) {
       return false;
     }
-    Basis basis = basis(fleet.sites());
+    Basis basis = basis();
     if (known.many()
         ? !known.basis().outline().equals(basis.outline())
         : !known.basis().equals(basis)) {
@@ -187,7 +189,7 @@ final class Ledger {
   Reading read() {
     Last known = last;
     if (known != null && !known.many() && known.took().compareTo(QUICK) < 0) {
-      refresh(before -> isStale(before, basis(fleet.sites())));
+      refresh(before -> isStale(before, basis()));
     }
     return lastReading();
   }
@@ -195,7 +197,7 @@ final class Ledger {
   /// The figures, counted again however long that takes. Only the number of versions may be old.
   Reading await() {
     refresh(known -> {
-      Basis basis = basis(fleet.sites());
+      Basis basis = basis();
       return known.calm() ? !known.basis().equals(basis) : isStale(known, basis);
     });
     return lastReading();
@@ -209,7 +211,7 @@ final class Ledger {
     }
     return new Reading(
         known.figures(),
-        known.figures().unknown() || !known.basis().equals(basis(fleet.sites())),
+        known.figures().unknown() || !known.basis().equals(basis()),
         known.endMillis());
   }
 
@@ -235,8 +237,9 @@ final class Ledger {
     long startNanos = clock.nanoTime();
     long index = scope.changes();
     book.reload();
+    Map<VolumeId, Flaw> flawed = flaws.get();
     Sites sites = fleet.sites();
-    Basis basis = basis(sites);
+    Basis basis = basis(flawed, sites);
     List<VolumeFacts> before = book.all();
     Tally tally = new Tally(sites, basis.masterDomains(), scope::volume);
     Optional<ObjectRef> after = Optional.empty();
@@ -271,34 +274,32 @@ final class Ledger {
         Duration.ofNanos(now - startNanos));
   }
 
-  private Basis basis(Sites sites) {
-    List<Flaw> flawed = new ArrayList<>();
-    for (VolumeFacts facts : book.all()) {
-      List<Site> present =
-          sites.members(facts.row()).stream().filter(site -> !site.lost()).toList();
-      Map<NodeId, Optional<Gap>> gaps = new HashMap<>();
-      present.forEach(site ->
-          gaps.put(
-              site.id(),
-              facts.verified(site).map(copy -> new Gap(copy.lacking(), copy.missing()))));
-      StoragePolicy policy = facts.demanded(sites);
-      boolean changing =
-          !policy.equals(facts.row().policy()) || facts.conversion(sites).isPresent();
-      if (changing
-          || sites.copies(policy, present) < sites.target(policy)
-          || !gaps.values().stream().allMatch(Optional.of(Gap.NONE)::equals)) {
-        flawed.add(
-            new Flaw(
-                facts.id(),
-                gaps,
-                changing
-                    && facts
-                        .count()
-                        .filter(count -> count.settled() && count.epoch() == facts.row().epoch())
-                        .isPresent(),
-                facts.endangered(sites)));
-      }
+  private static Optional<Flaw> flaw(VolumeFacts facts, Sites sites) {
+    List<Site> present = sites.members(facts.row()).stream().filter(site -> !site.lost()).toList();
+    Map<NodeId, Optional<Gap>> gaps = new HashMap<>();
+    present.forEach(site ->
+        gaps.put(
+            site.id(), facts.verified(site).map(copy -> new Gap(copy.lacking(), copy.missing()))));
+    StoragePolicy policy = facts.demanded(sites);
+    boolean changing = !policy.equals(facts.row().policy()) || facts.conversion(sites).isPresent();
+    if (!changing
+        && sites.copies(policy, present) >= sites.target(policy)
+        && gaps.values().stream().allMatch(Optional.of(Gap.NONE)::equals)) {
+      return Optional.empty();
     }
+    boolean settled =
+        facts
+            .count()
+            .filter(count -> count.settled() && count.epoch() == facts.row().epoch())
+            .isPresent();
+    return Optional.of(new Flaw(facts.id(), gaps, changing && settled, facts.endangered(sites)));
+  }
+
+  private Basis basis() {
+    return basis(flaws.get(), fleet.sites());
+  }
+
+  private Basis basis(Map<VolumeId, Flaw> flawed, Sites sites) {
     return new Basis(
         sites.domains(),
         scope.masterDomains(),

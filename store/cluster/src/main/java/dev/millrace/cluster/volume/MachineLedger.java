@@ -46,6 +46,7 @@ public final class MachineLedger {
   private final VolumeBook book;
   private final Fleet fleet;
   private final Census census;
+  private final VolumeView<Boolean> incomplete;
   private final Ledger ledger;
   private final ReentrantLock counting = new ReentrantLock();
   private volatile long loadedChanges = -1;
@@ -70,6 +71,11 @@ public final class MachineLedger {
             Liveness.OPEN);
     this.fleet = new Fleet(only, volumes, book, clock);
     this.census = new Census(catalog, book, fleet, (_, _) -> {}, clock);
+    this.incomplete =
+        VolumeView.where(
+            book,
+            fleet,
+            (facts, sites) -> sites.members(facts.row()).stream().noneMatch(facts::completeAt));
     this.ledger = new Ledger(catalog, book, fleet, new MachineScope(), clock);
   }
 
@@ -118,10 +124,7 @@ public final class MachineLedger {
       loadedChanges = now;
     }
     census.step();
-    Sites sites = fleet.sites();
-    complete =
-        book.all().stream()
-            .allMatch(facts -> sites.members(facts.row()).stream().anyMatch(facts::completeAt));
+    complete = incomplete.get().isEmpty();
   }
 
   /// Whether the last census has found every chunk. False before the first. Does not block.

@@ -10,9 +10,13 @@ import dev.millrace.model.cluster.Redundancy;
 import dev.millrace.net.Catalog;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -37,6 +41,14 @@ final class Repairs {
   /// For the estimate, until a repair has shown its speed.
   private static final double USUAL_BYTES_PER_SECOND = 50e6;
 
+  /// The most urgent of the waiting moves, which each step tries to start.
+  private static final int MOST_RETRIED = 256;
+
+  /// A move whose nodes are busy.
+  private record Waiting(int safety, VolumeId volume, long bytes) {}
+
+  private record Backlog(int volumes, long bytes) {}
+
   private record Setback(int count, long untilNanos, String reason) {}
 
   private final Catalog catalog;
@@ -48,7 +60,13 @@ final class Repairs {
   private final Semaphore closings = new Semaphore(MOST_CLOSINGS);
   private final Map<VolumeId, Repair> active = new ConcurrentHashMap<>();
   private final Map<VolumeId, Setback> setbacks = new ConcurrentHashMap<>();
-  private volatile List<Move> waiting = List.of();
+  private final VolumeVisits visits;
+  private final Map<VolumeId, Waiting> waiting = new HashMap<>();
+  private final Set<Waiting> byUrgency =
+      new TreeSet<>(Comparator.comparingInt(Waiting::safety).thenComparing(Waiting::volume));
+  private long waitingBytes;
+  private boolean networkFault;
+  private volatile Backlog backlog = new Backlog(0, 0);
 
   Repairs(
       Catalog catalog,
@@ -61,17 +79,19 @@ final class Repairs {
     this.roster = roster;
     this.book = book;
     this.fleet = fleet;
+    this.visits = new VolumeVisits(book, fleet);
     this.throttle = throttle;
     this.clock = clock;
   }
 
   void step(Executor threads) {
     book.load();
+    if (networkFault != roster.networkFault()) {
+      networkFault = !networkFault;
+      book.touchAll();
+    }
     // In this order: work that has ended has also renewed the inventories of its nodes.
-    List<VolumeFacts> idle =
-        book.all().stream()
-            .filter(facts -> !book.isClaimed(facts.id()) && !isResting(facts.id()))
-            .toList();
+    List<VolumeFacts> idle = takeIdle();
     Sites sites = fleet.sites();
     List<VolumeFacts> plannable = new ArrayList<>();
     for (VolumeFacts facts : idle) {
@@ -83,10 +103,13 @@ final class Repairs {
         plannable.add(facts);
       } else if (closings.tryAcquire()) {
         start(threads, facts.row(), () -> enter(facts.row(), state, sites), closings::release);
+      } else {
+        visits.defer(facts.id());
       }
     }
-    RepairPlanner.Plan plan = planner(sites).plan(roster.networkFault() ? List.of() : plannable);
-    waiting = plan.waiting();
+    RepairPlanner.Plan plan = planner(sites).plan(networkFault ? List.of() : plannable);
+    plan.waiting().forEach(this::enqueue);
+    backlog = new Backlog(waiting.size(), waitingBytes);
     for (Move move : plan.start()) {
       Repair repair = new Repair(move, catalog, book, fleet, throttle, clock);
       active.put(move.volume(), repair);
@@ -96,6 +119,33 @@ final class Repairs {
         .map(VolumeFacts::id)
         .filter(id -> !active.containsKey(id) && !isResting(id))
         .forEach(setbacks::remove);
+  }
+
+  /// The volumes to look at on which no work is under way. They don't count as waiting any more.
+  private List<VolumeFacts> takeIdle() {
+    List<VolumeId> urgent = byUrgency.stream().limit(MOST_RETRIED).map(Waiting::volume).toList();
+    List<VolumeFacts> idle = new ArrayList<>();
+    for (VolumeFacts facts : visits.next(urgent)) {
+      Waiting before = waiting.remove(facts.id());
+      if (before != null) {
+        byUrgency.remove(before);
+        waitingBytes -= before.bytes();
+      }
+      if (isResting(facts.id())) {
+        visits.defer(facts.id());
+      } else if (!book.isClaimed(facts.id())) {
+        // Work that has just ended may have changed the facts.
+        idle.add(book.find(facts.id()).orElse(facts));
+      }
+    }
+    return idle;
+  }
+
+  private void enqueue(Move move) {
+    Waiting entry = new Waiting(move.safety(), move.volume(), move.bytes());
+    waiting.put(entry.volume(), entry);
+    byUrgency.add(entry);
+    waitingBytes += entry.bytes();
   }
 
   RepairPlanner planner(Sites sites) {
@@ -147,14 +197,12 @@ final class Repairs {
 
   Redundancy.Repairing progress() {
     List<Repair> running = List.copyOf(active.values());
-    List<Move> next = waiting;
-    long bytes =
-        running.stream().mapToLong(Repair::bytesLeft).sum()
-            + next.stream().mapToLong(Move::bytes).sum();
+    Backlog next = backlog;
+    long bytes = running.stream().mapToLong(Repair::bytesLeft).sum() + next.bytes();
     double speed = running.stream().mapToDouble(Repair::bytesPerSecond).sum();
     long seconds = (long) Math.ceil(bytes / (speed > 0 ? speed : USUAL_BYTES_PER_SECOND));
     return new Redundancy.Repairing(
-        running.size(), running.size() + next.size(), bytes, Duration.ofSeconds(seconds));
+        running.size(), running.size() + next.volumes(), bytes, Duration.ofSeconds(seconds));
   }
 
   Optional<Problem> problem() {

@@ -29,6 +29,16 @@ record Site(Member member, Presence presence, Optional<Inventory> inventory) {
     GONE
   }
 
+  /// The state that concerns all volumes: without the holdings and the amount of free space.
+  List<Object> outline() {
+    return List.of(
+        member,
+        presence,
+        inventory.map(Inventory::revision),
+        roomBytes() > 0,
+        absentDisks().size());
+  }
+
   NodeId id() {
     return member.id();
   }

@@ -90,8 +90,13 @@ final class SiteTable {
   }
 
   /// Notes a node's inventory, or that it gave none.
-  void heard(long now, NodeId node, Optional<Inventory> inventory) {
-    row(now, node).inventory = inventory;
+  ///
+  /// @return the inventory before
+  Optional<Inventory> heard(long now, NodeId node, Optional<Inventory> inventory) {
+    Row row = row(now, node);
+    Optional<Inventory> before = row.inventory;
+    row.inventory = inventory;
+    return before;
   }
 
   void obeyed(long now, NodeId node) {

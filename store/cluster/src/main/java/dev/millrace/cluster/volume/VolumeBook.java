@@ -9,13 +9,21 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Pages;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +33,11 @@ final class VolumeBook {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeBook.class);
 
   private final Catalog catalog;
-  private final ConcurrentMap<VolumeId, VolumeFacts> volumes = new ConcurrentSkipListMap<>();
+  private final ConcurrentNavigableMap<VolumeId, VolumeFacts> volumes =
+      new ConcurrentSkipListMap<>();
+  private final Map<NodeId, Set<VolumeId>> byMember = new ConcurrentHashMap<>();
+  private final List<Changes> watchers = new CopyOnWriteArrayList<>();
+  private final LongAdder visits = new LongAdder();
   private final Set<VolumeId> claimed = ConcurrentHashMap.newKeySet();
 
   /// False at first, and after a command whose outcome is not known.
@@ -33,6 +45,35 @@ final class VolumeBook {
 
   VolumeBook(Catalog catalog) {
     this.catalog = catalog;
+  }
+
+  /// The volumes that have changed for one reader: their facts, the end of a claim, what a node
+  /// holds of them, or the state of any node. At first these are all.
+  final class Changes {
+    private final Set<VolumeId> ids = new ConcurrentSkipListSet<>();
+    private final AtomicBoolean all = new AtomicBoolean(true);
+
+    /// Those since the last call. Read their facts after it.
+    List<VolumeId> take() {
+      List<VolumeId> taken = List.copyOf(ids);
+      taken.forEach(ids::remove);
+      return all.getAndSet(false) ? List.copyOf(volumes.keySet()) : taken;
+    }
+  }
+
+  Changes watch() {
+    Changes changes = new Changes();
+    watchers.add(changes);
+    return changes;
+  }
+
+  /// Notes a change of a volume, after it was made.
+  void touch(VolumeId id) {
+    watchers.forEach(changes -> changes.ids.add(id));
+  }
+
+  void touchAll() {
+    watchers.forEach(changes -> changes.all.set(true));
   }
 
   /// Reads the rows from the catalog, unless they are known.
@@ -47,23 +88,59 @@ final class VolumeBook {
     current = true;
   }
 
-  private void note(Volume row) {
-    volumes.merge(
-        row.id(),
-        new VolumeFacts(row, Optional.empty(), Demand.UNKNOWN),
-        (known, _) ->
-            known.row().epoch() > row.epoch()
-                ? known
-                : new VolumeFacts(row, known.count(), known.demand()));
+  private synchronized void note(Volume row) {
+    VolumeFacts known = volumes.get(row.id());
+    if (known != null && (known.row().epoch() > row.epoch() || known.row().equals(row))) {
+      return;
+    }
+    row.members().forEach(node -> idsOf(node).add(row.id()));
+    if (known == null) {
+      volumes.put(row.id(), new VolumeFacts(row, Optional.empty(), Demand.UNKNOWN));
+    } else {
+      volumes.put(row.id(), new VolumeFacts(row, known.count(), known.demand()));
+      known.row().members().stream()
+          .filter(node -> !row.members().contains(node))
+          .forEach(node -> idsOf(node).remove(row.id()));
+    }
+    touch(row.id());
   }
 
+  private Set<VolumeId> idsOf(NodeId node) {
+    return byMember.computeIfAbsent(node, _ -> new ConcurrentSkipListSet<>());
+  }
+
+  /// All volumes. A loop uses [VolumeVisits] or [VolumeView] instead.
   List<VolumeFacts> all() {
-    return List.copyOf(volumes.values());
+    return visit(volumes.keySet());
   }
 
-  /// The volumes of which a node is a member.
-  List<VolumeFacts> of(NodeId node) {
-    return volumes.values().stream().filter(facts -> facts.row().members().contains(node)).toList();
+  /// The facts of those of these volumes that exist.
+  List<VolumeFacts> visit(Collection<VolumeId> ids) {
+    return lookUp(ids).toList();
+  }
+
+  /// The volumes of which a node is a member. The stream is lazy.
+  Stream<VolumeFacts> of(NodeId node) {
+    return lookUp(idsOf(node)).filter(facts -> facts.row().members().contains(node));
+  }
+
+  private Stream<VolumeFacts> lookUp(Collection<VolumeId> ids) {
+    return ids.stream()
+        .flatMap(id -> {
+          visits.increment();
+          return find(id).stream();
+        });
+  }
+
+  /// How many volumes were visited so far, as a measure of the leader's work.
+  long visits() {
+    return visits.sum();
+  }
+
+  List<VolumeId> idsAfter(Optional<VolumeId> after, int limit) {
+    return after.map(id -> volumes.tailMap(id, false)).orElse(volumes).keySet().stream()
+        .limit(limit)
+        .toList();
   }
 
   Optional<VolumeFacts> find(VolumeId id) {
@@ -120,16 +197,25 @@ final class VolumeBook {
 
   /// Notes a count, unless the volume has changed since it began.
   void counted(VolumeId id, Count count) {
-    volumes.computeIfPresent(
+    update(
         id,
-        (_, known) ->
+        known ->
             known.row().epoch() == count.epoch()
                 ? new VolumeFacts(known.row(), Optional.of(count), known.demand())
                 : known);
   }
 
   void demanded(VolumeId id, Demand demand) {
-    volumes.computeIfPresent(id, (_, known) -> new VolumeFacts(known.row(), known.count(), demand));
+    update(id, known -> new VolumeFacts(known.row(), known.count(), demand));
+  }
+
+  private synchronized void update(VolumeId id, UnaryOperator<VolumeFacts> change) {
+    VolumeFacts known = volumes.get(id);
+    VolumeFacts next = known == null ? null : change.apply(known);
+    if (next != null && !next.equals(known)) {
+      volumes.put(id, next);
+      touch(id);
+    }
   }
 
   /// Reserves a volume for one piece of work, so that no work is wasted. Safety comes from the
@@ -142,6 +228,7 @@ final class VolumeBook {
 
   void release(VolumeId id) {
     claimed.remove(id);
+    touch(id);
   }
 
   boolean isClaimed(VolumeId id) {

@@ -37,7 +37,6 @@ import dev.millrace.wire.volume.VolumeCalls;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -81,6 +80,9 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
   private final Ledger ledger;
   private final Repairs repairs;
   private final Departures departures;
+  private final Losses losses;
+  private final VolumeView<Set<StoragePolicy>> displaced;
+  private final VolumeView<StoragePolicy> conversions;
   private final List<Registration> running = new CopyOnWriteArrayList<>();
 
   /// A keeper without threads. The caller runs its [#loops].
@@ -105,6 +107,13 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
     this.repairs =
         new Repairs(catalog, roster, book, fleet, new Throttle(settings.bytesPerSecond()), clock);
     this.departures = new Departures(roster, book, fleet, repairs, ledger);
+    this.losses = new CountedLosses(book, fleet);
+    this.displaced =
+        new VolumeView<>(
+            book,
+            fleet,
+            (facts, sites) -> Optional.of(facts.displaced(sites)).filter(set -> !set.isEmpty()));
+    this.conversions = new VolumeView<>(book, fleet, VolumeFacts::conversion);
   }
 
   /// Starts a keeper. Does not block.
@@ -208,7 +217,7 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
 
   @Override
   public Losses losses() {
-    return new CountedLosses(book, fleet);
+    return losses;
   }
 
   @Override
@@ -282,11 +291,12 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
   /// The volumes that keep their form for some of their versions, each with the policies that it
   /// therefore does not meet. The chunks of buckets with those policies must be written again.
   public Map<VolumeId, Set<StoragePolicy>> displaced() {
-    Sites sites = fleet.sites();
-    Map<VolumeId, Set<StoragePolicy>> displaced = new HashMap<>();
-    book.all().forEach(facts -> displaced.put(facts.id(), facts.displaced(sites)));
-    displaced.values().removeIf(Set::isEmpty);
-    return displaced;
+    return displaced.get();
+  }
+
+  /// As [VolumeBook#visits].
+  long visits() {
+    return book.visits();
   }
 
   /// As [Garbage#keep].
@@ -310,8 +320,7 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
     Sites sites = fleet.sites();
     boolean repairing = repairs.progress().volumes() > 0;
     List<Problem> problems = new ArrayList<>(Advice.of(reading, sites, masters(), repairing));
-    long converting =
-        book.all().stream().filter(facts -> facts.conversion(sites).isPresent()).count();
+    long converting = conversions.get().size();
     Advice.ofConversion(reading.figures(), converting, repairing).ifPresent(problems::add);
     repairs.problem().ifPresent(problems::add);
     problems.addAll(departures.problems());
