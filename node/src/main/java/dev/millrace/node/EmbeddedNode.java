@@ -18,7 +18,6 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.cluster.alert.AlertDuty;
-import dev.millrace.cluster.alert.AlertRules;
 import dev.millrace.content.SealedContentStore;
 import dev.millrace.foreign.volunteer.VolunteerDesk;
 import dev.millrace.home.Home;
@@ -268,9 +267,6 @@ public final class EmbeddedNode implements Millrace {
   Registration startAlerts() {
     return Registration.of(
         health.start(),
-        AlertDuty.start(
-            records,
-            config.alerts(),
-            told -> AlertRules.ofMachine(admin.nodes(), admin.ledger(false).redundancy(), told)));
+        AlertDuty.start(records, config.alerts(), told -> health.alerts(admin.nodes(), told)));
   }
 }

@@ -2,8 +2,10 @@ package dev.millrace.node;
 
 import dev.millrace.base.Clock;
 import dev.millrace.cluster.OpenVolumes;
+import dev.millrace.cluster.alert.AlertRules;
 import dev.millrace.cluster.volume.MachineLedger;
 import dev.millrace.home.Home;
+import dev.millrace.model.NodeInfo;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.net.Periodic;
@@ -11,6 +13,7 @@ import dev.millrace.net.Registration;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.storage.DiskThreads;
+import dev.millrace.service.volunteers.DoubtedResults;
 import dev.millrace.storage.DiskLosses;
 import dev.millrace.storage.StorageVolumes;
 import dev.millrace.storage.upkeep.Scrubber;
@@ -18,6 +21,7 @@ import dev.millrace.volumes.Disks;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /// Connects the ledger of a machine without a cluster to its disks. Thread-safe.
@@ -26,12 +30,14 @@ final class MachineHealth implements AutoCloseable {
 
   private final DiskLosses losses;
   private final MachineLedger ledger;
+  private final DoubtedResults doubts;
   private final VolumeLeases leases;
   private volatile Predicate<VolumeId> overdue = _ -> false;
 
   MachineHealth(Home home, Disks disks, StorageNodes nodes, CountedCatalog catalog, Clock clock) {
     var volumes = new StorageVolumes(home.node(), disks, nodes, volume -> overdue.test(volume));
     this.ledger = new MachineLedger(catalog, catalog::changes, volumes, clock);
+    this.doubts = new DoubtedResults(catalog);
     this.losses = new DiskLosses(disks, home.folder().resolve("damaged"), ledger::isComplete);
     this.leases = new OpenVolumes(catalog, List.of(volumes), losses, new SecureRandom());
   }
@@ -49,18 +55,25 @@ final class MachineHealth implements AutoCloseable {
 
   LedgerReport report(boolean current) {
     DiskThreads.run(losses::save);
-    return ledger.report(current);
+    return doubts.addTo(ledger.report(current), current);
+  }
+
+  /// The alerts that hold, from those that were told.
+  Map<String, String> alerts(List<NodeInfo> nodes, Map<String, String> told) {
+    return doubts.addTo(AlertRules.ofMachine(nodes, report(false).redundancy(), told), told);
   }
 
   /// Keeps the ledger of a running node up to date, until the result is closed.
   Registration start() {
-    return new Periodic(
-        "ledger",
-        PAUSE,
-        () -> {
-          DiskThreads.run(losses::save);
-          ledger.step();
-        });
+    return Registration.of(
+        new Periodic("doubted-results", DoubtedResults.PAUSE, doubts::step),
+        new Periodic(
+            "ledger",
+            PAUSE,
+            () -> {
+              DiskThreads.run(losses::save);
+              ledger.step();
+            }));
   }
 
   /// Saves the damage that is known. The disks must still be open.

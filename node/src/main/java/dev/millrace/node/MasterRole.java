@@ -28,10 +28,11 @@ import dev.millrace.net.peer.Procedures;
 import dev.millrace.net.storage.LeaseDuty;
 import dev.millrace.node.cluster.LeaderAdmin;
 import dev.millrace.recovery.CatalogCopier;
+import dev.millrace.service.volunteers.DoubtedResults;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A voter of the catalog. While it leads, it also does everything that must run only once in a
@@ -61,6 +62,8 @@ final class MasterRole implements AutoCloseable {
 
   /// Absent while this master does not lead.
   private volatile @Nullable VolumeKeeper keeper;
+
+  private volatile @Nullable DoubtedResults doubts;
 
   /// A term whose commands are counted, so that the catalog is copied only when it has changed.
   private record CountedTerm(Term term, CountedCatalog catalog) implements Term {
@@ -127,14 +130,18 @@ final class MasterRole implements AutoCloseable {
       basis.ids().startAfter(raft.lastId());
       HomeTime time = new HomeTime(basis.home(), basis.clock());
       CatalogCopier copier = copier(term, time);
-      LeaderAdmin admin = keepCluster(term, copier, duties);
+      DoubtedResults results = new DoubtedResults(term.catalog());
+      duties.add(new Periodic("doubted-results", DoubtedResults.PAUSE, results::step));
+      doubts = results;
+      LeaderAdmin admin = keepCluster(term, copier, results, duties);
       duties.add(NodeUpkeep.keepCatalog(term.catalog(), copier, time, basis.config(), basis.ids()));
 
       duties.add(
           AlertDuty.start(
               begun.catalog(),
               basis.config().alerts(),
-              told -> AlertRules.ofCluster(admin.status().orElseThrow(), told)));
+              told ->
+                  results.addTo(AlertRules.ofCluster(admin.status().orElseThrow(), told), told)));
       api.lead(admin);
       duties.add(api::follow);
       return duties::close;
@@ -145,7 +152,8 @@ final class MasterRole implements AutoCloseable {
   }
 
   /// Members, keys, volumes, monitors and balancers.
-  private LeaderAdmin keepCluster(Term term, CatalogCopier copier, Closing duties) {
+  private LeaderAdmin keepCluster(
+      Term term, CatalogCopier copier, DoubtedResults results, Closing duties) {
     ClusterConfig config = basis.config().cluster();
     Membership membership = network.membership();
     Procedures procedures = network.procedures();
@@ -188,7 +196,7 @@ final class MasterRole implements AutoCloseable {
         volumes,
         raft.voters(),
         new LeaderAdmin.Desks(monitors, balancers),
-        () -> List.of(KEEP_KEYS));
+        () -> Stream.concat(results.problems().stream(), Stream.of(KEEP_KEYS)).toList());
   }
 
   private Registration rewriteChunks(Term term, VolumeKeeper volumes, CatalogCopier copier) {
@@ -225,7 +233,10 @@ final class MasterRole implements AutoCloseable {
 
   /// As [VolumeKeeper#report]; absent when this master does not lead.
   Optional<LedgerReport> ledger(boolean current) {
-    return Optional.ofNullable(keeper).map(volumes -> volumes.report(current));
+    return Optional.ofNullable(keeper)
+        .flatMap(volumes ->
+            Optional.ofNullable(doubts)
+                .map(results -> results.addTo(volumes.report(current), current)));
   }
 
   /// Reads and verifies this master's tables.

@@ -1,13 +1,16 @@
 package dev.millrace.net;
 
+import dev.millrace.base.Check;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
 import dev.millrace.model.VolunteerId;
 import dev.millrace.model.task.Reputation;
 import dev.millrace.model.task.Verdict;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// What a balancer needs to know about volunteers, and what it finds out. Thread-safe; calls block.
 public interface VolunteerLedger {
@@ -24,6 +27,11 @@ public interface VolunteerLedger {
         public Map<VolunteerId, Reputation> record(List<Verdict> verdicts) {
           return Map.of();
         }
+
+        @Override
+        public void noteUnchecked(JobId job, Set<VolunteerId> volunteers) {
+          Check.that(volunteers.isEmpty(), "job %s has pieces of volunteers", job);
+        }
       };
 
   /// Fails with ACCESS_DENIED unless volunteers may see the files of a bucket.
@@ -31,4 +39,7 @@ public interface VolunteerLedger {
 
   /// Stores verdicts, and returns the reputations of all volunteers whose tokens are valid.
   Map<VolunteerId, Reputation> record(List<Verdict> verdicts);
+
+  /// Stores whose unchecked pieces a job's result has, if any, before the result is published.
+  void noteUnchecked(JobId job, Set<VolunteerId> volunteers);
 }

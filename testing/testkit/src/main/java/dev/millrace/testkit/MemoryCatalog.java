@@ -303,6 +303,7 @@ public final class MemoryCatalog implements Catalog {
       case CatalogQuery.GetTasks q -> jobs.tasks(q);
       case CatalogQuery.FindResult q -> jobs.usable(q.result());
       case CatalogQuery.FindKin q -> jobs.kin(q);
+      case CatalogQuery.FindJobFile q -> objects.fileOf(q.job());
       case CatalogQuery.JobsInUse q -> jobs.inUse(q.jobs());
       case CatalogQuery.CountSessions _ -> 0;
       case CatalogQuery.VersionsToRewrap q ->

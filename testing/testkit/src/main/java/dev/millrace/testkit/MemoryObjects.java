@@ -7,6 +7,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.FileAttributes;
+import dev.millrace.model.JobId;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
@@ -22,8 +23,10 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.ObjectCommand;
 import dev.millrace.model.catalog.ObjectRules;
+import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.Precondition;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
@@ -87,6 +90,19 @@ final class MemoryObjects {
     List<ObjectVersion> all = new ArrayList<>();
     shelves.values().forEach(shelf -> shelf.keys().values().forEach(all::addAll));
     return all;
+  }
+
+  Page<StoredVersion> fileOf(JobId job) {
+    List<StoredVersion> files =
+        all().stream()
+            .filter(StoredVersion.class::isInstance)
+            .map(StoredVersion.class::cast)
+            .filter(version -> version.stored().producer().equals(Optional.of(job)))
+            .filter(version ->
+                newest(version.bucket(), version.key()).equals(Optional.of(version.id())))
+            .sorted(Comparator.comparing(version -> version.id().toString()))
+            .toList();
+    return new Page<>(files.stream().limit(1).toList(), files.size() <= 1);
   }
 
   StoredVersion commit(CatalogCommand.CommitVersion command, long now) {

@@ -255,6 +255,7 @@ public final class RandomCalls {
         new CatalogQuery.JobsInUse(nouns.some(4, nouns::jobId)),
         new CatalogQuery.VersionsToRewrap(nouns.smallNatural(), nouns.maybe(nouns::ref), limit()),
         new CatalogQuery.CountSessions(),
+        new CatalogQuery.FindJobFile(new JobId(new Id128(1, 2))),
         new CatalogQuery.LocateVersion(nouns.ref()),
         new CatalogQuery.GetRecord("kind", nouns.text()),
         new CatalogQuery.ListRecords("kind", nouns.text(), nouns.maybe(nouns::text), limit()),
@@ -361,6 +362,7 @@ public final class RandomCalls {
               page(() ->
                   new CatalogQuery.Kin(
                       jobs.job().withoutInputs(), nouns.storedVersion(), nouns.parts()));
+          case CatalogQuery.FindJobFile _ -> new Page<>(List.of(), true);
           case CatalogQuery.JobsInUse _ -> new HashSet<>(nouns.some(4, nouns::jobId));
           case CatalogQuery.VersionsToRewrap _ -> page(nouns::storedVersion);
           case CatalogQuery.CountSessions _, CatalogQuery.CountStaleCommands _ ->

@@ -43,11 +43,18 @@ public final class VerifyCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .value("VERSION", "Verify this version instead of the current one", "--version")
+        .flag("Store the new result in place of the old one, also when they are equal", "--replace")
         .words("BUCKET/KEY", 1, 1, "The result to verify");
   }
 
   @Override
   public void run(Arguments arguments, Session session) {
+    boolean replace = arguments.flag("--replace");
+    if (replace && arguments.version().isPresent()) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "--replace: it replaces current versions: leave --version out");
+    }
     Answer answer = Answer.find(arguments, session);
     Explanation from = answer.explain(session, 0);
     Optional<Provenance> recorded = from.computed().provenance();
@@ -56,14 +63,16 @@ public final class VerifyCommand implements Command {
     JobInfo again = runAgain(answer, session);
     String before;
     Optional<String> now;
+    int replaced;
     try {
       before = sha256(files, answer.version().ref(), session);
       now = again(files, temporary(again, file), session);
+      replaced = replace ? replace(answer, from.job(), again, files) : 0;
     } finally {
       remove(again, files);
     }
     boolean equal = now.equals(Optional.of(before));
-    if (!equal) {
+    if (!equal && (!replace || now.isEmpty())) {
       session.status(ExitStatus.FAILED);
     }
     boolean changed =
@@ -71,8 +80,12 @@ public final class VerifyCommand implements Command {
             && again.provenance().isPresent()
             && !recorded.get().program().equals(again.provenance().get().program());
     String name = answer.version().bucket() + "/" + answer.version().key();
+    Map<String, @Nullable Object> fields = shape(answer, again, before, now, changed);
+    if (replace) {
+      fields.put("replaced", replaced);
+    }
     session.answer(
-        shape(answer, again, before, now, changed),
+        fields,
         Printable.of(name)
             + (equal
                 ? ": equal, the new run has the same SHA-256 " + before
@@ -80,7 +93,42 @@ public final class VerifyCommand implements Command {
                     + before
                     + ", and that of the new run is "
                     + now.orElse("missing"))
-            + (changed ? "; the program has another version now" : ""));
+            + (changed ? "; the program has another version now" : "")
+            + (replace ? "; replaced " + replaced + (replaced == 1 ? " file" : " files") : ""));
+  }
+
+  /// Copies the new result over the named object, or over all files of the job that are still in
+  /// their place. A file that something else has replaced is left alone.
+  ///
+  /// @return how many were replaced
+  private static int replace(Answer answer, JobInfo job, JobInfo again, Files files) {
+    if (again.files().isEmpty()) {
+      ObjectRef target = ObjectRef.current(answer.version().bucket(), answer.version().key());
+      return replace(temporary(again, Optional.empty()), target, answer.job(), files) ? 1 : 0;
+    }
+    int replaced = 0;
+    for (ObjectRef source : filesOf(again, files)) {
+      String name = source.key().value().substring(again.spec().outputKey().value().length());
+      var key = new ObjectKey(job.spec().outputKey() + name);
+      ObjectRef target = ObjectRef.current(job.spec().outputBucket(), key);
+      replaced += replace(source, target, answer.job(), files) ? 1 : 0;
+    }
+    return replaced;
+  }
+
+  private static boolean replace(ObjectRef source, ObjectRef target, JobId job, Files files) {
+    try {
+      if (!files.stat(target).producer().equals(Optional.of(job))) {
+        return false;
+      }
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_KEY) {
+        throw e;
+      }
+      return false;
+    }
+    files.copy(source, target.bucket(), target.key());
+    return true;
   }
 
   /// The name of the file in its job's answer. Absent when the answer is one object.
@@ -114,6 +162,10 @@ public final class VerifyCommand implements Command {
       files.destroy(temporary(again, Optional.empty()));
       return;
     }
+    filesOf(again, files).forEach(files::destroy);
+  }
+
+  private static List<ObjectRef> filesOf(JobInfo again, Files files) {
     BucketName bucket = again.spec().outputBucket();
     List<ObjectRef> made = new ArrayList<>();
     StoredListing.all(files, bucket, again.spec().outputKey() + "/")
@@ -121,7 +173,7 @@ public final class VerifyCommand implements Command {
             item.listed()
                 .ifPresent(listed ->
                     made.add(new ObjectRef(bucket, listed.key(), Optional.of(listed.version())))));
-    made.forEach(files::destroy);
+    return made;
   }
 
   private static Map<String, @Nullable Object> shape(

@@ -103,6 +103,8 @@ public final class VolunteerAdmin {
       records.change(
           TOKENS.create(name, new Token(id, VolunteerRecords.hash(token), clock.currentMillis())),
           REPUTATIONS.create(id, Reputation.NEW),
+          UncheckedJobs.HISTORIES.create(
+              id, new UncheckedJobs.History(name, clock.currentMillis(), false, true)),
           audit.entry(caller, "add-volunteer", name));
       return true;
     });
@@ -142,9 +144,13 @@ public final class VolunteerAdmin {
                       name,
                       "no such volunteer: see 'millrace volunteers ls'"));
       String id = row.value().id();
+      Optional<Row<Reputation>> reputation = records.get(REPUTATIONS, id);
       records.change(
           TOKENS.delete(row),
-          REPUTATIONS.delete(id),
+          reputation.map(REPUTATIONS::delete).orElse(REPUTATIONS.delete(id)),
+          reputation.filter(it -> it.value().suspended()).isPresent()
+              ? volunteers.suspension(row)
+              : UncheckedJobs.HISTORIES.delete(id),
           PRESENCES.delete(id),
           audit.entry(caller, "revoke-volunteer", name));
       return true;

@@ -6,6 +6,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.VolunteerOperations;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.VolunteerId;
@@ -18,12 +19,14 @@ import dev.millrace.net.VolunteerLedger;
 import dev.millrace.service.records.Kind;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
+import dev.millrace.service.volunteers.UncheckedJobs.History;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -76,7 +79,15 @@ public final class VolunteerRecords implements VolunteerLedger {
   }
 
   public static List<Kind<?>> kinds() {
-    return List.of(TOKENS, REPUTATIONS, BUCKETS, PRESENCES, GATEWAYS);
+    return List.of(
+        TOKENS,
+        REPUTATIONS,
+        BUCKETS,
+        PRESENCES,
+        GATEWAYS,
+        UncheckedJobs.SOURCES,
+        UncheckedJobs.INDEX,
+        UncheckedJobs.HISTORIES);
   }
 
   static String hash(String token) {
@@ -160,6 +171,54 @@ public final class VolunteerRecords implements VolunteerLedger {
       now = verdict.volunteer().equals(id) ? now.after(verdict.kind()) : now;
     }
     return now;
+  }
+
+  /// An earlier try to publish the job may have had other pieces.
+  @Override
+  public void noteUnchecked(JobId job, Set<VolunteerId> volunteers) {
+    List<String> ids = volunteers.stream().map(VolunteerId::toString).sorted().toList();
+    List<RecordChange> changes = new ArrayList<>();
+    records
+        .get(UncheckedJobs.SOURCES, job.toString())
+        .ifPresent(before -> changes.addAll(UncheckedJobs.unindex(job, before.value(), ids)));
+    if (!ids.isEmpty() || !changes.isEmpty()) {
+      changes.addAll(UncheckedJobs.put(job, new UncheckedJobs.Sources(ids, true)));
+      records.change(changes);
+    }
+  }
+
+  /// The histories of all volunteers that were ever suspended.
+  List<Row<History>> suspended() {
+    Map<VolunteerId, Reputation> reputations = reputations();
+    Map<String, Row<History>> known = histories();
+    if (reputations.entrySet().stream()
+        .filter(entry -> entry.getValue().suspended())
+        .allMatch(entry -> known.containsKey(entry.getKey().toString()))) {
+      return List.copyOf(known.values());
+    }
+    for (Row<Token> token : records.all(TOKENS, "")) {
+      String id = token.value().id();
+      if (reputations.getOrDefault(VolunteerId.parse(id), Reputation.NEW).suspended()
+          && !known.containsKey(id)) {
+        records.change(suspension(token));
+      }
+    }
+    return List.copyOf(histories().values());
+  }
+
+  private Map<String, Row<History>> histories() {
+    return records.all(UncheckedJobs.HISTORIES, "").stream()
+        .filter(row -> row.value().suspended())
+        .collect(Collectors.toMap(Row::key, row -> row));
+  }
+
+  /// Notes in its history that a volunteer is suspended.
+  RecordChange suspension(Row<Token> token) {
+    String id = token.value().id();
+    boolean indexed =
+        records.get(UncheckedJobs.HISTORIES, id).filter(row -> row.value().indexed()).isPresent();
+    return UncheckedJobs.HISTORIES.put(
+        id, new History(token.key(), token.value().createdMillis(), true, indexed));
   }
 
   /// The reputations of all volunteers whose tokens are valid.

@@ -167,6 +167,10 @@ public sealed interface CatalogQuery<R> {
     }
   }
 
+  /// The first of the current versions that a job made, or of their copies under any name. The page
+  /// is the last unless there are more. Only the leading master asks this, of its own catalog.
+  record FindJobFile(JobId job) implements CatalogQuery<Page<StoredVersion>> {}
+
   /// Versions whose data key is wrapped by a master key older than `masterKeyNumber`, in order of
   /// bucket and key.
   ///

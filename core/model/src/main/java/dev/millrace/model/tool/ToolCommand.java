@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /// Builds the `millrace run` options that run a standard tool instead of an instruction.
-final class ToolCommand {
+public final class ToolCommand {
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_@%+=:,./-]+");
   private static final List<String> DIGESTS = List.of("md5", "sha256");
 
@@ -41,7 +41,7 @@ final class ToolCommand {
   }
 
   /// Quotes a word for the shell.
-  static String quoted(String word) {
+  public static String quoted(String word) {
     if (PLAIN.matcher(word).matches()) {
       return word;
     }

@@ -116,6 +116,7 @@ final class BalancerRights {
           CatalogQuery.KnownChunks _,
           CatalogQuery.JobsInUse _,
           CatalogQuery.FindUnusedJobs _,
+          CatalogQuery.FindJobFile _,
           CatalogQuery.VersionsToRewrap _,
           CatalogQuery.ListLeases _,
           CatalogQuery.CountStaleCommands _,

@@ -95,6 +95,8 @@ public final class QueryCodec {
           message.setJobsInUse(
               Query.JobsInUse.newBuilder()
                   .addAllJobs(used.jobs().stream().map(QueryCodec::id).toList()));
+      case CatalogQuery.FindJobFile find ->
+          message.setFindJobFile(Query.GetJob.newBuilder().setId(id(find.job())));
       case CatalogQuery.VersionsToRewrap old -> {
         Query.VersionsToRewrap.Builder versions =
             Query.VersionsToRewrap.newBuilder()
@@ -183,6 +185,7 @@ public final class QueryCodec {
       case JOBS_IN_USE ->
           new CatalogQuery.JobsInUse(
               message.getJobsInUse().getJobsList().stream().map(QueryCodec::job).toList());
+      case FIND_JOB_FILE -> new CatalogQuery.FindJobFile(job(message.getFindJobFile().getId()));
       case VERSIONS_TO_REWRAP -> {
         Query.VersionsToRewrap old = message.getVersionsToRewrap();
         Optional<ObjectRefRow> after =

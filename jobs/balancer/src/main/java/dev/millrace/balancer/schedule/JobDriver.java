@@ -6,6 +6,7 @@ import dev.millrace.balancer.run.FilesAnswer;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.AnswerParts;
+import dev.millrace.model.Evidence;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobFiles;
 import dev.millrace.model.JobId;
@@ -16,6 +17,7 @@ import dev.millrace.model.Provenance;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.VolunteerId;
 import dev.millrace.model.VolunteerWork;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -27,6 +29,8 @@ import dev.millrace.program.Combine;
 import dev.millrace.program.Stage;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -108,6 +112,19 @@ final class JobDriver implements Runnable {
     }
   }
 
+  private void noteVolunteers(Duty.Publish duty) {
+    saveVerdicts();
+    if (live.usesVolunteers()) {
+      Set<VolunteerId> unchecked =
+          duty.pieces().stream()
+              .flatMap(piece -> piece.evidence().stream())
+              .filter(Evidence::unchecked)
+              .flatMap(evidence -> evidence.volunteer().stream())
+              .collect(Collectors.toSet());
+      jobs.volunteers().ledger().noteUnchecked(id, unchecked);
+    }
+  }
+
   private void record(List<TaskResult> results) {
     try {
       save(results);
@@ -176,7 +193,7 @@ final class JobDriver implements Runnable {
   private void publishFiles(Duty.Publish duty) {
     Job succeeded;
     try {
-      saveVerdicts();
+      noteVolunteers(duty);
       succeeded =
           catalog.execute(
               new CatalogCommand.PublishFiles(
@@ -213,7 +230,7 @@ final class JobDriver implements Runnable {
     StoredVersion version;
     List<NodeId> nodes = nodes(duty);
     try {
-      saveVerdicts();
+      noteVolunteers(duty);
       version =
           catalog.execute(
               new CatalogCommand.PublishJob(

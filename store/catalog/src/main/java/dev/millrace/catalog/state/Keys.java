@@ -125,6 +125,11 @@ final class Keys {
     return join(job(id), id(descendant));
   }
 
+  static Id128 descendantOf(byte[] row) {
+    ByteBuffer id = ByteBuffer.wrap(row, row.length / 2, row.length / 2);
+    return new Id128(id.getLong(), id.getLong());
+  }
+
   static byte[] kin(Sha256 kin, JobId id) {
     return join(kin.value().toArray(), job(id));
   }

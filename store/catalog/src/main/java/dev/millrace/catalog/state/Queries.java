@@ -10,6 +10,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.VersionId;
 import dev.millrace.model.Volume;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.LocatedVersion;
@@ -21,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -72,6 +74,7 @@ public final class Queries {
               rows.result(find.result())
                   .filter(result -> !rows.versions(result.answer()).isEmpty());
           case CatalogQuery.FindKin find -> kin(find);
+          case CatalogQuery.FindJobFile find -> fileOf(find.job());
           case CatalogQuery.JobsInUse used -> used(used.jobs());
           case CatalogQuery.VersionsToRewrap old -> toRewrap(old);
           case CatalogQuery.CountSessions _ -> (int) rows.last(Rows.Counter.SESSION);
@@ -202,6 +205,48 @@ public final class Queries {
       }
     }
     return Set.copyOf(used);
+  }
+
+  private Page<StoredVersion> fileOf(JobId job) {
+    List<StoredVersion> found = new ArrayList<>();
+    try (CatalogView.RowCursor cursor = rows.view().range(Table.DESCENDANTS, Keys.job(job))) {
+      for (; cursor.valid(); cursor.next()) {
+        Optional<Rows.Place> place =
+            rows.place(new VersionId(Keys.descendantOf(cursor.key()))).filter(this::isCurrent);
+        if (place.isPresent()) {
+          if (!found.isEmpty()) {
+            return new Page<>(found, false);
+          }
+          found.add(versionAt(place.get()));
+        }
+      }
+    }
+    return new Page<>(found, true);
+  }
+
+  private boolean isCurrent(Rows.Place place) {
+    return rows.current(place.bucketId(), place.key().toArray())
+        .filter(row -> row.sequence() == place.sequence())
+        .isPresent();
+  }
+
+  private StoredVersion versionAt(Rows.Place place) {
+    try (CatalogView.RowCursor cursor = rows.view().rows(Table.BUCKETS)) {
+      for (cursor.seek(new byte[0]); cursor.valid(); cursor.next()) {
+        Bucket bucket = RowCodec.bucket(cursor.value());
+        if (bucket.id() == place.bucketId()) {
+          byte[] key = place.key().toArray();
+          byte[] row =
+              rows.view().get(Table.VERSIONS, Keys.version(bucket.id(), key, place.sequence()));
+          return (StoredVersion)
+              RowCodec.version(
+                  bucket.name(),
+                  new ObjectKey(new String(key, StandardCharsets.UTF_8)),
+                  Objects.requireNonNull(row));
+        }
+      }
+    }
+    throw new IllegalStateException("bug: no bucket has the id " + place.bucketId());
   }
 
   private Page<StoredVersion> toRewrap(CatalogQuery.VersionsToRewrap query) {

@@ -1,0 +1,274 @@
+package dev.millrace.service.volunteers;
+
+import static dev.millrace.service.volunteers.UncheckedJobs.HISTORIES;
+import static dev.millrace.service.volunteers.UncheckedJobs.INDEX;
+import static dev.millrace.service.volunteers.UncheckedJobs.SOURCES;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.cluster.LedgerReport;
+import dev.millrace.model.cluster.Problem;
+import dev.millrace.model.tool.ToolCommand;
+import dev.millrace.net.Catalog;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
+import dev.millrace.service.volunteers.UncheckedJobs.Entry;
+import dev.millrace.service.volunteers.UncheckedJobs.History;
+import dev.millrace.service.volunteers.UncheckedJobs.Sources;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// Finds the current files that have unchecked pieces of a suspended volunteer. It runs where the
+/// catalog is led. Thread-safe.
+///
+/// For each such volunteer it goes round the [index of its jobs][UncheckedJobs], a page at a time,
+/// and asks the catalog for the files of each. So it finds copies and restored versions too. It
+/// stops while it has [#NAMED_JOBS] to name. A new leader begins again.
+public final class DoubtedResults {
+  /// Between two calls of [#step].
+  public static final Duration PAUSE = Duration.ofSeconds(10);
+
+  static final int NAMED_JOBS = 10;
+  static final int PAGE_JOBS = 100;
+
+  private static final String ALERT = "results-unchecked/";
+
+  /// The search for the results of one suspended volunteer.
+  private static final class Search {
+    private final Map<JobId, Problem> problems = new LinkedHashMap<>();
+    private final Map<JobId, Entry> named = new LinkedHashMap<>();
+    private final String name;
+    private Optional<JobId> indexedUpTo = Optional.empty();
+    private Optional<String> cursor = Optional.empty();
+
+    /// Whether it has seen each job once.
+    private boolean complete;
+
+    Search(String name) {
+      this.name = name;
+    }
+
+    boolean pending() {
+      return !complete && named.size() < NAMED_JOBS;
+    }
+  }
+
+  private final Catalog catalog;
+  private final Records records;
+  private final VolunteerRecords volunteers;
+
+  @GuardedBy("this")
+  private final Map<String, Search> searches = new TreeMap<>();
+
+  @GuardedBy("this")
+  private Optional<String> sweptUpTo = Optional.empty();
+
+  public DoubtedResults(Catalog catalog) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.volunteers = new VolunteerRecords(catalog);
+  }
+
+  /// Finishes the searches that are under way, and removes some records of jobs that are gone.
+  public void step() {
+    finishSearches();
+    sweep();
+  }
+
+  private void finishSearches() {
+    boolean pending;
+    do {
+      pending = advance();
+    } while (pending && !Thread.currentThread().isInterrupted());
+  }
+
+  /// The problems after one more page of each search.
+  public synchronized List<Problem> problems() {
+    advance();
+    List<Problem> problems = new ArrayList<>();
+    for (Search search : searches.values()) {
+      problems.addAll(search.problems.values());
+      if (search.named.size() == NAMED_JOBS) {
+        problems.add(
+            new Problem(
+                "further results may have unchecked pieces of " + who(search),
+                "deal with those above, and run 'millrace health' again",
+                false));
+      } else if (!search.complete) {
+        problems.add(
+            new Problem(
+                "the search for the unchecked results of " + who(search) + " has not ended",
+                "run 'millrace health' again in a minute",
+                false));
+      }
+    }
+    return problems;
+  }
+
+  /// A report with these problems first.
+  ///
+  /// @param current whether to finish the searches first, however long that takes
+  public LedgerReport addTo(LedgerReport report, boolean current) {
+    if (current) {
+      finishSearches();
+    }
+    return new LedgerReport(
+        report.redundancy(),
+        Stream.concat(problems().stream(), report.problems().stream()).toList());
+  }
+
+  /// Adds an alert for each volunteer with such results, by the last [#problems]. A search that has
+  /// not ended does not end one.
+  ///
+  /// @param before the alerts that hold so far
+  public synchronized Map<String, String> addTo(
+      Map<String, String> others, Map<String, String> before) {
+    Map<String, String> alerts = new HashMap<>(others);
+    for (Search search : searches.values()) {
+      String key = ALERT + search.name;
+      if (!search.problems.isEmpty()) {
+        Problem first = search.problems.values().iterator().next();
+        alerts.put(
+            key, first.what() + ": " + first.remedy() + ". 'millrace health' names any others");
+      } else if (!search.complete && before.containsKey(key)) {
+        alerts.putIfAbsent(key, before.get(key));
+      }
+    }
+    return alerts;
+  }
+
+  /// @return whether a search has more to do
+  private synchronized boolean advance() {
+    boolean pending = false;
+    for (Row<History> row : volunteers.suspended()) {
+      Search search = searches.computeIfAbsent(row.key(), _ -> new Search(row.value().name()));
+      if (row.value().indexed() || indexOlderJobs(row, search)) {
+        List.copyOf(search.named.entrySet())
+            .forEach(entry -> look(search, entry.getKey(), entry.getValue()));
+        searchPage(row.key(), search);
+      }
+      pending |= search.pending();
+    }
+    return pending;
+  }
+
+  private void searchPage(String volunteer, Search search) {
+    String prefix = UncheckedJobs.key(volunteer, "");
+    Page<Row<Entry>> page = records.list(INDEX, prefix, search.cursor, PAGE_JOBS);
+    for (Row<Entry> row : page.entries()) {
+      if (search.named.size() == NAMED_JOBS) {
+        search.complete = false;
+        return;
+      }
+      look(search, JobId.parse(row.key().substring(prefix.length())), row.value());
+      search.cursor = Optional.of(row.key());
+    }
+    if (page.last()) {
+      search.cursor = Optional.empty();
+      search.complete = true;
+    }
+  }
+
+  private void look(Search search, JobId job, Entry entry) {
+    Page<StoredVersion> files = catalog.query(new CatalogQuery.FindJobFile(job));
+    if (files.entries().isEmpty()) {
+      search.named.remove(job);
+      search.problems.remove(job);
+      return;
+    }
+    StoredVersion file = files.entries().getFirst();
+    String name = file.bucket() + "/" + file.key();
+    search.named.put(job, entry);
+    search.problems.put(
+        job,
+        new Problem(
+            Text.printable(name)
+                + (files.last() ? "" : " and other files")
+                + " may be wrong: job "
+                + job
+                + (entry.certain()
+                    ? " took unchecked pieces from "
+                    : " of release 0.2 took unchecked pieces, perhaps from ")
+                + who(search),
+            "compute it again with: millrace verify --replace " + ToolCommand.quoted(name),
+            false));
+  }
+
+  private static String who(Search search) {
+    return "the suspended volunteer '" + search.name + "'";
+  }
+
+  /// Adds one page of the jobs that did not record their volunteers to the index.
+  ///
+  /// @return whether it was the last page
+  private boolean indexOlderJobs(Row<History> row, Search search) {
+    History history = row.value();
+    Page<Job> page = catalog.query(new CatalogQuery.ListJobs(search.indexedUpTo, PAGE_JOBS));
+    for (Job job : page.entries()) {
+      if (job.endedMillis() >= history.createdMillis()
+          && job.provenance().filter(from -> from.volunteers().unchecked() > 0).isPresent()) {
+        Sources known =
+            records
+                .get(SOURCES, job.id().toString())
+                .map(Row::value)
+                .orElse(new Sources(List.of(), false));
+        if (!known.certain()) {
+          List<String> all =
+              Stream.concat(known.volunteers().stream(), Stream.of(row.key())).distinct().toList();
+          records.change(UncheckedJobs.put(job.id(), new Sources(all, false)));
+        }
+      }
+      search.indexedUpTo = Optional.of(job.id());
+    }
+    if (page.last()) {
+      records.change(
+          HISTORIES.put(
+              row.key(), new History(history.name(), history.createdMillis(), true, true)));
+    }
+    return page.last();
+  }
+
+  private synchronized void sweep() {
+    Page<Row<Sources>> page = records.list(SOURCES, "", sweptUpTo, PAGE_JOBS);
+    List<JobId> jobs = page.entries().stream().map(row -> JobId.parse(row.key())).toList();
+    Set<JobId> inUse = catalog.query(new CatalogQuery.JobsInUse(jobs));
+    for (Row<Sources> row : page.entries()) {
+      JobId job = JobId.parse(row.key());
+      if (!inUse.contains(job) && isForgotten(job)) {
+        List<RecordChange> changes =
+            new ArrayList<>(UncheckedJobs.unindex(job, row.value(), List.of()));
+        changes.add(SOURCES.delete(row.key()));
+        records.change(changes);
+      }
+    }
+    sweptUpTo = page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key());
+  }
+
+  private boolean isForgotten(JobId job) {
+    try {
+      var _ = catalog.query(new CatalogQuery.GetJob(job));
+      return false;
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_JOB) {
+        throw e;
+      }
+      return true;
+    }
+  }
+}
