@@ -1,14 +1,17 @@
 """The object stores that bench/peers compares: how each starts, and how it is called through S3."""
 
 import contextlib
+import hmac
 import json
 import os
 import pathlib
 import secrets
 import subprocess
 import time
+import typing
+import urllib.parse
 
-from clusters import LAUNCHER, PATIENCE_SECONDS, Cluster
+from clusters import LAUNCHER, PATIENCE_SECONDS, ROOT, Cluster
 from measure import Failed, cpu_of
 
 PACKAGES = ("minio-server=2025.01.20.14.49.07", "seaweedfs=4.18", "garage=2.2.0")
@@ -38,6 +41,20 @@ def insist(*command: object, env: dict[str, str] | None = None) -> str:
             if time.monotonic() > deadline:
                 raise
             time.sleep(0.1)
+
+
+class Keys(typing.NamedTuple):
+    """A load puts new keys that begin with `prefix`, or gets `number` of them."""
+
+    prefix: str
+    number: int
+
+
+class Run(typing.NamedTuple):
+    done: int
+    failures: int
+    micros: int
+    p99_micros: int
 
 
 class Store:
@@ -80,6 +97,21 @@ class Store:
         url = path if path.startswith("http:") else self.endpoint + path
         common = ["-sS", "--fail-with-body", "--noproxy", "*", "-m", PATIENCE_SECONDS]
         return ["curl", *common, *signature, *headers, *options, url]
+
+    def wrk(self, method: str, url: str, keys: Keys, sample: pathlib.Path, seconds: int, connections: int) -> Run:
+        """Keeps connections busy with signed requests. s3-load.lua says which."""
+        now = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime())
+        scope = [now[:8], REGION, "s3", "aws4_request"]
+        key = f"AWS4{self.secret_key}".encode()
+        for part in scope:
+            key = hmac.digest(key, part.encode(), "sha256")
+        script = [ROOT / "bench" / "s3-load.lua", url, "--", method, urllib.parse.urlsplit(url).path, keys.prefix]
+        script += [sample, keys.number, "/".join([self.access_key, *scope]), key.hex(), now]
+        said = call("wrk", "-t1", f"-c{connections}", f"-d{max(1, seconds)}", "--timeout", 60, "-s", *script)
+        run = Run(*map(int, said.splitlines()[-1].split()))
+        if run.done == 0:
+            raise Failed(f"no request succeeded, {run.failures} failed")
+        return run
 
     def make_bucket(self) -> None:
         insist(*self.curl(f"/{BUCKET}", "-X", "PUT", "-H", "Content-Length: 0"))
