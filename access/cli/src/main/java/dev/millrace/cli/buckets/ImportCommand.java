@@ -20,7 +20,6 @@ import dev.millrace.s3.imports.SourceAccess;
 import dev.millrace.s3.imports.SourceAddress;
 import dev.millrace.s3.imports.SourceListing;
 import dev.millrace.s3.imports.SourceServer;
-import dev.millrace.s3.imports.SourceVersion;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
@@ -116,13 +115,14 @@ public final class ImportCommand implements Command {
     KeyImport keys = new KeyImport(listing, target, bucket, ids, options, report);
     try (Parallel parallel = new Parallel(session.stop())) {
       try {
-        listing.forEachKey(versions ->
+        listing.forEachKey(source ->
             parallel.start(
-                versions.stream().mapToLong(SourceVersion::sizeBytes).max().orElse(0),
-                () ->
-                    report.attempt(
-                        listing.bucket() + "/" + versions.getFirst().key(),
-                        () -> keys.run(versions))));
+                source.largestBytes(),
+                () -> {
+                  try (source) {
+                    report.attempt(listing.bucket() + "/" + source.key(), () -> keys.run(source));
+                  }
+                }));
       } finally {
         // The failure of a transfer also stops the listing, and is the one to report.
         parallel.finish();

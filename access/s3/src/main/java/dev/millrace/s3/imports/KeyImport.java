@@ -4,6 +4,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.Files.PutRequest;
@@ -22,11 +23,16 @@ import dev.millrace.s3.protocol.Hasher;
 import dev.millrace.s3.protocol.UriCoding;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Copies the missing versions of keys from one bucket of the source. Thread-safe for different
 /// keys.
@@ -78,25 +84,32 @@ public final class KeyImport {
   }
 
   /// Copies versions in their order, and ends at the first that fails.
-  ///
-  /// @param versions all of one key, oldest first
-  public void run(List<SourceVersion> versions) {
-    ObjectKey key = new ObjectKey(versions.getFirst().key());
-    List<VersionInfo> stored = stored(key);
-    List<SourceVersion> missing = History.missing(versions, stored, lost(stored));
-    listener.present(versions.size() - missing.size());
+  public void run(SourceKey source) {
+    ObjectKey key = new ObjectKey(source.key());
+    AtomicReference<@Nullable VersionInfo> newest = new AtomicReference<>();
+    long present =
+        History.present(
+            source::oldestFirst,
+            stored(key)
+                .gather(Gatherers.windowFixed(Limits.PAGE_ENTRIES))
+                .flatMap(page -> {
+                  newest.compareAndSet(null, page.getFirst());
+                  Set<VersionId> lost = lost(page);
+                  return page.stream()
+                      .map(copy -> new History.Copy(copy, lost.contains(copy.id())));
+                }));
+    listener.present(Math.toIntExact(present));
     Optional<ObjectInfo> current =
-        stored.stream()
-            .findFirst()
-            .filter(ObjectInfo.class::isInstance)
-            .map(ObjectInfo.class::cast);
-    if (!missing.isEmpty() && current.filter(it -> !History.isImported(it.id())).isPresent()) {
+        newest.get() instanceof ObjectInfo stored ? Optional.of(stored) : Optional.empty();
+    Iterator<SourceVersion> missing = source.oldestFirst().skip(present).iterator();
+    if (missing.hasNext() && current.filter(it -> !History.isImported(it.id())).isPresent()) {
       throw new MillraceException(
           ErrorCode.PRECONDITION_FAILED,
           "Millrace has an object with this key that was not imported: remove it, or choose another"
               + " bucket with --to");
     }
-    for (SourceVersion version : missing) {
+    while (missing.hasNext()) {
+      SourceVersion version = missing.next();
       listener.received(0);
       try {
         current = options.dryRun() ? Optional.empty() : add(key, version, current);
@@ -121,13 +134,13 @@ public final class KeyImport {
         .collect(Collectors.toSet());
   }
 
-  private List<VersionInfo> stored(ObjectKey key) {
+  private Stream<VersionInfo> stored(ObjectKey key) {
     try {
-      return target.files().versions(bucket, key);
+      return target.files().streamVersions(bucket, key);
     } catch (MillraceException e) {
       if (e.code() == ErrorCode.NO_SUCH_KEY
           || (e.code() == ErrorCode.NO_SUCH_BUCKET && options.dryRun())) {
-        return List.of();
+        return Stream.empty();
       }
       throw e;
     }

@@ -6,7 +6,6 @@ import dev.millrace.s3.imports.SourceServer.Request;
 import dev.millrace.s3.protocol.UriCoding;
 import dev.millrace.s3.protocol.XmlElement;
 import java.time.OffsetDateTime;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,10 +24,10 @@ public record SourceListing(SourceServer server, String bucket, String prefix, b
   private record Page(
       List<SourceVersion> entries, Map<String, String> next, Optional<String> unfinished) {}
 
-  /// Gives each key's versions and delete markers to `action`, oldest first. It holds one page and
-  /// one key in memory.
-  public void forEachKey(Consumer<List<SourceVersion>> action) {
-    Map<String, List<SourceVersion>> keys = new LinkedHashMap<>();
+  /// Gives each key's versions and delete markers to `action`, which must close them. It holds one
+  /// page in memory.
+  public void forEachKey(Consumer<SourceKey> action) {
+    Map<String, SourceKey> keys = new LinkedHashMap<>();
     Map<String, String> cursor = Map.of();
     do {
       Page page = page(cursor);
@@ -36,11 +35,11 @@ public record SourceListing(SourceServer server, String bucket, String prefix, b
         throw endless();
       }
       for (SourceVersion entry : page.entries()) {
-        keys.computeIfAbsent(entry.key(), _ -> new ArrayList<>()).add(entry);
+        keys.computeIfAbsent(entry.key(), SourceKey::new).add(entry);
       }
       for (String key : List.copyOf(keys.keySet())) {
         if (!page.unfinished().equals(Optional.of(key))) {
-          action.accept(History.oldestFirst(Objects.requireNonNull(keys.remove(key))));
+          action.accept(Objects.requireNonNull(keys.remove(key)));
         }
       }
       cursor = page.next();

@@ -58,7 +58,7 @@ final class HistoryTest {
       List<SourceVersion> source =
           IntStream.range(0, length).mapToObj(i -> entry(i, (markers >> i & 1) == 1)).toList();
       for (int done = 0; done <= length; done++) {
-        assertThat(History.missing(source, copiesOf(source.subList(0, done)), Set.of()))
+        assertThat(missing(source, copiesOf(source.subList(0, done)), Set.of()))
             .isEqualTo(source.subList(done, length));
       }
     }
@@ -86,22 +86,20 @@ final class HistoryTest {
             Optional.empty()));
 
     for (int next = 1; next < source.size(); next++) {
-      assertThat(History.missing(source, target, Set.of(first)))
+      assertThat(missing(source, target, Set.of(first)))
           .isEqualTo(source.subList(next, source.size()));
       target.addFirst(copyOf(source.get(next)));
     }
-    assertThat(History.missing(source, target, Set.of(first))).isEmpty();
+    assertThat(missing(source, target, Set.of(first))).isEmpty();
   }
 
   @Test
   void versionsThatExpiredAtTheSourceDoNotRepeatTheOthers() {
     List<VersionInfo> target = copiesOf(List.of(entry(1, false), entry(2, false), entry(3, true)));
 
-    assertThat(
-            History.missing(
-                List.of(entry(2, false), entry(3, true), entry(4, false)), target, Set.of()))
+    assertThat(missing(List.of(entry(2, false), entry(3, true), entry(4, false)), target, Set.of()))
         .containsExactly(entry(4, false));
-    assertThat(History.missing(List.of(entry(3, true)), target, Set.of())).isEmpty();
+    assertThat(missing(List.of(entry(3, true)), target, Set.of())).isEmpty();
   }
 
   @Test
@@ -111,8 +109,8 @@ final class HistoryTest {
     var same = new SourceVersion("key", "null", false, true, 1, "etag", 5);
     var replaced = new SourceVersion("key", "", false, true, 1, "etag", 6);
 
-    assertThat(History.missing(List.of(same), target, Set.of())).isEmpty();
-    assertThat(History.missing(List.of(replaced), target, Set.of())).containsExactly(replaced);
+    assertThat(missing(List.of(same), target, Set.of())).isEmpty();
+    assertThat(missing(List.of(replaced), target, Set.of())).containsExactly(replaced);
   }
 
   @Test
@@ -128,8 +126,33 @@ final class HistoryTest {
   void markersThatAreListedApartGetTheirPlaces() {
     var latest = new SourceVersion("key", "last", true, true, 0, "", 3);
 
-    assertThat(
-            History.oldestFirst(List.of(entry(3, false), entry(1, false), latest, entry(2, true))))
+    assertThat(oldestFirst(List.of(entry(3, false), entry(1, false), latest, entry(2, true))))
         .containsExactly(entry(1, false), entry(2, true), entry(3, false), latest);
+  }
+
+  @Test
+  void aHistoryOfMoreVersionsThanStayInMemoryGoesOn() {
+    List<SourceVersion> source =
+        IntStream.range(0, 25_000).mapToObj(i -> entry(i, i % 7 == 3)).toList();
+
+    assertThat(oldestFirst(source.reversed())).isEqualTo(source);
+    assertThat(missing(source, copiesOf(source.subList(0, 24_000)), Set.of()))
+        .isEqualTo(source.subList(24_000, 25_000));
+  }
+
+  private static List<SourceVersion> oldestFirst(List<SourceVersion> listed) {
+    try (SourceKey key = new SourceKey("key")) {
+      listed.forEach(key::add);
+      return key.oldestFirst().toList();
+    }
+  }
+
+  private static List<SourceVersion> missing(
+      List<SourceVersion> source, List<VersionInfo> target, Set<VersionId> lost) {
+    long present =
+        History.present(
+            source::stream,
+            target.stream().map(copy -> new History.Copy(copy, lost.contains(copy.id()))));
+    return source.stream().skip(present).toList();
   }
 }
