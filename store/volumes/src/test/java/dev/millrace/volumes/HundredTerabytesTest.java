@@ -28,11 +28,11 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A node with the volumes and segments of 100 TB, on four disks. Each segment holds one chunk.
-/// `-Dmillrace.volumes=N` sets another number of volumes.
+/// A node with many volumes on four disks. Each segment holds one chunk. The default is a third of
+/// the counts of 100 TB. `-Dmillrace.volumes=23000` reaches them, in three minutes of a processor.
 @Tag("full")
 final class HundredTerabytesTest {
-  private static final int VOLUMES = Integer.getInteger("millrace.volumes", 23_000);
+  private static final int VOLUMES = Integer.getInteger("millrace.volumes", 8_000);
   private static final int SEGMENTS_OF_A_VOLUME = 17;
   private static final int CHUNK_BYTES = 31_000;
   private static final int DISKS = 4;
