@@ -339,6 +339,14 @@ final class CommandLineTest {
   }
 
   @Test
+  void scrubFailsWhileTheCountIsNotFinal() {
+    shell.millrace.counting = true;
+    Outcome outcome = shell.run("scrub", "--json");
+    assertThat(outcome.status()).isEqualTo(1);
+    assertThat(outcome.out()).contains("\"lost\":null");
+  }
+
+  @Test
   void scrubPrintsOneLineForEachDamagedFile() {
     shell.millrace.damaged.addAll(
         List.of(

@@ -64,6 +64,7 @@ public final class MemoryMillrace implements Millrace {
   private final Files files = new LocalFiles(catalog, content, leases, ids);
   public final MemoryJobs jobs = new MemoryJobs(this);
   final List<String> damaged = new ArrayList<>();
+  boolean counting;
   final List<Admin.Finding> findings =
       new ArrayList<>(List.of(new Admin.Finding("network", true, true, "connect out", "")));
   private final List<DiskInfo> disks = new ArrayList<>();
@@ -169,7 +170,7 @@ public final class MemoryMillrace implements Millrace {
                 damaged.size(),
                 0,
                 0,
-                false,
+                counting,
                 0,
                 new Redundancy.Repairing(0, 0, 0, Duration.ZERO)),
             List.of(new Problem("this home is on one machine", "start a cluster", true)));

@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Verifies all stored data. It fails when damage is left, a version is lost, or a node could not
-/// be scrubbed.
+/// Verifies all stored data. It fails when damage is left, a version is lost, the count of the lost
+/// versions is not final, or a node could not be scrubbed.
 public final class ScrubCommand implements Command {
   @Override
   public void define(Syntax syntax) {}
@@ -39,18 +39,19 @@ public final class ScrubCommand implements Command {
     boolean failed = nodes.stream().anyMatch(node -> node.failure().isPresent());
     Optional<LedgerReport> ledger = ledger(session);
     long lost = ledger.map(report -> report.redundancy().lost()).orElse(0L);
+    boolean counting = ledger.filter(report -> report.redundancy().counting()).isPresent();
     List<Problem> problems =
         ledger.stream()
-            .filter(_ -> lost > 0)
+            .filter(_ -> lost > 0 || counting)
             .flatMap(report -> report.problems().stream())
             .filter(problem -> !problem.reminder())
             .toList();
-    if (failed || lost > 0 || total.damaged().size() > total.repaired()) {
+    if (failed || counting || lost > 0 || total.damaged().size() > total.repaired()) {
       session.status(ExitStatus.FAILED);
     }
     if (session.json()) {
       Map<String, @Nullable Object> fields = fields(total);
-      fields.put("lost", ledger.isPresent() ? lost : null);
+      fields.put("lost", ledger.isEmpty() || (counting && lost == 0) ? null : lost);
       fields.put("problems", problems.stream().map(ClusterShapes::problem).toList());
       fields.put("nodes", nodes.stream().map(ScrubCommand::fields).toList());
       JsonOut.object(session.out(), fields);
