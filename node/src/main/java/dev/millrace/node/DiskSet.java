@@ -62,11 +62,7 @@ final class DiskSet {
           reopen(folder).ifPresentOrElse(stores::add, () -> absent.add(folder));
         }
       }
-      for (int later = 1; later < stores.size(); later++) {
-        for (DiskStore earlier : stores.subList(0, later)) {
-          VolumeMerge.run(home.node(), earlier, stores.get(later));
-        }
-      }
+      merge(stores, absent);
       Disks disks = new Disks(stores);
       for (Path folder : absent) {
         LOG.error("event=disk-missing path={}", folder);
@@ -81,12 +77,34 @@ final class DiskSet {
     }
   }
 
-  /// The same for a machine whose catalog is to be made. A catalog that does not know the chunks of
-  /// an absent disk would have them deleted when the disk is back.
+  /// Merges the volumes that two disks have. A disk for which that fails is closed, and is absent.
+  private void merge(List<DiskStore> stores, List<Path> absent) {
+    List<DiskStore> all = List.copyOf(stores);
+    for (int later = 1; later < all.size(); later++) {
+      for (DiskStore earlier : all.subList(0, later)) {
+        if (stores.contains(earlier) && stores.contains(all.get(later))) {
+          VolumeMerge.run(home.node(), earlier, all.get(later))
+              .ifPresent(unmerged -> {
+                stores.remove(unmerged);
+                absent.add(unmerged.path());
+                unmerged.close();
+              });
+        }
+      }
+    }
+  }
+
+  /// As [#open], for a machine whose catalog is to be made. A catalog that does not know the chunks
+  /// of an absent disk would have them deleted when the disk is back.
   ///
   /// @throws MillraceException NO_SUCH_FILE when a disk is absent
   Disks openAll(boolean firstStart) {
-    Disks disks = open(firstStart);
+    return requireAll(
+        open(firstStart),
+        "take its line out of " + home.folder().resolve("disks") + " and out of storage.disks");
+  }
+
+  private static Disks requireAll(Disks disks, String howToGiveUp) {
     Optional<DiskInfo> absent = disks.usage().disks().stream().filter(DiskInfo::absent).findFirst();
     if (absent.isPresent()) {
       disks.close();
@@ -94,16 +112,23 @@ final class DiskSet {
           ErrorCode.NO_SUCH_FILE,
           "disk "
               + absent.get().path()
-              + ": no disk is there: mount it; if it is gone for good, take its line out of "
-              + home.folder().resolve("disks")
-              + " and out of storage.disks");
+              + ": no disk is there: mount it; if it is gone for good, "
+              + howToGiveUp);
     }
     return disks;
   }
 
-  /// Opens the disks of a machine without a cluster.
+  /// Opens the disks of a machine without a cluster. Without a catalog, it needs them all.
   Disks openAlone() {
-    return Files.exists(home.catalog()) ? open(false) : openAll(true);
+    return EmbeddedNode.isMissingOrEmpty(home.catalog())
+        ? openAll(!Files.exists(home.catalog()))
+        : open(false);
+  }
+
+  /// Opens the disks of a machine that founds a cluster. It needs them all, because the first start
+  /// in a cluster makes the home's own disk where there is none.
+  Disks openToFound() {
+    return requireAll(openAlone(), "give it up with 'millrace disks remove'");
   }
 
   private Optional<DiskStore> reopen(Path folder) {
@@ -151,7 +176,7 @@ final class DiskSet {
         disks.noteAbsent(store.path());
         throw refusal(
             store.path(),
-            "some of its volumes are on another disk too, and are merged when the node starts: restart the node");
+            "some of its volumes are on another disk too, and are merged when the node starts: restart the node. If the disk stays absent, see the event 'disk-not-merged' in the log");
       }
       disks.add(store);
       HomeDisks.remember(home, store.path());

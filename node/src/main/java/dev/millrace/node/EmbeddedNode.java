@@ -170,7 +170,7 @@ public final class EmbeddedNode implements Millrace {
     }
   }
 
-  private static boolean isMissingOrEmpty(Path folder) {
+  static boolean isMissingOrEmpty(Path folder) {
     try (Stream<Path> entries = java.nio.file.Files.list(folder)) {
       return entries.findAny().isEmpty();
     } catch (NoSuchFileException e) {

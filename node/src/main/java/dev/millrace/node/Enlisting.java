@@ -155,7 +155,8 @@ final class Enlisting {
 
   /// Opens the store by itself for the last time, or makes an empty one.
   private void adoptStore(Consumer<String> say) {
-    try (Disks disks = new DiskSet(home, basis.config(), basis.ids(), basis.clock()).openAlone()) {
+    try (Disks disks =
+        new DiskSet(home, basis.config(), basis.ids(), basis.clock()).openToFound()) {
       EmbeddedNode.refuseLostCatalog(home, disks);
     }
     try (RaftCatalog catalog = RaftCatalog.open(basis.catalog())) {

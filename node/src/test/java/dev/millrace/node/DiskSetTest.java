@@ -11,7 +11,10 @@ import dev.millrace.model.ChunkId;
 import dev.millrace.model.DiskInfo;
 import dev.millrace.model.VolumeId;
 import dev.millrace.testkit.SampleChunks;
+import dev.millrace.volumes.ChunkRepair;
 import dev.millrace.volumes.Disks;
+import dev.millrace.volumes.ScrubPace;
+import dev.millrace.volumes.ScrubReport;
 import dev.millrace.volumes.VolumeUsage;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.io.IOException;
@@ -89,6 +92,81 @@ final class DiskSetTest {
             .returns(new VolumeEpoch(2, false), VolumeUsage::epoch);
         assertThat(chunks).allMatch(disks::isIntact);
       }
+    }
+  }
+
+  @Test
+  void aMergeReplacesAChunkThatIsDamagedInTheLaterCopy() throws IOException {
+    try (Home home = Home.open(folder.resolve("home"), ids).orElseThrow()) {
+      storeTwiceAndDamage(home, List.of(folder.resolve("second")));
+      try (Disks disks = disksOf(home).open(false)) {
+        assertThat(disks.disks()).hasSize(2);
+        assertThat(disks.scrub(new VolumeId(1), ScrubPace.UNBOUNDED, ChunkRepair.NONE))
+            .returns(1L, ScrubReport::chunks)
+            .returns(List.of(), ScrubReport::damaged);
+      }
+    }
+  }
+
+  @Test
+  void aDiskThatCannotBeMergedStaysAbsent() throws IOException {
+    try (Home home = Home.open(folder.resolve("home"), ids).orElseThrow()) {
+      storeTwiceAndDamage(home, List.of(folder.resolve("second"), home.firstDisk()));
+      try (Disks disks = disksOf(home).open(false)) {
+        assertThat(disks.usage().disks())
+            .filteredOn(DiskInfo::absent)
+            .extracting(DiskInfo::path)
+            .containsExactly(home.firstDisk().toString());
+        assertThat(disks.volumes())
+            .singleElement()
+            .returns(new VolumeEpoch(2, false), VolumeUsage::epoch);
+      }
+      assertThat(Files.size(AbstractAdminTest.largestSegment(home.firstDisk())))
+          .isGreaterThan(100_000);
+    }
+  }
+
+  /// Stores a chunk on the home's disk, and in a later epoch on the second disk.
+  private void storeTwiceAndDamage(Home home, List<Path> damaged) throws IOException {
+    var volume = new VolumeId(1);
+    var chunk = SampleChunks.of(new ChunkId(1, 1), 100_000);
+    DiskSet set = disksOf(home);
+    try (Disks disks = set.open(true)) {
+      disks.enter(volume, new VolumeEpoch(1, true));
+      disks.append(chunk, 1);
+      set.add(disks, folder.resolve("second").toString());
+    }
+    Files.move(home.firstDisk(), folder.resolve("unmounted"));
+    try (Disks disks = set.open(false)) {
+      disks.enter(volume, new VolumeEpoch(2, true));
+      disks.append(chunk, 2);
+      disks.enter(volume, new VolumeEpoch(2, false));
+    }
+    Files.move(folder.resolve("unmounted"), home.firstDisk());
+    for (Path disk : damaged) {
+      AbstractAdminTest.flip(AbstractAdminTest.largestSegment(disk), 50_000);
+    }
+  }
+
+  @Test
+  void neitherANewCatalogNorAClusterIsMadeWhileADiskIsAbsent() throws IOException {
+    try (Home home = Home.open(folder.resolve("home"), ids).orElseThrow()) {
+      DiskSet set = disksOf(home);
+      try (Disks disks = set.openAlone()) {
+        set.add(disks, folder.resolve("second").toString());
+      }
+      Files.move(folder.resolve("second"), folder.resolve("unmounted"));
+      Files.createDirectory(home.catalog());
+      assertThatThrownBy(set::openAlone).hasMessageContaining("second: no disk is there");
+
+      Files.move(folder.resolve("unmounted"), folder.resolve("second"));
+      Files.move(home.firstDisk(), folder.resolve("unmounted"));
+      assertThatThrownBy(set::openAlone).hasMessageContaining("disk: no disk is there");
+
+      Files.createFile(home.catalog().resolve("some"));
+      set.openAlone().close();
+      assertThatThrownBy(set::openToFound).hasMessageContaining("millrace disks remove");
+      assertThat(home.firstDisk()).doesNotExist();
     }
   }
 }

@@ -12,6 +12,7 @@ import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,46 +33,61 @@ public final class VolumeMerge {
   /// Completes the copy with the later epoch from the other one, and then deletes the other one. It
   /// can be repeated after a crash. No one else may use the disks meanwhile.
   ///
-  /// @throws MillraceException when a copy can't be completed; both then stay
-  public static void run(NodeId node, DiskStore one, DiskStore other) {
+  /// @return the disk that can't be used beside the other, because a copy could not be completed
+  ///   from it. Both copies then stay
+  public static Optional<DiskStore> run(NodeId node, DiskStore one, DiskStore other) {
     if (!overlap(one, other)) {
-      return;
+      return Optional.empty();
     }
     Map<VolumeId, VolumeEpoch> epochs =
         other.volumes().stream().collect(Collectors.toMap(VolumeUsage::id, VolumeUsage::epoch));
     for (VolumeUsage volume : one.volumes()) {
       VolumeEpoch there = epochs.get(volume.id());
-      if (there != null && there.number() > volume.epoch().number()) {
-        merge(node, volume.id(), there, one, other);
-      } else if (there != null) {
-        merge(node, volume.id(), volume.epoch(), other, one);
+      if (there == null) {
+        continue;
+      }
+      boolean older = there.number() > volume.epoch().number();
+      DiskStore from = older ? one : other;
+      try {
+        merge(node, volume.id(), older ? there : volume.epoch(), from, older ? other : one);
+      } catch (MillraceException e) {
+        LOG.error(
+            "event=disk-not-merged path={} volume={} reason=\"{}\"",
+            from.path(),
+            volume.id(),
+            e.getMessage());
+        return Optional.of(from);
       }
     }
+    return Optional.empty();
   }
 
   private static void merge(
       NodeId node, VolumeId volume, VolumeEpoch epoch, DiskStore from, DiskStore to) {
     var source = new LocalStorageNodes(new StorageNode(node, from));
     var target = new StorageVolumes(node, new Disks(List.of(to)), source);
-    ChunkSet lacking =
-        ChunkSet.listed(after -> from.chunks(volume, after.orElse(null), Limits.PAGE_ENTRIES))
-            .minus(target.census(volume, ChunkSet.EMPTY));
-    if (!lacking.isEmpty()) {
-      target.open(volume, epoch.number());
-      for (ChunkSet part : lacking.parts(Limits.PAGE_ENTRIES)) {
-        if (!target.pull(volume, epoch.number(), part, node).isEmpty()) {
-          throw new MillraceException(
-              ErrorCode.CORRUPT_DATA,
-              "disk "
-                  + from.path()
-                  + ": volume "
-                  + volume
-                  + " is on "
-                  + to.path()
-                  + " too, and can't be read whole to merge them: check this disk, or unmount it");
-        }
+    // An index does not show damage. A pull reads the target's own copy of each chunk first.
+    ChunkSet chunks =
+        ChunkSet.listed(after -> from.chunks(volume, after.orElse(null), Limits.PAGE_ENTRIES));
+    long unreadable = 0;
+    target.open(volume, epoch.number());
+    try {
+      for (ChunkSet part : chunks.parts(Limits.PAGE_ENTRIES)) {
+        unreadable += target.pull(volume, epoch.number(), part, node).size();
       }
+    } finally {
       to.enter(volume, epoch);
+    }
+    if (unreadable > 0) {
+      throw new MillraceException(
+          ErrorCode.CORRUPT_DATA,
+          "disk "
+              + from.path()
+              + ": "
+              + unreadable
+              + " of the volume's chunks can be read neither there nor on "
+              + to.path()
+              + ": check the disk, or unmount it and give it up with 'millrace disks remove'");
     }
     from.drop(volume, epoch.number());
     LOG.info(
@@ -79,6 +95,6 @@ public final class VolumeMerge {
         volume,
         from.path(),
         to.path(),
-        lacking.size());
+        chunks.size());
   }
 }
