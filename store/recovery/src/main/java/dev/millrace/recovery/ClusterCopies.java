@@ -50,6 +50,7 @@ public final class ClusterCopies {
   private final RecoveryCodec codec;
   private final List<NodeId> present = new ArrayList<>();
   private final Set<NodeId> missing = new TreeSet<>();
+  private final List<String> absentDisks = new ArrayList<>();
   private final LaterVolumes volumes = new LaterVolumes();
 
   private final Set<NodeId> findingTagged = new HashSet<>();
@@ -83,7 +84,7 @@ public final class ClusterCopies {
 
   /// Asks the masters and the storage nodes what they know.
   ///
-  /// @param forced whether to go on without those that do not answer
+  /// @param forced whether to go on without those that do not answer, and without absent disks
   /// @throws MillraceException PRECONDITION_FAILED when a master has a catalog; UNAVAILABLE
   public ClusterCopies(ClusterMap map, Peers peers, RecoveryCodec codec, boolean forced) {
     this.peers = peers;
@@ -98,6 +99,13 @@ public final class ClusterCopies {
           "catalog: its newest copy may be on nodes that do not answer ("
               + missingNames()
               + "): nothing was changed; start them with 'millrace up', or add --force if they are gone for good");
+    }
+    if (!absentDisks.isEmpty() && !forced) {
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE,
+          "catalog: its newest copy may be on disks that are absent ("
+              + String.join(", ", absentDisks)
+              + "): nothing was changed; mount them and restart their nodes, or add --force if they are gone for good");
     }
   }
 
@@ -120,6 +128,7 @@ public final class ClusterCopies {
               + " still has one, which is newer than any copy: nothing was changed; run 'millrace masters recover --only-me' there, or stop that master and move its folder 'catalog' away");
     }
     present.add(node);
+    known.absentDisks().forEach(path -> absentDisks.add(path + " of node " + node.brief()));
     if (known.findsTagged()) {
       findingTagged.add(node);
     }
@@ -227,11 +236,18 @@ public final class ClusterCopies {
     unread.remove(chunk.id());
   }
 
-  /// Names the nodes that did not answer; absent when all did.
+  /// Names the nodes that did not answer and the absent disks, if there are any.
   public Optional<String> leftOut() {
-    return missing.isEmpty()
+    List<String> parts = new ArrayList<>();
+    if (!missing.isEmpty()) {
+      parts.add("the nodes " + missingNames());
+    }
+    if (!absentDisks.isEmpty()) {
+      parts.add("the disks " + String.join(", ", absentDisks));
+    }
+    return parts.isEmpty()
         ? Optional.empty()
-        : Optional.of("restored without the nodes " + missingNames());
+        : Optional.of("restored without " + String.join(" and ", parts));
   }
 
   /// Names each copy of which a chunk could be read nowhere.

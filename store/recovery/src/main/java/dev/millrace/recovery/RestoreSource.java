@@ -6,6 +6,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.raft.CatalogFolder;
 import dev.millrace.model.CatalogTag;
 import dev.millrace.model.ChunkId;
+import dev.millrace.model.DiskInfo;
 import dev.millrace.model.Shard;
 import dev.millrace.model.VolumeId;
 import dev.millrace.model.catalog.Page;
@@ -17,6 +18,7 @@ import dev.millrace.net.ClusterView;
 import dev.millrace.net.Registration;
 import dev.millrace.net.peer.Procedures;
 import dev.millrace.storage.StorageNode;
+import dev.millrace.volumes.DiskStore;
 import dev.millrace.volumes.Disks;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
@@ -51,7 +53,16 @@ public record RestoreSource(ClusterView view, Disks disks, Path catalog) {
         master && CatalogFolder.lineage(catalog).isPresent(),
         map.lineage(),
         map.with(Role.STORAGE).stream().map(Member::id).toList(),
-        true);
+        true,
+        // A node that stores nothing has no use for its disk.
+        map.member(view.self()).filter(self -> !self.has(Role.STORAGE)).isPresent()
+            ? List.of()
+            : absentDisks());
+  }
+
+  private List<String> absentDisks() {
+    disks.disks().forEach(DiskStore::checkPresence);
+    return disks.usage().disks().stream().filter(DiskInfo::absent).map(DiskInfo::path).toList();
   }
 
   private Page<ChunkInfo> headers(ChunkId after) {

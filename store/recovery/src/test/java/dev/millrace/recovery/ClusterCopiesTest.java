@@ -152,6 +152,15 @@ final class ClusterCopiesTest {
   }
 
   @Test
+  void anAbsentDiskIsLeftOutOnlyByForce() {
+    disks.get(1).noteAbsent(folder.resolve("disk1"));
+    String disk = folder.resolve("disk1") + " of node " + nodes.get(1).self().brief();
+    assertThatThrownBy(() -> collect(false)).hasMessageContainingAll(disk, "--force");
+    assertThat(collect(true).leftOut()).contains("restored without the disks " + disk);
+    assertThat(collected()).containsExactly(COPY);
+  }
+
+  @Test
   void aNodeThatOnlyTheOthersKnowIsMissed() {
     ClusterMap old = nodes.getFirst().map();
     NodeId later = cluster.put(MemoryCluster.member(4, Role.STORAGE)).self();

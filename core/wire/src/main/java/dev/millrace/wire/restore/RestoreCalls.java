@@ -38,6 +38,7 @@ public final class RestoreCalls {
                       .setHasCatalog(known.hasCatalog())
                       .setLineage(known.lineage())
                       .setFindsTagged(known.findsTagged())
+                      .addAllAbsentDisks(known.absentDisks())
                       .addAllStorageNodes(
                           known.storageNodes().stream().map(NodeId::toString).toList())
                       .build(),
@@ -46,7 +47,8 @@ public final class RestoreCalls {
                       message.getHasCatalog(),
                       message.getLineage(),
                       message.getStorageNodesList().stream().map(NodeId::parse).toList(),
-                      message.getFindsTagged())));
+                      message.getFindsTagged(),
+                      message.getAbsentDisksList())));
 
   /// The readable headers of the node's chunks after this one.
   public static final Procedure<ChunkId, Page<ChunkInfo>> HEADERS =
@@ -86,10 +88,16 @@ public final class RestoreCalls {
   /// @param lineage of its map
   /// @param storageNodes of its map
   /// @param findsTagged whether it answers [#TAGGED_HEADERS]
+  /// @param absentDisks the paths of the disks that it knows and does not find
   public record Knowledge(
-      boolean hasCatalog, long lineage, List<NodeId> storageNodes, boolean findsTagged) {
+      boolean hasCatalog,
+      long lineage,
+      List<NodeId> storageNodes,
+      boolean findsTagged,
+      List<String> absentDisks) {
     public Knowledge {
       storageNodes = List.copyOf(storageNodes);
+      absentDisks = List.copyOf(absentDisks);
     }
   }
 
