@@ -79,7 +79,7 @@ final class FakeAdmin implements Admin {
   @Override
   public ScrubSummary scrub() {
     failIfTold();
-    return new ScrubSummary(5, 1L << 41, List.of("chunk 1 in \"a\"\n", "chunk 2"), 1);
+    return new ScrubSummary(5, 1L << 41, List.of("chunk 1 in \"a\"\n", "chunk 2"), 1, 4, 2);
   }
 
   @Override

@@ -4,11 +4,25 @@ import java.util.List;
 
 /// The total result of several scrubs.
 ///
-/// @param damaged one line for each damaged chunk: its file and offset
+/// @param damaged one line for each damaged chunk: its file and offset. Of very many, it has only
+///   some. It has more than `repaired` lines whenever damage is left
 /// @param repaired how many of them were replaced by a copy from another node
-public record ScrubSummary(long chunks, long bytes, List<String> damaged, long repaired) {
+/// @param damagedCount all damaged chunks, listed or not
+/// @param repairedCount how many of all were replaced
+public record ScrubSummary(
+    long chunks,
+    long bytes,
+    List<String> damaged,
+    long repaired,
+    long damagedCount,
+    long repairedCount) {
   public ScrubSummary {
     damaged = List.copyOf(damaged);
+  }
+
+  /// A summary that lists all damaged chunks.
+  public ScrubSummary(long chunks, long bytes, List<String> damaged, long repaired) {
+    this(chunks, bytes, damaged, repaired, damaged.size(), repaired);
   }
 
   public static ScrubSummary total(List<ScrubSummary> parts) {
@@ -16,6 +30,8 @@ public record ScrubSummary(long chunks, long bytes, List<String> damaged, long r
         parts.stream().mapToLong(ScrubSummary::chunks).sum(),
         parts.stream().mapToLong(ScrubSummary::bytes).sum(),
         parts.stream().flatMap(part -> part.damaged().stream()).toList(),
-        parts.stream().mapToLong(ScrubSummary::repaired).sum());
+        parts.stream().mapToLong(ScrubSummary::repaired).sum(),
+        parts.stream().mapToLong(ScrubSummary::damagedCount).sum(),
+        parts.stream().mapToLong(ScrubSummary::repairedCount).sum());
   }
 }

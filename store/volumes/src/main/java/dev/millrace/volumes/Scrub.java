@@ -25,6 +25,8 @@ final class Scrub {
   private long chunks;
   private long bytes;
   private long repaired;
+  private long damagedCount;
+  private long repairedCount;
 
   Scrub(DiskVolume volume, ScrubPace pace, ChunkRepair repair) {
     this.volume = volume;
@@ -37,7 +39,7 @@ final class Scrub {
     try {
       volume.checkOpen();
       checkAll();
-      return new ScrubReport(chunks, bytes, damaged, repaired);
+      return new ScrubReport(chunks, bytes, damaged, repaired, damagedCount, repairedCount);
     } finally {
       volume.maintenance.unlock();
     }
@@ -83,7 +85,9 @@ final class Scrub {
       return; // deleted or replaced meanwhile
     }
     Damage damage = volume.damaged(entry.id(), segment, e);
+    damagedCount++;
     if (repaired(entry, damage)) {
+      repairedCount++;
       if (repaired < ScrubReport.MOST_NAMED) {
         repaired++;
         damaged.add(damage);

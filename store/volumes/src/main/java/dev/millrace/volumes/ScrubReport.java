@@ -5,12 +5,26 @@ import java.util.List;
 /// What a scrub found.
 ///
 /// @param bytes that were read
-/// @param damaged each damaged chunk, repaired or not
-public record ScrubReport(long chunks, long bytes, List<Damage> damaged, long repaired) {
+/// @param damaged the first damaged chunks, repaired or not
+/// @param repaired how many of these were repaired
+/// @param damagedCount all damaged chunks, listed or not
+/// @param repairedCount how many of all were repaired
+public record ScrubReport(
+    long chunks,
+    long bytes,
+    List<Damage> damaged,
+    long repaired,
+    long damagedCount,
+    long repairedCount) {
   /// A report has at most this many chunks that were repaired, and as many that were not.
   public static final int MOST_NAMED = 10_000;
 
   public ScrubReport {
     damaged = List.copyOf(damaged);
+  }
+
+  /// A report that lists all damaged chunks.
+  public ScrubReport(long chunks, long bytes, List<Damage> damaged, long repaired) {
+    this(chunks, bytes, damaged, repaired, damaged.size(), repaired);
   }
 }

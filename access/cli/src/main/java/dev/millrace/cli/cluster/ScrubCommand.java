@@ -46,7 +46,7 @@ public final class ScrubCommand implements Command {
             .flatMap(report -> report.problems().stream())
             .filter(problem -> !problem.reminder())
             .toList();
-    if (failed || counting || lost > 0 || total.damaged().size() > total.repaired()) {
+    if (failed || counting || lost > 0 || total.damagedCount() > total.repairedCount()) {
       session.status(ExitStatus.FAILED);
     }
     if (session.json()) {
@@ -108,9 +108,12 @@ public final class ScrubCommand implements Command {
         + ", "
         + ByteUnits.format(report.bytes())
         + "; "
-        + report.damaged().size()
+        + report.damagedCount()
         + " damaged"
-        + (report.repaired() > 0 ? ", " + report.repaired() + " repaired" : "");
+        + (report.repairedCount() > 0 ? ", " + report.repairedCount() + " repaired" : "")
+        + (report.damagedCount() > report.damaged().size()
+            ? "; " + report.damaged().size() + " are listed"
+            : "");
   }
 
   private static Map<String, @Nullable Object> fields(NodeScrub node) {
@@ -126,6 +129,8 @@ public final class ScrubCommand implements Command {
     fields.put("bytes", report.bytes());
     fields.put("damaged", report.damaged());
     fields.put("repaired", report.repaired());
+    fields.put("damagedCount", report.damagedCount());
+    fields.put("repairedCount", report.repairedCount());
     return fields;
   }
 }

@@ -35,7 +35,13 @@ public final class AdminSchemas {
 
   public record KeyRotation(int masterKeyNumber, long rewrapped) {}
 
-  public record Scrub(long chunks, long bytes, List<String> damaged, long repaired) {}
+  public record Scrub(
+      long chunks,
+      long bytes,
+      List<String> damaged,
+      long repaired,
+      long damagedCount,
+      long repairedCount) {}
 
   public record Scrubs(List<NodeScrub> nodes) {}
 
@@ -44,6 +50,8 @@ public final class AdminSchemas {
       long bytes,
       List<String> damaged,
       long repaired,
+      long damagedCount,
+      long repairedCount,
       String node,
       Optional<String> failure) {}
 

@@ -11,6 +11,7 @@ import dev.millrace.model.DiskInfo;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.NodeInfo;
 import dev.millrace.model.ScrubSummary;
+import java.util.List;
 
 /// Nodes, disks, reports and failures as JSON.
 public final class AdminJson {
@@ -83,15 +84,21 @@ public final class AdminJson {
         .with("chunks", report.chunks())
         .with("bytes", report.bytes())
         .withTexts("damaged", report.damaged())
-        .with("repaired", report.repaired());
+        .with("repaired", report.repaired())
+        .with("damagedCount", report.damagedCount())
+        .with("repairedCount", report.repairedCount());
   }
 
   public static ScrubSummary scrub(JsonObject json) {
+    List<String> damaged = json.texts("damaged");
+    long repaired = json.optionalNumber("repaired").orElse(0L);
     return new ScrubSummary(
         json.number("chunks"),
         json.number("bytes"),
-        json.texts("damaged"),
-        json.optionalNumber("repaired").orElse(0L));
+        damaged,
+        repaired,
+        json.optionalNumber("damagedCount").orElse((long) damaged.size()),
+        json.optionalNumber("repairedCount").orElse(repaired));
   }
 
   public static JsonObject of(NodeScrub scrub) {

@@ -203,24 +203,23 @@ public final class Scrubber {
     } finally {
       saveTimes();
     }
-    List<ScrubSummary> all = disks.stream().map(CompletableFuture::join).toList();
-    return new ScrubSummary(
-        all.stream().mapToLong(ScrubSummary::chunks).sum(),
-        all.stream().mapToLong(ScrubSummary::bytes).sum(),
-        all.stream().flatMap(disk -> disk.damaged().stream()).toList(),
-        all.stream().mapToLong(ScrubSummary::repaired).sum());
+    return ScrubSummary.total(disks.stream().map(CompletableFuture::join).toList());
   }
 
   private ScrubSummary scrubAll(DiskStore disk) {
     long chunks = 0;
     long bytes = 0;
     long repaired = 0;
+    long damagedCount = 0;
+    long repairedCount = 0;
     List<String> damaged = new ArrayList<>();
     for (VolumeUsage volume : disk.volumes()) {
       ScrubReport report = scrub(volume.id(), ScrubPace.UNBOUNDED);
       times.scrubbed(volume.id(), clock.currentMillis());
       chunks += report.chunks();
       bytes += report.bytes();
+      damagedCount += report.damagedCount();
+      repairedCount += report.repairedCount();
       // However long the list is, it must show that damage is left.
       boolean firstLeft = damaged.size() == repaired && report.damaged().size() > report.repaired();
       if (damaged.size() < ScrubReport.MOST_NAMED || firstLeft) {
@@ -228,18 +227,18 @@ public final class Scrubber {
         report.damaged().stream().map(Damage::place).forEach(damaged::add);
       }
     }
-    return new ScrubSummary(chunks, bytes, damaged, repaired);
+    return new ScrubSummary(chunks, bytes, damaged, repaired, damagedCount, repairedCount);
   }
 
   private ScrubReport scrub(VolumeId volume, ScrubPace pace) {
     ScrubReport report = store.scrub(volume, pace, repair);
-    long left = report.damaged().size() - report.repaired();
+    long left = report.damagedCount() - report.repairedCount();
     if (left > 0) {
       LOG.error(
           "event=scrub-damage volume={} damaged={} repaired={} first=\"{}\"",
           volume,
-          report.damaged().size(),
-          report.repaired(),
+          report.damagedCount(),
+          report.repairedCount(),
           report.damaged().getFirst().describe());
     } else {
       LOG.info(
@@ -247,7 +246,7 @@ public final class Scrubber {
           volume,
           report.chunks(),
           report.bytes(),
-          report.repaired());
+          report.repairedCount());
     }
     return report;
   }

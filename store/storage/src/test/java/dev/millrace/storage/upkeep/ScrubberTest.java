@@ -21,7 +21,9 @@ import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.SampleChunks;
 import dev.millrace.volumes.ChunkRepair;
 import dev.millrace.volumes.DiskStore;
+import dev.millrace.volumes.ScrubReport;
 import dev.millrace.volumes.StoreOptions;
+import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.volume.VolumeEpoch;
@@ -35,6 +37,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -92,6 +95,30 @@ final class ScrubberTest {
       assertThat(report.chunks()).isEqualTo(1);
       assertThat(report.damaged()).hasSize(1).first().asString().contains(" at offset ");
       assertThat(site.disks.usage().damagedChunks()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void ofVeryManyDamagedChunksSomeAreListedAndAllAreCounted() throws IOException {
+    int count = ScrubReport.MOST_NAMED + 500;
+    try (DiskSite site = new DiskSite(folder)) {
+      site.disks.enter(new VolumeId(77), new VolumeEpoch(1, true));
+      for (int first = 1; first <= count; first += 50) {
+        site.disks.appendAll(
+            new ChunkBatch(
+                IntStream.range(first, first + 50)
+                    .mapToObj(local -> SampleChunks.of(new ChunkId(77, local), 10))
+                    .toList()),
+            1);
+      }
+      try (Stream<Path> files = Files.walk(folder.resolve("disk"))) {
+        for (Path file : files.filter(it -> it.toString().endsWith(".seg")).toList()) {
+          Files.write(file, new byte[(int) Files.size(file)]);
+        }
+      }
+      ScrubSummary report = scrubber(site, ChunkRepair.NONE).scrubAll();
+      assertThat(report.damaged()).hasSize(ScrubReport.MOST_NAMED);
+      assertThat(report.damagedCount()).isEqualTo(count);
     }
   }
 
