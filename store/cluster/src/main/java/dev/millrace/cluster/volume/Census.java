@@ -7,6 +7,8 @@ import dev.millrace.net.Catalog;
 import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.Inventory;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -57,42 +59,65 @@ final class Census {
     try {
       List<VolumeFacts> volumes = visits.next(List.of());
       Sites sites = fleet.sites();
+      List<VolumeFacts> routine = new ArrayList<>();
       for (VolumeFacts facts : volumes) {
         List<Site> holders = sites.holders(facts.row());
-        if (!book.isClaimed(facts.id())
-            && holders.stream().allMatch(Site::ready)
-            && isDue(facts, holders)) {
+        if (canCount(facts, holders) && isDue(facts, holders)) {
           // The next visit finds out whether it was counted.
           visits.defer(facts.id());
-          if (!Thread.currentThread().isInterrupted()) {
-            countUnlessResting(facts, holders);
+          if (isRoutine(facts, holders)) {
+            routine.add(facts);
+          } else if (!Thread.currentThread().isInterrupted()) {
+            count(facts, holders);
             sites = fleet.sites();
           }
         }
       }
+      // The oldest count first, so that a busy volume does not take every turn.
+      long now = clock.nanoTime();
+      routine.sort(Comparator.comparingLong(it -> it.count().orElseThrow().takenNanos() - now));
+      routine.forEach(this::countUnlessResting);
     } finally {
       counting.unlock();
     }
   }
 
+  private boolean canCount(VolumeFacts facts, List<Site> holders) {
+    return !book.isClaimed(facts.id()) && holders.stream().allMatch(Site::ready);
+  }
+
   /// A count is routine when only writes, deletes or the time ask for it. It then finds orphans,
-  /// and is not expected to find a loss.
-  private void countUnlessResting(VolumeFacts facts, List<Site> holders) {
-    boolean routine =
-        facts
-                .count()
-                .filter(it -> it.named() >= MANY_CHUNKS && it.epoch() == facts.row().epoch())
-                .isPresent()
-            && holders.stream()
-                .allMatch(site ->
-                    site.holding(facts.row()).isPresent()
-                        && facts.verified(site).filter(Count.Copy::complete).isPresent());
+  /// and is not expected to find a further loss.
+  private static boolean isRoutine(VolumeFacts facts, List<Site> holders) {
+    return facts
+            .count()
+            .filter(it -> it.named() >= MANY_CHUNKS && it.epoch() == facts.row().epoch())
+            .isPresent()
+        && holders.stream()
+            .allMatch(site ->
+                facts
+                    .verified(site)
+                    .flatMap(
+                        copy -> site.holding(facts.row()).filter(now -> lacksTheSame(copy, now)))
+                    .isPresent());
+  }
+
+  /// Whether a copy lacks what it lacked at its count. One that lacked all does not say which.
+  private static boolean lacksTheSame(Count.Copy copy, Inventory.Holding now) {
+    return copy.complete()
+        || (now.epoch().open()
+            && !copy.missing().isEmpty()
+            && copy.holding().filter(then -> then.damaged() == now.damaged()).isPresent());
+  }
+
+  /// A count that fails earns no rest: its volume stays the oldest, and would take every turn.
+  private void countUnlessResting(VolumeFacts facts) {
     long startNanos = clock.nanoTime();
-    if (!routine) {
-      count(facts, holders);
-    } else if (startNanos - restEndNanos >= 0) {
-      count(facts, holders);
-      restEndNanos = clock.nanoTime() + REST_FACTOR * (clock.nanoTime() - startNanos);
+    if (startNanos - restEndNanos >= 0 && !Thread.currentThread().isInterrupted()) {
+      List<Site> holders = fleet.sites().holders(facts.row());
+      if (canCount(facts, holders) && count(facts, holders)) {
+        restEndNanos = clock.nanoTime() + REST_FACTOR * (clock.nanoTime() - startNanos);
+      }
     }
   }
 
@@ -120,7 +145,8 @@ final class Census {
     return then.get().damaged() == now.get().damaged() && then.get().chunks() <= now.get().chunks();
   }
 
-  private void count(VolumeFacts facts, List<Site> holders) {
+  /// @return whether it has succeeded
+  private boolean count(VolumeFacts facts, List<Site> holders) {
     try {
       Survey survey = Survey.take(facts.row(), holders, catalog, fleet);
       Count count =
@@ -144,8 +170,10 @@ final class Census {
                   count.named());
             }
           });
+      return true;
     } catch (MillraceException e) {
       LOG.info("event=census-failed volume={} reason=\"{}\"", facts.id(), e.getMessage());
+      return false;
     }
   }
 }
