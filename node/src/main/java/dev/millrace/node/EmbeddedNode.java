@@ -95,7 +95,7 @@ public final class EmbeddedNode implements Millrace {
     ids.startAfter(raft.lastId());
     CountedCatalog catalog = new CountedCatalog(raft);
     StorageNodes nodes = new LocalStorageNodes(new StorageNode(home.node(), disks));
-    this.health = closing.add(new MachineHealth(home, disks, nodes, catalog, clock));
+    this.health = closing.add(new MachineHealth(home, disks, nodes, catalog, keys, clock));
     VolumeLeases leases = health.leases();
     SealedContentStore content =
         closing.add(new SealedContentStore(catalog, nodes, leases, keys, ids));

@@ -18,6 +18,7 @@ import dev.millrace.storage.DiskLosses;
 import dev.millrace.storage.StorageVolumes;
 import dev.millrace.storage.upkeep.Scrubber;
 import dev.millrace.volumes.Disks;
+import dev.millrace.wire.seal.MasterKeys;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -34,9 +35,16 @@ final class MachineHealth implements AutoCloseable {
   private final VolumeLeases leases;
   private volatile Predicate<VolumeId> overdue = _ -> false;
 
-  MachineHealth(Home home, Disks disks, StorageNodes nodes, CountedCatalog catalog, Clock clock) {
+  MachineHealth(
+      Home home,
+      Disks disks,
+      StorageNodes nodes,
+      CountedCatalog catalog,
+      MasterKeys keys,
+      Clock clock) {
     var volumes = new StorageVolumes(home.node(), disks, nodes, volume -> overdue.test(volume));
     this.ledger = new MachineLedger(catalog, catalog::changes, volumes, clock);
+    ledger.checkKeys(keys);
     this.doubts = new DoubtedResults(catalog);
     this.losses = new DiskLosses(disks, home.folder().resolve("damaged"), ledger::isComplete);
     this.leases = new OpenVolumes(catalog, List.of(volumes), losses, new SecureRandom());

@@ -169,6 +169,7 @@ final class MasterRole implements AutoCloseable {
         duties.add(
             VolumeKeeper.start(
                 term, nodes, raft.voters(), network.peers(), procedures, repair, clock));
+    volumes.checkKeys(holder.masterKeys());
     keeper = volumes;
     duties.add(() -> keeper = null);
     Bytes secret = membership.tokenSecret();

@@ -86,6 +86,22 @@ final class LostFilesCommandsTest {
   }
 
   @Test
+  void anOldKeyFileIsAProblemThatDeletingDoesNotSolve() throws IOException {
+    Path keys = temp.resolve("home/keys/master");
+    byte[] old = Files.readAllBytes(keys);
+    run(0, "key rotate");
+    byte[] right = Files.readAllBytes(keys);
+    Files.write(keys, old);
+    for (String command : List.of("health", "scrub")) {
+      assertThat(run(1, command))
+          .contains("master key 2 is missing", "lab/f0", "put the right key file back")
+          .doesNotContain("delete");
+    }
+    Files.write(keys, right);
+    run(0, "health");
+  }
+
+  @Test
   void lostResultsOfJobsAreMadeAgain() throws IOException {
     List<String> jobs =
         List.of(

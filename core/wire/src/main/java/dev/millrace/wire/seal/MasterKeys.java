@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import javax.crypto.Cipher;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -303,6 +305,24 @@ public final class MasterKeys {
     } catch (GeneralSecurityException e) {
       throw damaged(wrappedKey.masterKeyNumber(), e);
     }
+  }
+
+  /// Names the master key that has wrapped a data key; absent when the wrapped key is damaged.
+  public static Optional<KeyMark> wrapperOf(WrappedKey wrappedKey) {
+    byte[] bytes = wrappedKey.wrapped().toArray();
+    return bytes.length == WRAPPED_BYTES && bytes[0] == FORMAT
+        ? Optional.of(
+            new KeyMark(
+                wrappedKey.masterKeyNumber(),
+                Bytes.copyOf(Arrays.copyOfRange(bytes, 1, 1 + MasterKey.CHECK_BYTES))))
+        : Optional.empty();
+  }
+
+  /// Whether the ring has this key, which may be the prepared one.
+  public boolean has(KeyMark mark) {
+    MasterKey prepared = next; // read first: it is cleared after it has entered the ring
+    return Stream.concat(Stream.ofNullable(prepared), keys.values().stream())
+        .anyMatch(key -> markOf(key).equals(mark));
   }
 
   /// Wraps the same data key with the current master key.

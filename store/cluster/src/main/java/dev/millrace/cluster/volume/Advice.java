@@ -27,6 +27,7 @@ final class Advice {
       Ledger.Reading reading, Sites sites, List<Member> masters, boolean repairing) {
     Tally.Result figures = reading.figures();
     List<Problem> problems = new ArrayList<>();
+    problems.addAll(missingKeys(reading));
     lostVersions(reading, sites).ifPresent(problems::add);
     long chunked = figures.belowTarget() - figures.inlineShort();
     // A node that is off or cut off is a problem already, and the missing copies follow from it.
@@ -64,6 +65,7 @@ final class Advice {
   /// The same for a machine without a cluster.
   static List<Problem> ofMachine(Ledger.Reading reading, Sites sites) {
     List<Problem> problems = new ArrayList<>();
+    problems.addAll(missingKeys(reading));
     lostVersions(reading, sites).ifPresent(problems::add);
     for (Site site : sites.where(site -> site.inventory().isPresent())) {
       Inventory inventory = site.inventory().orElseThrow();
@@ -89,6 +91,19 @@ final class Advice {
     }
     overdue(reading, sites).ifPresent(problems::add);
     return problems;
+  }
+
+  private static List<Problem> missingKeys(Ledger.Reading reading) {
+    return reading.missingKeys().stream()
+        .map(key ->
+            new Problem(
+                "master key "
+                    + key.number()
+                    + " is missing or is a different one, so its files can't be decrypted, such as "
+                    + reading.figures().masterKeys().get(key),
+                "keep these files: put the right key file back, or correct MILLRACE_MASTER_KEYS, and restart the node if it runs",
+                false))
+        .toList();
   }
 
   private static Optional<Problem> lostVersions(Ledger.Reading reading, Sites sites) {

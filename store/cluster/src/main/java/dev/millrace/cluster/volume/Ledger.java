@@ -17,8 +17,10 @@ import dev.millrace.model.catalog.Page;
 import dev.millrace.model.cluster.Redundancy;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Pages;
+import dev.millrace.wire.seal.KeyMark;
 import dev.millrace.wire.volume.ChunkSet;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,8 +70,11 @@ final class Ledger {
 
   /// What the ledger says.
   ///
-  /// @param counting whether copies are not verified yet, or have changed since they were counted
-  record Reading(Tally.Result figures, boolean counting, long countedMillis) {
+  /// @param counting whether copies are not verified yet, or have changed since they were counted.
+  ///   Without a master key, too, the figures do not say what can be read
+  /// @param missingKeys the master keys that versions need and this node lacks
+  record Reading(
+      Tally.Result figures, boolean counting, long countedMillis, List<KeyMark> missingKeys) {
     Redundancy redundancy(Redundancy.Repairing repairing) {
       return new Redundancy(
           figures.versions(),
@@ -127,6 +132,10 @@ final class Ledger {
       return figures.versions() >= MANY_VERSIONS;
     }
 
+    boolean quick() {
+      return !many() && took.compareTo(QUICK) < 0;
+    }
+
     /// Whether new and removed versions change nothing but the number of versions.
     boolean calm() {
       return many()
@@ -145,6 +154,7 @@ final class Ledger {
   private final Scope scope;
   private final Clock clock;
   private final ReentrantLock counting = new ReentrantLock();
+  private volatile Predicate<KeyMark> hasKey = _ -> true;
   private volatile @Nullable Last last;
   private volatile @Nullable Policies policies;
 
@@ -155,6 +165,11 @@ final class Ledger {
     this.flaws = new VolumeView<>(book, fleet, Ledger::flaw);
     this.scope = scope;
     this.clock = clock;
+  }
+
+  /// Has every later reading check that this node has the master keys of the versions.
+  void checkKeys(Predicate<KeyMark> present) {
+    hasKey = present;
   }
 
   /// Counts when it is due.
@@ -188,7 +203,7 @@ final class Ledger {
   /// The figures, counted again if that is quick.
   Reading read() {
     Last known = last;
-    if (known != null && !known.many() && known.took().compareTo(QUICK) < 0) {
+    if (known != null && known.quick()) {
       refresh(before -> isStale(before, basis()));
     }
     return lastReading();
@@ -207,18 +222,31 @@ final class Ledger {
   Reading lastReading() {
     Last known = last;
     if (known == null) {
-      return new Reading(Tally.Result.NOTHING, true, 0);
+      return new Reading(Tally.Result.NOTHING, true, 0, List.of());
     }
+    List<KeyMark> missingKeys =
+        known.figures().masterKeys().keySet().stream()
+            .filter(hasKey.negate())
+            .sorted(Comparator.comparingInt(KeyMark::number))
+            .toList();
     return new Reading(
         known.figures(),
-        known.figures().unknown() || !known.basis().equals(basis()),
-        known.endMillis());
+        known.figures().unknown() || !missingKeys.isEmpty() || !known.basis().equals(basis()),
+        known.endMillis(),
+        missingKeys);
   }
 
-  /// Whether the last count has met so many versions that no one should wait for the next unasked.
-  boolean isLarge() {
+  /// Whether a count is quick enough to be made unasked. Before the first, that is so when one page
+  /// holds all versions.
+  boolean isQuick() {
     Last known = last;
-    return known != null && known.many();
+    return known == null ? versionsAfter(Optional.empty()).last() : known.quick();
+  }
+
+  /// Every master key is older than the last possible one, so these are all versions.
+  private Page<StoredVersion> versionsAfter(Optional<ObjectRef> after) {
+    return catalog.query(
+        new CatalogQuery.VersionsToRewrap(Integer.MAX_VALUE, after, Limits.PAGE_ENTRIES));
   }
 
   private void refresh(Predicate<Last> due) {
@@ -248,10 +276,7 @@ final class Ledger {
         throw new MillraceException(
             ErrorCode.INTERRUPTED, "ledger: its count was interrupted: ask again");
       }
-      // Every master key is older than the last possible one, so these are all versions.
-      Page<StoredVersion> page =
-          catalog.query(
-              new CatalogQuery.VersionsToRewrap(Integer.MAX_VALUE, after, Limits.PAGE_ENTRIES));
+      Page<StoredVersion> page = versionsAfter(after);
       for (StoredVersion version : page.entries()) {
         StoragePolicy policy = basis.policies().get(UploadPart.policyBucket(version));
         if (policy != null) {

@@ -16,6 +16,7 @@ import dev.millrace.model.cluster.Role;
 import dev.millrace.model.cluster.Standing;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.VolumeService;
+import dev.millrace.wire.seal.MasterKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,6 +106,11 @@ public final class MachineLedger {
     }
   }
 
+  /// Makes it a problem when versions need a master key that is not among these.
+  public void checkKeys(MasterKeys keys) {
+    ledger.checkKeys(keys::has);
+  }
+
   /// Counts what is due. A running node calls it every few seconds.
   public void step() {
     counting.lock();
@@ -150,7 +156,7 @@ public final class MachineLedger {
         counting.lockInterruptibly();
         return true;
       }
-      return !ledger.isLarge() && counting.tryLock(PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
+      return ledger.isQuick() && counting.tryLock(PATIENCE.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new MillraceException(

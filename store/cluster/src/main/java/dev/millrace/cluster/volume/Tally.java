@@ -9,6 +9,8 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.UploadPart;
 import dev.millrace.model.VolumeId;
+import dev.millrace.wire.seal.KeyMark;
+import dev.millrace.wire.seal.MasterKeys;
 import dev.millrace.wire.volume.ChunkSet;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -44,6 +46,7 @@ final class Tally {
   /// @param unconverted the versions that are copies and should be stripes, or the other way round
   /// @param unknown whether a copy that was taken for good has not been verified
   /// @param losses the names of the first lost versions
+  /// @param masterKeys those that the users' versions need, each with the name of one such version
   record Result(
       long versions,
       long lost,
@@ -52,8 +55,9 @@ final class Tally {
       long inlineShort,
       long unconverted,
       boolean unknown,
-      List<String> losses) {
-    static final Result NOTHING = new Result(0, 0, 0, 0, 0, 0, true, List.of());
+      List<String> losses,
+      Map<KeyMark, String> masterKeys) {
+    static final Result NOTHING = new Result(0, 0, 0, 0, 0, 0, true, List.of(), Map.of());
   }
 
   private final Sites sites;
@@ -62,6 +66,7 @@ final class Tally {
   private final Map<VolumeId, Account> accounts = new HashMap<>();
   private final Map<Grade, Long> counts = new EnumMap<>(Grade.class);
   private final List<String> losses = new ArrayList<>();
+  private final Map<KeyMark, String> masterKeys = new HashMap<>();
   private long inlineShort;
   private long unconverted;
   private boolean unknown;
@@ -168,9 +173,17 @@ final class Tally {
       counts.merge(worst, 1L, Long::sum);
       unconverted += converted || version.bucket().system() ? 0 : 1;
       if (worst == Grade.LOST && losses.size() < NAMED_LOSSES) {
-        losses.add(Text.printable(version.bucket() + "/" + version.key()));
+        losses.add(name(version));
       }
     }
+    if (!own) {
+      MasterKeys.wrapperOf(version.stored().key())
+          .ifPresent(mark -> masterKeys.computeIfAbsent(mark, _ -> name(version)));
+    }
+  }
+
+  private static String name(StoredVersion version) {
+    return Text.printable(version.bucket() + "/" + version.key());
   }
 
   private static boolean isStripes(StoragePolicy policy) {
@@ -218,7 +231,8 @@ final class Tally {
         inlineShort,
         unconverted,
         unknown,
-        List.copyOf(losses));
+        List.copyOf(losses),
+        Map.copyOf(masterKeys));
   }
 
   /// What the versions ask of a volume. An empty one of a policy that no bucket has any more gets

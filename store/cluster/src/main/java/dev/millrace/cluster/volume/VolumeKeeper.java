@@ -32,6 +32,7 @@ import dev.millrace.net.Voters;
 import dev.millrace.net.peer.Peers;
 import dev.millrace.net.peer.Procedures;
 import dev.millrace.net.storage.RemoteVolumes;
+import dev.millrace.wire.seal.MasterKeys;
 import dev.millrace.wire.volume.Mandate;
 import dev.millrace.wire.volume.VolumeCalls;
 import java.security.SecureRandom;
@@ -161,6 +162,11 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
         .loops(threads)
         .forEach(loop -> keeper.running.add(new Periodic(loop.name(), loop.pause(), loop.step())));
     return keeper;
+  }
+
+  /// Makes it a problem when versions need a master key that is not among these.
+  public void checkKeys(MasterKeys keys) {
+    ledger.checkKeys(keys::has);
   }
 
   /// @param threads for work that waits for a node

@@ -1,0 +1,106 @@
+package dev.millrace.cluster.volume;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.Limits;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
+import dev.millrace.model.Extent;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Volume;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.net.VolumeLease;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Counts that take long must leave a busy node time for its work, and must still reach every
+/// volume.
+final class RationedCountsTest {
+  private final World world = new World("a", 1);
+  private final VolumeBook book = new VolumeBook(world.catalog);
+  private final List<Long> counted = new ArrayList<>();
+  private final Fleet fleet = new Fleet(world.member(1), world.nodes.node(1), book, world.clock);
+
+  /// Each count takes a second.
+  private final Census census =
+      new Census(
+          world.catalog,
+          book,
+          fleet,
+          (volume, _) -> {
+            counted.add(volume.value());
+            world.clock.advanceMillis(1_000);
+          },
+          world.clock);
+
+  private VolumeLease largeVolume() {
+    Volume row =
+        world.catalog.execute(
+            new CatalogCommand.CreateVolume(StoragePolicy.AUTO, List.of(World.id(1))));
+    world.nodes.node(1).open(row.id(), row.epoch());
+    var lease = new VolumeLease(row, 0, Optional.empty());
+    for (int i = 0; i < 10; i++) {
+      List<Extent> extents =
+          Stream.generate(() -> new Extent(world.write(lease), 10)).limit(1_000).toList();
+      world.commit(World.BUCKET, new Content.Chunked(new Manifest(extents)));
+    }
+    book.reload();
+    return lease;
+  }
+
+  private void stepAfter(int seconds) {
+    world.clock.advanceMillis(seconds * 1_000L);
+    fleet.ask(World.id(1));
+    census.step();
+  }
+
+  @Test
+  void writesToVolumesThatLackAChunkAreCountedRarelyAndInTurn() {
+    List<VolumeLease> leases = List.of(largeVolume(), largeVolume());
+    leases.forEach(lease -> world.commit(world.newChunk(lease)));
+    stepAfter(0);
+    List<Long> both = List.copyOf(counted);
+    assertThat(both).hasSize(2);
+
+    counted.clear();
+    for (int step = 0; step < 8; step++) {
+      leases.forEach(lease -> world.commit(world.write(lease)));
+      stepAfter(10);
+    }
+    assertThat(counted).isEqualTo(both);
+
+    ChunkId rotten = world.write(leases.getFirst());
+    world.commit(rotten);
+    world.nodes.node(1).rot(rotten);
+    world.nodes.node(1).scrub();
+    stepAfter(0);
+    assertThat(counted).as("new damage is counted at once").hasSize(3);
+  }
+
+  @Test
+  void aReportThatNeedNotBeCurrentBeginsNoLongCount() {
+    for (int i = 0; i <= Limits.PAGE_ENTRIES; i++) {
+      world.put();
+    }
+    var changes = new AtomicLong();
+    var ledger =
+        new MachineLedger(
+            world.catalog,
+            () -> {
+              world.clock.advanceMillis(1_000);
+              return changes.incrementAndGet();
+            },
+            world.nodes.node(1),
+            world.clock);
+    assertThat(ledger.report(false).redundancy().counting()).isTrue();
+    long versions = ledger.report(true).redundancy().versions();
+    world.put();
+    assertThat(ledger.report(false).redundancy().versions()).isEqualTo(versions);
+    assertThat(ledger.report(true).redundancy().versions()).isEqualTo(versions + 1);
+  }
+}
