@@ -31,7 +31,7 @@ import java.util.stream.StreamSupport;
 ///
 /// Up to 10,000 items stay in memory. Each full batch becomes a sorted run in a temporary file, and
 /// 64 runs of one size are merged into one. The files have no names, so a process that is killed
-/// leaves none behind. A failure of a file is IO_ERROR.
+/// leaves no file. A failure of a file is IO_ERROR.
 public final class ExternalSort<T> implements AutoCloseable {
   private static final int BATCH_ITEMS = 10_000;
   private static final int MERGED_RUNS = 64;
