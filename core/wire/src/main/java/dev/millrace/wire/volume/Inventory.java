@@ -9,7 +9,9 @@ import java.util.Map;
 ///
 /// @param revision changes whenever the node may have lost chunks: at each start, and when files
 ///   have vanished. A census holds only for its revision
-public record Inventory(long revision, List<DiskInfo> disks, Map<VolumeId, Holding> volumes) {
+/// @param volumeHeapPercent how much of the heap that volumes may take is in use; 0 when unknown
+public record Inventory(
+    long revision, List<DiskInfo> disks, Map<VolumeId, Holding> volumes, int volumeHeapPercent) {
   public static final int NAMED_DAMAGES = 100;
 
   /// The node's copy of one volume.
@@ -31,5 +33,9 @@ public record Inventory(long revision, List<DiskInfo> disks, Map<VolumeId, Holdi
   public Inventory {
     disks = List.copyOf(disks);
     volumes = Map.copyOf(volumes);
+  }
+
+  public Inventory(long revision, List<DiskInfo> disks, Map<VolumeId, Holding> volumes) {
+    this(revision, disks, volumes, 0);
   }
 }

@@ -218,7 +218,7 @@ public final class VolumeCalls {
                 .addAllSomeDamaged(held.someDamaged().locals().boxed().toList())
                 .setWritable(held.writable())
                 .setOverdue(held.overdue()));
-    return answer.build();
+    return answer.setVolumeHeapPercent(inventory.volumeHeapPercent()).build();
   }
 
   private static Subject subject(VolumeOrder order) {
@@ -255,6 +255,6 @@ public final class VolumeCalls {
               held.getWritable(),
               held.getOverdue()));
     }
-    return new Inventory(answer.getRevision(), disks, volumes);
+    return new Inventory(answer.getRevision(), disks, volumes, answer.getVolumeHeapPercent());
   }
 }

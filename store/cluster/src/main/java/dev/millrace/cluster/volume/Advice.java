@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 
 /// Tells a person what the ledger's figures call for.
 final class Advice {
+  private static final int HEAP_REMINDER_PERCENT = 80;
+
   private static final int WANTED_MASTERS = 3;
 
   private Advice() {}
@@ -55,6 +57,7 @@ final class Advice {
     }
     for (Site site : sites.where(site -> site.member().liveness() == Liveness.OPEN)) {
       problems.addAll(absentDisks(site, " of node " + site.id().brief(), " on that node's home"));
+      fullHeap(site, "node " + site.id().brief()).ifPresent(problems::add);
       ofNode(site).ifPresent(problems::add);
     }
     overdue(reading, sites).ifPresent(problems::add);
@@ -70,6 +73,7 @@ final class Advice {
     for (Site site : sites.where(site -> site.inventory().isPresent())) {
       Inventory inventory = site.inventory().orElseThrow();
       problems.addAll(absentDisks(site, "", ""));
+      fullHeap(site, "this node").ifPresent(problems::add);
       long damaged =
           inventory.volumes().values().stream().mapToLong(Inventory.Holding::damaged).sum();
       if (damaged > 0) {
@@ -149,6 +153,22 @@ final class Advice {
                     + where,
                 false))
         .toList();
+  }
+
+  /// A reminder, until the node refuses new volumes.
+  private static Optional<Problem> fullHeap(Site site, String node) {
+    return site.inventory()
+        .map(Inventory::volumeHeapPercent)
+        .filter(percent -> percent >= HEAP_REMINDER_PERCENT)
+        .map(percent ->
+            new Problem(
+                "the volumes of "
+                    + node
+                    + " take "
+                    + percent
+                    + " % of the heap that they may take, and new ones are refused at 100 %",
+                "restart the node with a larger heap (-Xmx in MILLRACE_JAVA_OPTS)",
+                percent < 100));
   }
 
   /// Says why the figures stay `counting`.

@@ -99,6 +99,22 @@ final class LedgerTest {
   }
 
   @Test
+  void theHeapOfVolumesIsAReminderFrom80PercentAndAProblemAtItsLimit() {
+    world.put();
+    assertThat(heapProblems(79)).isEmpty();
+    assertThat(heapProblems(80)).hasSize(3).allMatch(Problem::reminder);
+    assertThat(heapProblems(100)).hasSize(3).noneMatch(Problem::reminder);
+  }
+
+  private List<Problem> heapProblems(int percent) {
+    world.reports =
+        (_, real) -> new Inventory(real.revision(), real.disks(), real.volumes(), percent);
+    return world.keeper.report(true).problems().stream()
+        .filter(problem -> problem.remedy().contains("-Xmx"))
+        .toList();
+  }
+
+  @Test
   void anIdleLeaderReadsNoVersionsAlsoWhileACopyIsNotVerified() {
     world.put();
     world.reports =
