@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Such a machine often runs for one command only. So the damage that one process has found is kept
 /// for the next, in a folder with one file for each damaged volume. A file has the local numbers of
-/// the chunks, one on each line, in hexadecimal.
+/// the chunks, one on each line, in hexadecimal. An empty file with the suffix `.more` says that
+/// the list is not complete.
 public final class DiskLosses implements Losses {
   private static final Logger LOG = LoggerFactory.getLogger(DiskLosses.class);
 
@@ -58,6 +59,9 @@ public final class DiskLosses implements Losses {
     try (Stream<String> lines = Files.lines(file(volume))) {
       ChunkSet chunks = ChunkSet.of(lines.mapToLong(line -> Long.parseUnsignedLong(line, 16)));
       chunks.locals().forEach(local -> disks.markDamaged(new ChunkId(volume.value(), local)));
+      if (Files.exists(moreFile(volume))) {
+        disks.markUnnotedDamage(volume);
+      }
       saved.put(volume, chunks);
     } catch (IOException | UncheckedIOException | NumberFormatException e) {
       LOG.warn("event=damage-not-loaded file={} reason=\"{}\"", file(volume), e.toString());
@@ -74,10 +78,19 @@ public final class DiskLosses implements Losses {
     for (VolumeUsage usage : disks.volumes()) {
       VolumeId volume = usage.id();
       try {
+        boolean more = disks.hasUnnotedDamage(volume);
+        if (more && !Files.exists(moreFile(volume))) {
+          Files.createDirectories(folder);
+          Files.createFile(moreFile(volume));
+        }
+        boolean hadDamage = remembers(volume);
         if (usage.damagedChunks() > 0) {
           write(volume, disks.damaged(volume));
         } else if (saved.remove(volume) != null) {
           Files.deleteIfExists(file(volume));
+        }
+        if (hadDamage && !more) {
+          Files.deleteIfExists(moreFile(volume));
         }
       } catch (IOException e) {
         LOG.warn("event=damage-not-saved file={} reason=\"{}\"", file(volume), e.toString());
@@ -96,6 +109,10 @@ public final class DiskLosses implements Losses {
       Files.move(fresh, file(volume), StandardCopyOption.ATOMIC_MOVE);
       saved.put(volume, chunks);
     }
+  }
+
+  private Path moreFile(VolumeId volume) {
+    return folder.resolve(volume + ".more");
   }
 
   private Path file(VolumeId volume) {

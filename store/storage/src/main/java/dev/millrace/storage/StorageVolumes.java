@@ -110,7 +110,7 @@ public final class StorageVolumes implements VolumeService {
               volume.writable(),
               overdue.test(volume.id())));
     }
-    return new Inventory(revision.get(), disks(), volumes);
+    return new Inventory(revision.get(), disks(), volumes, store.volumeHeapPercent());
   }
 
   private void checkFiles(VolumeId volume) {
@@ -232,8 +232,13 @@ public final class StorageVolumes implements VolumeService {
     int chunks = Math.clamp(store.chunkCount(volume), 0, LISTED_CHUNKS);
     listedChunks.acquireUninterruptibly(chunks);
     try {
-      return ChunkSet.listed(after -> store.chunks(volume, after.orElse(null), Limits.PAGE_ENTRIES))
-          .minus(store.damaged(volume));
+      ChunkSet listed =
+          ChunkSet.listed(after -> store.chunks(volume, after.orElse(null), Limits.PAGE_ENTRIES))
+              .minus(store.damaged(volume));
+      return store.hasUnnotedDamage(volume)
+          ? ChunkSet.of(
+              listed.locals().filter(local -> store.isIntact(new ChunkId(volume.value(), local))))
+          : listed;
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.IO_ERROR) {
         throw e;

@@ -92,7 +92,7 @@ final class Admission {
             () -> DiskFolder.replace(volume.context.io(), volume.folder, NAME, next.encode()));
         epoch = next;
       } catch (IOException e) {
-        if (IoFailure.of(e) != IoFailure.FULL) {
+        if (IoFailure.isLasting(e)) {
           volume.turnReadOnly("write " + file + ": " + IoFailure.text(e));
         }
         throw IoFailure.explain("write", file, e);

@@ -1,6 +1,5 @@
 package dev.millrace.volumes;
 
-import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,8 +9,6 @@ import java.util.HexFormat;
 /// A numbered file of a volume that has a handle only while [OpenFiles] keeps one. It is small,
 /// because a node has one for each segment.
 final class CachedFile implements SegmentFile {
-  private static final String NO_HANDLE = "Too many open files";
-
   private final DiskVolume volume;
   private final int number;
   private final String suffix;
@@ -61,6 +58,14 @@ final class CachedFile implements SegmentFile {
     }
   }
 
+  /// Keeps the file open during `writes`. So a lack of handles fails before the first of them.
+  void whileOpen(DiskVolume.Write writes) throws IOException {
+    run(_ -> {
+      writes.run();
+      return true;
+    });
+  }
+
   @Override
   public void write(ByteBuffer source, long position) throws IOException {
     run(handle -> {
@@ -76,11 +81,8 @@ final class CachedFile implements SegmentFile {
     try {
       return run(handle -> handle.file.read(target, position));
     } catch (IOException e) {
-      if (IoFailure.text(e).contains(NO_HANDLE)) {
-        throw new MillraceException(
-            ErrorCode.BUSY,
-            "open " + path() + ": " + NO_HANDLE + ": try again, or raise the limit (ulimit -n)",
-            e);
+      if (IoFailure.of(e) == IoFailure.NO_HANDLE) {
+        throw IoFailure.explain("open", path(), e);
       }
       throw e;
     }
@@ -88,6 +90,17 @@ final class CachedFile implements SegmentFile {
 
   @Override
   public void sync() throws IOException {
+    try {
+      syncHandle();
+    } catch (IOException e) {
+      // A file that has lost its handle has no write that waits for a sync.
+      if (IoFailure.of(e) != IoFailure.NO_HANDLE) {
+        throw e;
+      }
+    }
+  }
+
+  private void syncHandle() throws IOException {
     run(handle -> {
       long writes = files().writes(handle);
       try {

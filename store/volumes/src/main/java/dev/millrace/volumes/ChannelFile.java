@@ -68,6 +68,9 @@ final class ChannelFile implements SegmentFile {
     try {
       return new ChannelFile(path, openChannel(path, true), true);
     } catch (FileSystemException e) {
+      if (IoFailure.of(e) == IoFailure.NO_HANDLE) {
+        throw e;
+      }
       return new ChannelFile(path, openChannel(path, false), false);
     }
   }
@@ -91,6 +94,11 @@ final class ChannelFile implements SegmentFile {
       direct.writeFrontOf(source, position);
       int left = source.position();
       writeAll(source, left, position + left - start);
+    } catch (IOException e) {
+      // Callers take a lack of handles to mean that nothing was written.
+      throw IoFailure.of(e) == IoFailure.NO_HANDLE
+          ? new IOException("interrupted, and the file can't be opened again", e)
+          : e;
     } finally {
       writing.unlock();
     }

@@ -43,7 +43,7 @@ final class Checkpoint {
     } catch (IndexRun.Unreadable e) {
       var _ = volume.indexDamaged(e);
     } catch (IOException e) {
-      if (IoFailure.of(e) != IoFailure.FULL) {
+      if (IoFailure.isLasting(e)) {
         volume.turnReadOnly("save the index in " + volume.folder + ": " + IoFailure.text(e));
       }
       unsaved(IoFailure.text(e));

@@ -200,10 +200,26 @@ public final class DiskStore implements ChunkStore {
     }
   }
 
+  boolean hasUnnotedDamage(VolumeId id) {
+    DiskVolume volume = volumes.get(id);
+    return volume != null && volume.damaged.unnoted() > 0;
+  }
+
+  void markUnnotedDamage(VolumeId id) {
+    DiskVolume volume = volumes.get(id);
+    if (volume != null) {
+      volume.damaged.addUnnoted(1);
+    }
+  }
+
+  int volumeHeapPercent() {
+    StoreBudget.Gauge heap = context.budget().volumeHeapBytes;
+    return (int) (100 * heap.used() / heap.limit);
+  }
+
   boolean isIntact(ChunkId id) {
     try {
-      return call(volumeOf(id), it -> it.contains(id) && !it.damagedLocals().contains(id.local()))
-          .orElse(false);
+      return call(volumeOf(id), it -> it.damaged.isIntact(id)).orElse(false);
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.IO_ERROR) {
         throw e;
@@ -246,7 +262,7 @@ public final class DiskStore implements ChunkStore {
         volumeOf(copy.id()),
         volume -> {
           volume.admission().check(epoch);
-          if (volume.damagedLocals().contains(copy.id().local())) {
+          if (volume.contains(copy.id()) && !volume.damaged.isIntact(copy.id())) {
             volume.delete(copy.id());
           }
           // The members of a full volume differ in their orphans, so a copy of all may be larger.

@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// The locks are taken in this order: `maintenance`, `runLock`, `changing`, `lock`.
 ///
-/// A failed write makes the volume read-only until it is opened again, unless the disk was full.
+/// A failed write makes the volume read-only until it is opened again, unless the disk was full or
+/// the process had no file handle left.
 final class DiskVolume {
   private static final Logger LOG = LoggerFactory.getLogger(DiskVolume.class);
 
@@ -73,7 +74,7 @@ final class DiskVolume {
 
   private final VolumeReader reader;
   private final Admission admission;
-  private final DamagedChunks damaged = new DamagedChunks(this);
+  final DamagedChunks damaged = new DamagedChunks(this);
 
   private volatile @Nullable String readOnly;
   private volatile @Nullable String indexDamage;
@@ -220,12 +221,14 @@ final class DiskVolume {
   private void write(Reservation reservation, IndexManifest.LastRecord record, Write write) {
     Segment segment = reservation.segment();
     boolean done = false;
+    boolean touched = true;
     try {
       checkOpen();
-      write.run();
+      segment.file.whileOpen(write);
       done = true;
     } catch (IOException e) {
-      if (IoFailure.of(e) != IoFailure.FULL) {
+      touched = IoFailure.of(e) != IoFailure.NO_HANDLE;
+      if (IoFailure.isLasting(e)) {
         turnReadOnly("write to " + segment.path() + ": " + IoFailure.text(e));
       }
       throw IoFailure.explain("append to", segment.path(), e);
@@ -233,7 +236,7 @@ final class DiskVolume {
       if (done) {
         written(reservation, record);
       } else {
-        giveUp(reservation);
+        giveUp(reservation, touched);
       }
     }
   }
@@ -250,20 +253,24 @@ final class DiskVolume {
 
   /// Gives the extent of a failed write back, so that no scan finds a trace of it. When that fails
   /// too the extent stays *in flight*: then what a later scan finds there counts as unfinished.
-  private void giveUp(Reservation reservation) {
+  private void giveUp(Reservation reservation, boolean touched) {
     Segment segment = reservation.segment();
     ExtentLedger.Extent extent = reservation.extent();
     try {
       lock.lock();
       try {
         if (segment.ledger.retract(extent)) {
-          segment.file.truncate(segment.ledger.tail());
+          if (touched) {
+            segment.file.truncate(segment.ledger.tail());
+          }
           return;
         }
       } finally {
         lock.unlock();
       }
-      context.records().writeZeros(segment.file, extent.offset, extent.end());
+      if (touched) {
+        context.records().writeZeros(segment.file, extent.offset, extent.end());
+      }
       written(reservation, IndexManifest.LastRecord.NONE);
     } catch (IOException e) {
       turnReadOnly("clear " + segment.path() + " at " + extent.offset + ": " + IoFailure.text(e));
@@ -489,6 +496,7 @@ final class DiskVolume {
         damaged.add(local);
       }
     }
+    damaged.addUnnoted(old.damaged.unnoted());
     String reason = old.readOnly;
     if (reason != null) {
       turnReadOnly(reason);

@@ -291,7 +291,23 @@ public final class Disks implements ChunkStore {
     }
   }
 
-  /// Whether a chunk is here, and not known to be damaged.
+  /// Whether a volume has damage that [#damaged] omits, because the node knows too much of it.
+  public boolean hasUnnotedDamage(VolumeId volume) {
+    DiskStore disk = holding(volume);
+    return disk != null && disk.hasUnnotedDamage(volume);
+  }
+
+  /// Takes over [#hasUnnotedDamage] from an earlier process. A scrub of the volume clears it.
+  public void markUnnotedDamage(VolumeId volume) {
+    disks.forEach(disk -> disk.markUnnotedDamage(volume));
+  }
+
+  /// How much of the heap that volumes may take is in use. At 100, new volumes are refused.
+  public int volumeHeapPercent() {
+    return disks.stream().mapToInt(DiskStore::volumeHeapPercent).max().orElse(0);
+  }
+
+  /// Whether a chunk is here, and not known to be damaged. Reads it while [#hasUnnotedDamage].
   public boolean isIntact(ChunkId id) {
     DiskStore disk = holding(id.volume());
     return disk != null && disk.isIntact(id);

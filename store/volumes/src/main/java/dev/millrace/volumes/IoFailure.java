@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 enum IoFailure {
   /// ENOSPC, EDQUOT.
   FULL("No space left on device", 28, "Disk quota exceeded", 122),
+  /// EMFILE, ENFILE.
+  NO_HANDLE("Too many open files", 24, "Too many open files in system", 23),
   /// EROFS, EACCES.
   READ_ONLY("Read-only file system", 30, "Permission denied", 13),
   /// EIO and all others: the disk can't be trusted with a write any more.
@@ -41,6 +43,12 @@ enum IoFailure {
     return NativeFiles.linux().map(calls -> ofLocalText(message, calls)).orElse(BROKEN);
   }
 
+  /// Whether the disk can't be trusted with a write after this failure.
+  static boolean isLasting(IOException e) {
+    IoFailure failure = of(e);
+    return failure != FULL && failure != NO_HANDLE;
+  }
+
   private static IoFailure ofLocalText(String message, NativeFiles calls) {
     for (IoFailure failure : values()) {
       if (message.contains(calls.message(failure.errno))
@@ -58,6 +66,9 @@ enum IoFailure {
       case FULL ->
           new MillraceException(
               ErrorCode.DISK_FULL, what + "free space on this disk, or add another", e);
+      case NO_HANDLE ->
+          new MillraceException(
+              ErrorCode.BUSY, what + "try again, or raise the limit (ulimit -n)", e);
       case READ_ONLY ->
           new MillraceException(
               ErrorCode.READ_ONLY, what + "mount the disk writable, then restart the node", e);

@@ -46,6 +46,7 @@ final class Scrub {
   }
 
   private void checkAll() {
+    long unnoted = volume.damaged.unnoted();
     IndexScan.ByPlace scan = new IndexScan(volume).all();
     for (var page = scan.next(); !page.isEmpty(); page = scan.next()) {
       for (VolumeIndex.Entry entry : page) {
@@ -55,6 +56,7 @@ final class Scrub {
         }
       }
     }
+    volume.damaged.addUnnoted(-unnoted); // What is still damaged was met again.
   }
 
   private boolean check(Segment segment, VolumeIndex.Entry entry) {

@@ -51,7 +51,7 @@ final class SegmentRecovery {
 
   /// Examines the file from `start`, below which all is known already.
   void examine(long start) throws IOException {
-    SegmentScan scan = new SegmentScan(segment, size);
+    SegmentScan scan = SegmentScan.tolerant(segment, size);
     durable = start;
     ArrayDeque<SegmentScan.Found> above = new ArrayDeque<>();
     scan.run(
@@ -63,12 +63,19 @@ final class SegmentRecovery {
             accept(above.removeFirst());
           }
         });
+    durable = Math.max(durable, scan.unreadableEnd()); // What can't be read is never wiped.
     tail = Math.max(tail, durable);
     for (SegmentScan.Found found : above) {
-      if (!(found.header() instanceof RecordHeader.Chunk chunk && torn(found, chunk))) {
+      try {
+        if (found.header() instanceof RecordHeader.Chunk chunk && torn(found, chunk)) {
+          continue;
+        }
         unsynced.add(found);
-        accept(found);
+      } catch (IOException e) {
+        damage.add(
+            new Damage(null, segment.path(), found.offset(), "unreadable: " + IoFailure.text(e)));
       }
+      accept(found);
     }
     for (SegmentScan.Gap gap : scan.gaps()) {
       if (gap.from() >= durable) {

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class SegmentScan {
   private static final int WINDOW_BYTES = 128 * 1024;
 
+  /// With more unreadable granules the disk fails as a whole, which may pass.
+  private static final int MOST_UNREADABLE = 64;
+
   /// A record; `damage` names what is wrong with its header, if anything is.
   record Found(RecordHeader header, @Nullable String damage) {
     long offset() {
@@ -41,10 +44,24 @@ final class SegmentScan {
   private final List<Gap> gaps = new ArrayList<>();
   private long windowStart;
   private int windowBytes;
+  private int mayBeUnreadable;
+  private long unreadableEnd;
 
   SegmentScan(Segment segment, long size) {
     this.segment = segment;
     this.size = size;
+  }
+
+  /// A scan that takes a few granules that can't be read for gaps, instead of failing.
+  static SegmentScan tolerant(Segment segment, long size) {
+    SegmentScan scan = new SegmentScan(segment, size);
+    scan.mayBeUnreadable = MOST_UNREADABLE;
+    return scan;
+  }
+
+  /// Where the last record ends, at the latest, whose header may lie in an unreadable granule.
+  long unreadableEnd() {
+    return unreadableEnd;
   }
 
   List<Gap> gaps() {
@@ -61,9 +78,21 @@ final class SegmentScan {
                 RecordShape.align(size - start, RecordShape.GRANULE_BYTES), 0, WINDOW_BYTES)];
     long at = start;
     while (at < size) {
-      int index = load(at);
+      int index;
+      try {
+        index = load(at);
+      } catch (IOException e) {
+        if (mayBeUnreadable-- == 0) {
+          throw e;
+        }
+        addGap(at, "unreadable: " + IoFailure.text(e));
+        unreadableEnd = RecordShape.align(size, RecordShape.GRANULE_BYTES);
+        at += RecordShape.GRANULE_BYTES;
+        continue;
+      }
       switch (RecordCodec.decode(window, index, segment.siteAt(at))) {
         case Decoded.Whole<RecordHeader>(RecordHeader header) -> {
+          unreadableEnd = Math.min(unreadableEnd, at);
           records.accept(new Found(header, null));
           at += header.extentBytes();
         }
@@ -97,12 +126,20 @@ final class SegmentScan {
   /// @return its index in the window
   private int load(long at) throws IOException {
     if (at < windowStart || at + RecordShape.GRANULE_BYTES > windowStart + windowBytes) {
-      ByteBuffer target = ByteBuffer.wrap(window);
-      int got = segment.file.read(target, at);
-      Arrays.fill(window, got, window.length, (byte) 0);
-      windowStart = at;
-      windowBytes = window.length;
+      try {
+        fill(at, window.length);
+      } catch (IOException _) {
+        fill(at, RecordShape.GRANULE_BYTES); // The bad sector may hold no header.
+      }
     }
     return (int) (at - windowStart);
+  }
+
+  private void fill(long at, int bytes) throws IOException {
+    windowBytes = 0;
+    int got = segment.file.read(ByteBuffer.wrap(window, 0, bytes), at);
+    Arrays.fill(window, got, window.length, (byte) 0);
+    windowStart = at;
+    windowBytes = bytes;
   }
 }

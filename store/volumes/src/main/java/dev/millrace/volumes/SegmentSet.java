@@ -143,7 +143,7 @@ final class SegmentSet {
       });
       return new Segment(volume, file, header.nonce());
     } catch (IOException e) {
-      if (IoFailure.of(e) != IoFailure.FULL) {
+      if (IoFailure.isLasting(e)) {
         volume.turnReadOnly("create " + path + ": " + IoFailure.text(e));
       }
       throw IoFailure.explain("create", path, e);

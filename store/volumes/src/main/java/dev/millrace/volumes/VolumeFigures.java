@@ -53,7 +53,9 @@ final class VolumeFigures {
             volume.index.chunkCount(),
             volume.index.liveBytes(),
             volume.segments.garbageBytes(),
-            volume.isUnreadable() ? volume.index.chunkCount() : volume.damagedLocals().size(),
+            volume.isUnreadable()
+                ? Math.max(1, volume.index.chunkCount())
+                : volume.damaged.findings(),
             volume.writable(),
             volume.admission().epoch()),
         List.copyOf(volume.segments.all()));

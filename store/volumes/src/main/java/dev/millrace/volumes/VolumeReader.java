@@ -44,6 +44,34 @@ final class VolumeReader {
         });
   }
 
+  /// Reads all frames of a chunk. Notes no damage.
+  boolean isWhole(ChunkId chunk) {
+    Location tried = null;
+    for (Location at = volume.locate(chunk);
+        at != null && !at.equals(tried);
+        at = volume.locate(chunk)) {
+      tried = at; // It may be moved meanwhile.
+      Segment segment = volume.segmentOf(at);
+      if (segment != null && isWhole(chunk, segment, at)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isWhole(ChunkId chunk, Segment segment, Location at) {
+    byte[] frame = new byte[Math.min(at.shape().sealedBytes(), SealedChunk.SEALED_FRAME_BYTES)];
+    try {
+      for (int number = 0; number < at.shape().frameCount(); number++) {
+        volume.context.records().readFrames(segment, chunk, at, number, 1, frame);
+      }
+      return true;
+    } catch (IOException | DamagedRecord _) {
+      volume.checkOpen();
+      return false;
+    }
+  }
+
   Optional<ChunkInfo> stat(ChunkId chunk) {
     Location found = volume.locate(chunk);
     if (found == null) {

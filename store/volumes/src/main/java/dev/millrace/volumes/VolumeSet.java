@@ -47,7 +47,7 @@ final class VolumeSet {
     List<Damage> damage = new ArrayList<>();
     boolean clean = true;
     for (VolumeId id : folder.volumeIds()) {
-      Opened opened = open(id, true);
+      Opened opened = openOrKeepUnreadable(id);
       put(opened.volume());
       damage.addAll(opened.damage());
       clean &= opened.clean();
@@ -63,6 +63,23 @@ final class VolumeSet {
   }
 
   private record Opened(DiskVolume volume, List<Damage> damage, boolean clean) {}
+
+  /// A volume that can't be read stays, closed, as after a failed [#rebuild].
+  private Opened openOrKeepUnreadable(VolumeId id) {
+    try {
+      return open(id, true);
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.IO_ERROR) {
+        throw e;
+      }
+      DiskVolume volume = new DiskVolume(id, folder.volumePath(id), context);
+      volume.discard();
+      var _ = volume.indexDamaged(new IOException(e.getMessage(), e));
+      turnUnreadable(volume, e);
+      return new Opened(
+          volume, List.of(new Damage(null, volume.folder, 0, "volume: it can't be read")), false);
+    }
+  }
 
   private Opened open(VolumeId id, boolean withIndex) {
     DiskVolume volume = new DiskVolume(id, folder.volumePath(id), context);
@@ -276,7 +293,7 @@ final class VolumeSet {
     lock.lock();
     try {
       DiskVolume volume = volumes.get(id);
-      if (volume != null && volume.abandon()) {
+      if (volume != null && !volume.isUnreadable() && volume.abandon()) {
         remove(volume);
       }
       return !volumes.containsKey(id);

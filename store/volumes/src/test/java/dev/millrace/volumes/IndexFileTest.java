@@ -15,6 +15,8 @@ import dev.millrace.wire.volume.IndexCodec;
 import dev.millrace.wire.volume.IndexEntry;
 import dev.millrace.wire.volume.IndexManifest;
 import dev.millrace.wire.volume.IndexPage;
+import dev.millrace.wire.volume.RecordShape;
+import dev.millrace.wire.volume.SegmentHeader;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -222,6 +224,78 @@ final class IndexFileTest {
   }
 
   @Test
+  void damageBeyondTheBudgetIsNeverIntactAndIsReplaced() {
+    DiskStore store = filled(1);
+    budget.damagedChunks.add(budget.damagedChunks.limit);
+    disk.failing((operation, file) ->
+        operation == SimulatedDisk.Operation.READ && file.toString().contains(SEGMENT.toString())
+            ? "Input/output error"
+            : null);
+    store.scrub(ID, ScrubPace.UNBOUNDED, ChunkRepair.NONE);
+    store.scrub(ID, ScrubPace.UNBOUNDED, ChunkRepair.NONE);
+    assertThat(store.damaged(ID).locals()).hasSize(1);
+    assertThat(store.usage().damagedChunks()).isEqualTo(10);
+    assertThat(stored).noneMatch(chunk -> store.isIntact(chunk.id()));
+
+    disk.healthy();
+    SealedChunk second = stored.get(1);
+    disk.unreadableAt(
+        SegmentHeader.BLOCK_BYTES + new RecordShape(10, second.recovery().length()).extentBytes());
+    assertThat(store.isIntact(second.id())).isFalse();
+    assertThat(store.isIntact(stored.getLast().id())).isTrue();
+    store.restore(second, Chunks.EPOCH.number());
+    store.scrub(ID, ScrubPace.UNBOUNDED, ChunkRepair.NONE);
+    assertThat(store.usage().damagedChunks()).isZero();
+    assertHoldsAll(store);
+  }
+
+  @Test
+  void aMomentWithoutFileHandlesLeavesVolumesWritable() {
+    DiskStore store = filled(1);
+    for (int volume = 2; volume < 8; volume++) {
+      Chunks.append(store, Chunks.of(volume, 1, 10)); // closes the first segment
+    }
+    disk.withoutHandles(true);
+    assertThatThrownBy(() -> store.append(Chunks.of(1, 1, 10), Chunks.EPOCH.number()))
+        .isInstanceOfSatisfying(
+            MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BUSY));
+    store.compact();
+    disk.withoutHandles(false);
+    assertThat(store.volumes()).allMatch(VolumeUsage::writable);
+    for (int volume = 2; volume < 8; volume++) {
+      store.drop(new VolumeId(volume), 2);
+    }
+    fill(store, 1, _ -> random.nextLong());
+    assertHoldsAll(open());
+  }
+
+  @Test
+  void anUnreadableSectorCostsARebuildOneChunkAndIsNotWiped() {
+    filled(1);
+    byte[] before = disk.contents(SEGMENT).clone();
+    disk.unreadableAt(
+        before.length - new RecordShape(10, stored.getLast().recovery().length()).extentBytes());
+    DiskStore store = open();
+    assertThat(store.damageAtOpen()).anyMatch(damage -> damage.describe().contains("unreadable"));
+    assertThat(disk.contents(SEGMENT)).startsWith(before);
+    stored.removeLast();
+    assertHoldsAll(store);
+  }
+
+  @Test
+  void aVolumeThatCannotBeReadAtAStartLeavesItsDiskOpen() {
+    filled(1).close();
+    disk.unreadableAt(0);
+    DiskStore store = open();
+    assertThat(store.usage().damagedChunks()).isPositive();
+    assertThat(store.isIntact(stored.getFirst().id())).isFalse();
+    assertThat(store.abandon(ID)).isFalse();
+    disk.unreadableAt(-1);
+    store.compact();
+    assertHoldsAll(store);
+  }
+
+  @Test
   void changesThatCannotBeSavedAreRefusedAtTheLimitUntilThereIsSpace() {
     DiskStore store = open();
     disk.failing(
@@ -245,6 +319,7 @@ final class IndexFileTest {
     Chunks.append(store, Chunks.of(2, 1, 10));
     assertThatThrownBy(() -> store.enter(new VolumeId(3), Chunks.EPOCH))
         .hasMessageContaining("give it a larger heap");
+    assertThat(store.volumeHeapPercent()).isGreaterThanOrEqualTo(100);
     Chunks.append(store, Chunks.of(2, 2, 10));
     store.drop(ID, 2);
     store.enter(new VolumeId(3), Chunks.EPOCH);

@@ -64,6 +64,8 @@ final class SimulatedDisk implements DiskIo {
   private boolean canPunch = true;
   private int generation;
   private int openFiles;
+  private boolean noHandles;
+  private long badSector = -1;
 
   // --- what tests do to it
 
@@ -73,6 +75,22 @@ final class SimulatedDisk implements DiskIo {
 
   synchronized void healthy() {
     fault = (operation, file) -> null;
+  }
+
+  /// Whether no file can be opened or made.
+  synchronized void withoutHandles(boolean none) {
+    noHandles = none;
+  }
+
+  /// Reads of this offset fail in all segments; -1 for none.
+  synchronized void unreadableAt(long offset) {
+    badSector = offset;
+  }
+
+  private void takeHandle() throws IOException {
+    if (noHandles) {
+      throw new IOException("Too many open files");
+    }
   }
 
   synchronized void capacity(long bytes) {
@@ -237,6 +255,7 @@ final class SimulatedDisk implements DiskIo {
 
   @Override
   public synchronized SegmentFile create(Path file) throws IOException {
+    takeHandle();
     begin(Operation.CREATE, file);
     if (names.containsKey(file)) {
       throw new FileAlreadyExistsException(file.toString());
@@ -249,6 +268,7 @@ final class SimulatedDisk implements DiskIo {
 
   @Override
   public synchronized SegmentFile open(Path file) throws IOException {
+    takeHandle();
     Inode inode = names.get(file);
     if (inode == null) {
       throw new FileNotFoundException(file.toString());
@@ -349,6 +369,11 @@ final class SimulatedDisk implements DiskIo {
     public int read(ByteBuffer target, long position) throws IOException {
       synchronized (SimulatedDisk.this) {
         start(Operation.READ);
+        if (path.toString().endsWith(Segment.SUFFIX)
+            && badSector >= position
+            && badSector < position + target.remaining()) {
+          throw new IOException("Input/output error");
+        }
         int length =
             (int) Math.max(0, Math.min(target.remaining(), inode.visible.length - position));
         target.put(inode.visible, (int) Math.min(position, inode.visible.length), length);

@@ -15,6 +15,7 @@ import dev.millrace.model.ScrubSummary;
 import dev.millrace.model.VolumeId;
 import dev.millrace.net.ChunkContext;
 import dev.millrace.net.StorageNodes;
+import dev.millrace.storage.DiskLosses;
 import dev.millrace.storage.DiskSite;
 import dev.millrace.storage.upkeep.Scrubber.Schedule;
 import dev.millrace.testkit.MemoryNodes;
@@ -26,6 +27,7 @@ import dev.millrace.volumes.StoreOptions;
 import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
+import dev.millrace.wire.volume.ChunkSet;
 import dev.millrace.wire.volume.VolumeEpoch;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -119,6 +121,25 @@ final class ScrubberTest {
       ScrubSummary report = scrubber(site, ChunkRepair.NONE).scrubAll();
       assertThat(report.damaged()).hasSize(ScrubReport.MOST_NAMED);
       assertThat(report.damagedCount()).isEqualTo(count);
+    }
+  }
+
+  @Test
+  void aCensusReadsAVolumeWithUnlistedDamageAlsoAfterARestart() throws IOException {
+    Path saved = folder.resolve("damaged");
+    VolumeId volume;
+    try (DiskSite site = new DiskSite(folder)) {
+      ChunkId chunk = put(site);
+      volume = chunk.volume();
+      site.disks.markUnnotedDamage(volume);
+      assertThat(site.volumes.census(volume, ChunkSet.EMPTY).locals()).hasSize(1);
+      damage(site, chunk);
+      new DiskLosses(site.disks, saved, () -> true).save();
+    }
+    Files.move(folder.resolve("keys"), folder.resolve("old-keys"));
+    try (DiskSite site = new DiskSite(folder)) {
+      assertThat(new DiskLosses(site.disks, saved, () -> true).possible()).isTrue();
+      assertThat(site.volumes.census(volume, ChunkSet.EMPTY).locals()).isEmpty();
     }
   }
 
