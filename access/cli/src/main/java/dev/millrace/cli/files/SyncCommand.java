@@ -23,7 +23,10 @@ public final class SyncCommand implements Command {
     syntax
         .flag("Remove from the target what the source doesn't have", "--delete")
         .flag("Only show what would be done", "-n", "--dry-run")
-        .flag("Compare the bytes even if size and time are equal", "-c", "--checksum");
+        .flag(
+            "Compare local bytes with the recorded digest even if size and time are equal; only scrub reads the stored bytes",
+            "-c",
+            "--checksum");
     LinkOptions.define(syntax);
     SelectionOptions.defineFilter(syntax)
         .words(
