@@ -7,6 +7,7 @@ import dev.millrace.client.ObjectStore;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.s3.call.S3Call;
@@ -17,11 +18,15 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// Lists the objects, versions and uploads of a bucket. One instance answers one request.
 public final class Listings {
   /// No key has a later character.
   private static final String LAST = Character.toString(Character.MAX_CODE_POINT);
+
+  /// The ETag of a lost version. It has the form of an MD5, so that clients compare it.
+  private static final String LOST_ETAG = "0".repeat(32);
 
   private final S3Call call;
   private final String prefix;
@@ -135,7 +140,15 @@ public final class Listings {
     listing.answer(page, true, true);
   }
 
+  /// A lost version must not look equal to its original, or a client would skip that file or delete
+  /// it. So it gets another ETag, and one byte more.
   private void answer(ListPage page, boolean versions, boolean owner) {
+    List<ObjectRef> stored =
+        page.entries().stream()
+            .filter(entry -> entry.sizeBytes() > 0)
+            .map(entry -> entry.in(call.bucket()))
+            .toList();
+    Set<ObjectRef> lostVersions = Set.copyOf(call.files().lost(stored));
     for (Listed entry : page.entries()) {
       xml.open(!versions ? "Contents" : entry.deleteMarker() ? "DeleteMarker" : "Version")
           .add("Key", shown(entry.key().value()))
@@ -145,8 +158,9 @@ public final class Listings {
             .add("IsLatest", entry.current());
       }
       if (!entry.deleteMarker()) {
-        xml.add("ETag", Versions.quoted(entry.etag()))
-            .add("Size", entry.sizeBytes())
+        boolean lost = lostVersions.contains(entry.in(call.bucket()));
+        xml.add("ETag", Versions.quoted(lost ? LOST_ETAG : entry.etag()))
+            .add("Size", entry.sizeBytes() + (lost ? 1 : 0))
             .add("StorageClass", "STANDARD");
       }
       if (owner) {

@@ -1,6 +1,9 @@
 package dev.millrace.s3.objects;
 
 import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.ObjectStore;
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.serve.HttpDate;
@@ -39,6 +42,12 @@ public final class ObjectReads {
     var info = (ObjectInfo) found.info();
     Optional<Bytes> key =
         Encryptions.keyFor(call, Encryptions.CUSTOMER, info.details().encryption());
+    // A download that breaks off may already have overwritten the client's good copy. One frame is
+    // verified before any of it is sent, and a range may still be whole.
+    boolean longDownload = info.sizeBytes() > Limits.FRAME_BYTES && call.header("range").isEmpty();
+    if (longDownload || call.request().method().equals("HEAD")) {
+      refuseLost(call, info);
+    }
     Map<String, String> headers = describe(call, info);
     if (!Conditions.wanted(call, "", info)) {
       headers.keySet().retainAll(Set.of("ETag", "Last-Modified", "cache-control", "expires"));
@@ -77,6 +86,15 @@ public final class ObjectReads {
       }
       call.answer(
           selection.range().isPresent() ? 206 : 200, headers, part.length(), object::writeTo);
+    }
+  }
+
+  /// A client takes a description of a version as proof that its bytes are stored.
+  private static void refuseLost(S3Call call, ObjectInfo info) {
+    if (info.sizeBytes() > 0 && call.files().isLost(info.ref())) {
+      throw new MillraceException(
+          ErrorCode.CORRUPT_DATA,
+          info.ref() + ": no complete copy of it can be read: see 'millrace health'");
     }
   }
 
@@ -163,6 +181,7 @@ public final class ObjectReads {
     }
     ObjectInfo info = Versions.stat(call);
     var _ = Encryptions.keyFor(call, Encryptions.CUSTOMER, info.details().encryption());
+    refuseLost(call, info);
     var xml = new XmlWriter("GetObjectAttributesResponse");
     if (wanted.contains("ETag")) {
       xml.add("ETag", info.etag());

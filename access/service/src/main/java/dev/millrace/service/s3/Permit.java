@@ -85,6 +85,19 @@ final class Permit implements Millrace {
                     .anyMatch(found -> found.exact.equals(ref) && names(it, found.asked)));
   }
 
+  /// Requires a listing that may show a version, or the reading of it.
+  Millrace onListedOrRead(ObjectRef ref) {
+    boolean listing =
+        attempt.action() == S3Action.LIST_BUCKET
+            || attempt.action() == S3Action.LIST_BUCKET_VERSIONS;
+    return listing
+        ? require(
+            ref.bucket(),
+            new S3Action[] {attempt.action()},
+            it -> ref.key().value().startsWith(it.key()))
+        : onFound(ref, GET_OBJECT);
+  }
+
   /// Notes the result of a look-up, for [#onFound].
   void found(ObjectRef asked, ObjectRef exact) {
     resolved.add(new Resolved(asked, exact));

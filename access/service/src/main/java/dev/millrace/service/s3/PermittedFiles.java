@@ -1,6 +1,7 @@
 package dev.millrace.service.s3;
 
 import dev.millrace.client.Files;
+import dev.millrace.client.Millrace;
 import dev.millrace.client.ObjectStore;
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.s3.S3Action;
@@ -46,6 +47,12 @@ record PermittedFiles(Permit permit) implements Files {
   public ListPage list(ListRequest request) {
     S3Action action = request.allVersions() ? S3Action.LIST_BUCKET_VERSIONS : S3Action.LIST_BUCKET;
     return permit.onKey(request.bucket(), request.prefix(), action).files().list(request);
+  }
+
+  @Override
+  public List<ObjectRef> lost(List<ObjectRef> versions) {
+    List<Millrace> backends = versions.stream().map(permit::onListedOrRead).toList();
+    return backends.isEmpty() ? List.of() : backends.getFirst().files().lost(versions);
   }
 
   @Override
