@@ -76,7 +76,9 @@ final class LostFilesCommandsTest {
     run(0, "health");
 
     loseTheDisk();
-    assertThat(run(1, "health")).contains("2 lost", "delete").doesNotContain("absent");
+    assertThat(run(1, "health"))
+        .contains("2 lost", "stop its node, put the disk back", "disks add PATH", "delete")
+        .doesNotContain("absent");
     assertThat(run(0, "put data/ lab/")).doesNotContain("unchanged");
 
     // The copies of the catalog were on that disk too.

@@ -80,7 +80,7 @@ final class Advice {
         problems.add(
             new Problem(
                 "this node has " + damaged + (damaged == 1 ? " damaged chunk" : " damaged chunks"),
-                "run 'millrace scrub' to see where, and check that disk",
+                remedyForDamage(reading),
                 false));
       }
       for (DiskInfo disk : inventory.disks()) {
@@ -137,7 +137,15 @@ final class Advice {
     if (reading.counting()) {
       return "the count is not final: keep these versions, and see 'millrace health' again";
     }
-    return "if a disk or a backup of one still has them, put it back and run 'millrace scrub'. Otherwise store the files again, and delete the versions that 'millrace health --lost' lists with 'millrace rm --version'";
+    return "if a disk or a backup of one still has them, stop its node, put the disk back, start the node, and run 'millrace scrub'; a disk that was given up also needs 'millrace disks add PATH'. Only if they are still lost then, store the files again, and delete the versions that 'millrace health --lost' lists with 'millrace rm --version'";
+  }
+
+  /// A damaged chunk counts until it is freed, which is later than the end of its version.
+  private static String remedyForDamage(Ledger.Reading reading) {
+    return "check the disk that 'millrace scrub' names. "
+        + (reading.figures().lost() > 0 || reading.counting()
+            ? "This problem ends when the lost versions are put back, or are deleted and their space is freed"
+            : "No version is lost, so wait: this problem ends when the unused chunks are freed. That takes about a minute after 'millrace rm --version', and up to three days for what an unfinished write has left");
   }
 
   /// @param whose follows the path of a disk
@@ -147,7 +155,7 @@ final class Advice {
         .map(disk ->
             new Problem(
                 "disk " + disk.path() + whose + " is absent",
-                "mount it, and restart the node if it runs; if it is gone for good, run 'millrace disks remove "
+                "mount it or put it back, and restart the node if it runs, also when the folder is there already; if it is gone for good, run 'millrace disks remove "
                     + disk.path()
                     + "'"
                     + where,
