@@ -153,6 +153,13 @@ final class DiskSet {
   synchronized DiskInfo add(Disks disks, String path) {
     Path folder = HomeDisks.checked(path);
     if (!isAbsent(disks, folder)) {
+      if (disks.disks().stream().anyMatch(disk -> disk.path().equals(folder))) {
+        throw new MillraceException(
+            ErrorCode.HOME_IN_USE,
+            "disk "
+                + folder
+                + ": this node uses it already: if you have put files back into it, restart the node");
+      }
       return use(
           disks, DiskStore.openOrCreate(HomeDisks.made(path), home.node(), options(), ids, clock));
     }

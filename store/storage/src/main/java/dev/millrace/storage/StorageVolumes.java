@@ -97,7 +97,12 @@ public final class StorageVolumes implements VolumeService {
   private Inventory takeInventory() {
     Map<VolumeId, Inventory.Holding> volumes = new HashMap<>();
     store.volumes().forEach(volume -> checkFiles(volume.id()));
-    store.disks().forEach(DiskStore::checkPresence);
+    for (DiskStore disk : store.disks()) {
+      disk.checkPresence();
+      if (disk.info().absent()) { // Its last volume may have shown that.
+        disk.volumes().forEach(volume -> checkFiles(volume.id()));
+      }
+    }
     for (VolumeUsage volume : store.volumes()) {
       volumes.put(
           volume.id(),

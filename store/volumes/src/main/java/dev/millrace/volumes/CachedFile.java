@@ -1,5 +1,6 @@
 package dev.millrace.volumes;
 
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,6 +14,10 @@ final class CachedFile implements SegmentFile {
   private final int number;
   private final String suffix;
   private volatile boolean closed;
+
+  /// The [DiskIo#key] of a segment, from its first opening. The pages of a run have a nonce
+  /// instead.
+  private volatile int key = DiskIo.NO_FILE;
 
   @FunctionalInterface
   private interface Operation<T> {
@@ -38,7 +43,38 @@ final class CachedFile implements SegmentFile {
   }
 
   SegmentFile openOnDisk() throws IOException {
+    if (key != DiskIo.NO_FILE) {
+      checkNotReplaced();
+    } else if (suffix.equals(Segment.SUFFIX)) {
+      key = volume.context.io().key(path());
+    }
     return volume.context.io().open(path());
+  }
+
+  /// Makes the disk absent when another file has this one's name.
+  void checkNotReplaced() throws IOException {
+    var _ = isInPlace();
+  }
+
+  private boolean isInPlace() throws IOException {
+    if (key == DiskIo.NO_FILE) {
+      return true;
+    }
+    CheckedDisk io = volume.context.io();
+    int found = io.key(path());
+    if (io.isAbsent() || (found != key && found != DiskIo.NO_FILE && !closed)) {
+      throw io.markAbsent(path());
+    }
+    return found == key;
+  }
+
+  /// Comes before a change, which may open the file by its name again, and after a sync, because a
+  /// file without a name keeps nothing.
+  private void requireInPlace() throws IOException {
+    if (!isInPlace()) {
+      volume.context.io().check(volume.folder);
+      throw new IOException("the file was deleted or moved while it was open");
+    }
   }
 
   boolean isClosed() {
@@ -69,17 +105,21 @@ final class CachedFile implements SegmentFile {
   @Override
   public void write(ByteBuffer source, long position) throws IOException {
     run(handle -> {
+      requireInPlace();
       handle.file.write(source, position);
       files().wrote(handle);
       return true;
     });
   }
 
-  /// @throws MillraceException BUSY when the process has no handle left, which is no damage
+  /// @throws MillraceException BUSY when the process has no handle left, and UNAVAILABLE when the
+  ///   disk is absent. Neither is damage
   @Override
   public int read(ByteBuffer target, long position) throws IOException {
     try {
       return run(handle -> handle.file.read(target, position));
+    } catch (CheckedDisk.AbsentException e) {
+      throw new MillraceException(ErrorCode.UNAVAILABLE, IoFailure.text(e), e);
     } catch (IOException e) {
       if (IoFailure.of(e) == IoFailure.NO_HANDLE) {
         throw IoFailure.explain("open", path(), e);
@@ -98,6 +138,7 @@ final class CachedFile implements SegmentFile {
         throw e;
       }
     }
+    requireInPlace();
   }
 
   private void syncHandle() throws IOException {
@@ -120,6 +161,7 @@ final class CachedFile implements SegmentFile {
   @Override
   public void truncate(long size) throws IOException {
     run(handle -> {
+      requireInPlace();
       handle.file.truncate(size);
       return true;
     });
@@ -127,6 +169,7 @@ final class CachedFile implements SegmentFile {
 
   @Override
   public boolean punch(long from, long to) throws IOException {
+    requireInPlace();
     return run(handle -> handle.file.punch(from, to));
   }
 

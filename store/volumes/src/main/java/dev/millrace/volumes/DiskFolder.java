@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The folder of a disk: whose it is, and which volumes are in it.
-record DiskFolder(DiskIo io, Path path, DiskIdentity identity) {
+record DiskFolder(CheckedDisk io, Path path, DiskIdentity identity) {
   private static final Logger LOG = LoggerFactory.getLogger(DiskFolder.class);
   private static final String IDENTITY = "disk";
   private static final String MANDATE = "mandate";
@@ -68,7 +68,7 @@ record DiskFolder(DiskIo io, Path path, DiskIdentity identity) {
           io.syncFolder(path);
         }
         done = true;
-        return new Opened(new DiskFolder(io, path, identity), lock);
+        return new Opened(new DiskFolder(new CheckedDisk(io, path), path, identity), lock);
       } finally {
         if (!done) {
           unlock(lock, path);
@@ -115,8 +115,17 @@ record DiskFolder(DiskIo io, Path path, DiskIdentity identity) {
     }
   }
 
+  /// Whether this is still the folder that was opened. Once it is not, the disk stays absent.
   boolean isPresent() {
-    return io.exists(path.resolve(IDENTITY));
+    try {
+      io.check(path);
+      if (!io.exists(path.resolve(IDENTITY))) {
+        throw io.markAbsent(path.resolve(IDENTITY));
+      }
+    } catch (IOException _) {
+      var _ = io.markAbsent(path);
+    }
+    return !io.isAbsent();
   }
 
   /// The mandate that the disk has kept; absent when its file is missing or damaged.

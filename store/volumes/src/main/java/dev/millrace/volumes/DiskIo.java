@@ -6,10 +6,21 @@ import java.util.List;
 
 /// What a store needs of a file system. Tests put a simulated disk here.
 interface DiskIo {
+  String LOCK_FILE = "lock";
+
+  /// The [#key] of a path at which nothing is.
+  int NO_FILE = 0;
+
   /// Bytes of the file system in all, and those that a write can still get.
   record Space(long capacityBytes, long usableBytes) {}
 
   boolean exists(Path path);
+
+  /// A hash of the device and inode at a path, or [#NO_FILE]. It changes when the file is replaced.
+  /// A disk that has no such numbers gives the same key for all paths.
+  default int key(Path path) throws IOException {
+    return 1;
+  }
 
   /// The names in a folder, sorted.
   List<String> list(Path folder) throws IOException;

@@ -55,8 +55,6 @@ public final class DiskStore implements ChunkStore {
   private final VolumeSet volumes;
   private final List<Damage> damage = new ArrayList<>();
 
-  private volatile boolean vanished;
-
   @GuardedBy("this")
   private @Nullable Mandate mandate;
 
@@ -170,16 +168,14 @@ public final class DiskStore implements ChunkStore {
     return known;
   }
 
-  /// Checks that the disk's folder is still there. If not, the disk gets no more volumes.
+  /// Checks that the disk's folder is still the one that was opened. If not, the disk is absent.
   public void checkPresence() {
-    if (!vanished && !folder.isPresent()) {
-      vanished = true;
-      LOG.error("event=disk-vanished path={}", path());
-    }
+    var _ = folder.isPresent();
   }
 
   /// Forgets the chunks of a volume whose files were deleted while they were open. Such files can
-  /// still be read and written, but they are no copy.
+  /// still be read and written, but they are no copy. Files that were replaced make the disk
+  /// absent, and an absent disk forgets every volume.
   ///
   /// @return whether any had vanished
   public boolean forgetVanished(VolumeId id) {
@@ -388,8 +384,18 @@ public final class DiskStore implements ChunkStore {
 
   @Override
   public ScrubReport scrub(VolumeId id, ScrubPace pace, ChunkRepair repair) {
-    return call(id, volume -> new Scrub(volume, pace, repair).run())
-        .orElse(new ScrubReport(0, 0, List.of(), 0));
+    Optional<ScrubReport> report = Optional.empty();
+    try {
+      if (!volumes.isReplaced(id)) {
+        report = call(id, volume -> new Scrub(volume, pace, repair).run());
+      }
+    } catch (MillraceException e) {
+      if (!folder.io().isAbsent()) {
+        throw e;
+      }
+    }
+    // What was read from files that have been replaced verifies nothing.
+    return report.filter(_ -> !volumes.isReplaced(id)).orElse(new ScrubReport(0, 0, List.of(), 0));
   }
 
   @Override
@@ -406,7 +412,7 @@ public final class DiskStore implements ChunkStore {
 
   /// The disk's figures.
   public DiskInfo info() {
-    if (vanished) {
+    if (folder.io().isAbsent()) {
       return new DiskInfo(id(), path().toString(), 0, 0, 0, false);
     }
     boolean writable =

@@ -61,6 +61,9 @@ enum IoFailure {
 
   /// The failure of `doing` (as in `append to`) something with `file`.
   static MillraceException explain(String doing, Path file, IOException e) {
+    if (e instanceof CheckedDisk.AbsentException) {
+      return new MillraceException(ErrorCode.IO_ERROR, doing + " " + file + ": " + text(e), e);
+    }
     String what = doing + " " + file + ": " + text(e) + ": ";
     return switch (of(e)) {
       case FULL ->

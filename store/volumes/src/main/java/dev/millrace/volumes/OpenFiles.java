@@ -108,6 +108,10 @@ final class OpenFiles {
     return evicted;
   }
 
+  synchronized boolean isOpen(CachedFile file) {
+    return open.containsKey(file);
+  }
+
   synchronized void release(Handle handle) {
     handle.users--;
   }

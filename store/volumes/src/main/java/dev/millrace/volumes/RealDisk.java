@@ -7,15 +7,26 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /// The machine's own file system.
 final class RealDisk implements DiskIo {
-  private static final String LOCK_FILE = "lock";
+  @Override
+  public int key(Path path) throws IOException {
+    try {
+      int key = Objects.hashCode(Files.readAttributes(path, BasicFileAttributes.class).fileKey());
+      return key == NO_FILE ? 1 : key;
+    } catch (NoSuchFileException _) {
+      return NO_FILE;
+    }
+  }
 
   @Override
   public boolean exists(Path path) {

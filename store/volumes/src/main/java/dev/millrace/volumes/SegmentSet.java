@@ -128,7 +128,7 @@ final class SegmentSet {
   /// header is durable: a file that is shorter than that has been damaged.
   private Segment create() {
     long number = nextNumber++;
-    DiskIo io = volume.context.io();
+    CheckedDisk io = volume.context.io();
     CachedFile file = new CachedFile(volume, number, Segment.SUFFIX);
     Path path = file.path();
     SegmentHeader header =
@@ -137,6 +137,9 @@ final class SegmentSet {
     Path unnamed = path.resolveSibling(path.getFileName() + Segment.NEW_SUFFIX);
     try {
       volume.figures.changeFiles(() -> {
+        if (io.exists(path)) {
+          throw io.markAbsent(path); // Someone has put it there.
+        }
         writeHeader(unnamed, header);
         io.move(unnamed, path);
         io.syncFolder(volume.folder);
@@ -167,6 +170,7 @@ final class SegmentSet {
   void drop(Segment segment) throws IOException {
     seal(segment);
     volume.figures.changeFiles(() -> {
+      segment.file.checkNotReplaced();
       volume.context.io().delete(segment.path());
       volume.context.io().syncFolder(volume.folder);
     });

@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 
 /// What the volumes of a disk share.
 record VolumeContext(
-    DiskIo io,
+    CheckedDisk io,
     DiskId disk,
     StoreOptions options,
     FreeSpace space,

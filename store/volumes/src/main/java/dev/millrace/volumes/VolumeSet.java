@@ -211,7 +211,7 @@ final class VolumeSet {
   /// As [DiskStore#forgetVanished].
   boolean forgetVanished(VolumeId id) {
     DiskVolume volume = volumes.get(id);
-    if (volume == null || hasItsFiles(volume)) {
+    if (volume == null || (!isReplaced(id) && hasItsFiles(volume))) {
       return changedByRebuild.remove(id);
     }
     lock.lock();
@@ -221,7 +221,7 @@ final class VolumeSet {
       }
       LOG.warn("event=volume-files-vanished volume={} folder={}", id, volume.folder);
       volume.discard();
-      if (context.io().exists(volume.folder)) {
+      if (!context.io().isAbsent() && context.io().exists(volume.folder)) {
         openRest(volume);
       } else {
         remove(volume);
@@ -240,6 +240,27 @@ final class VolumeSet {
       var _ = old.indexDamaged(new IOException(e.getMessage(), e));
       turnUnreadable(old, e);
     }
+  }
+
+  /// Checks the disk, a volume's folder and its open segments. The others are checked when they are
+  /// opened.
+  ///
+  /// @return whether the disk is absent
+  boolean isReplaced(VolumeId id) {
+    DiskVolume volume = volumes.get(id);
+    try {
+      if (volume != null) {
+        context.io().check(volume.folder);
+        for (Segment segment : volume.figures.read().segments()) {
+          if (context.budget().files.isOpen(segment.file)) {
+            segment.file.checkNotReplaced();
+          }
+        }
+      }
+    } catch (IOException e) {
+      LOG.debug("event=volume-check-failed volume={} reason=\"{}\"", id, IoFailure.text(e));
+    }
+    return context.io().isAbsent();
   }
 
   private boolean hasItsFiles(DiskVolume volume) {
@@ -276,7 +297,9 @@ final class VolumeSet {
       if (!folder.isPresent()) {
         throw new MillraceException(
             ErrorCode.READ_ONLY,
-            "disk " + folder.path() + ": it has vanished: mount it, then restart the node");
+            "disk "
+                + folder.path()
+                + ": it has vanished or was replaced: mount it, then restart the node");
       }
       context.budget().checkRoomForVolume(folder.path());
       folder.createVolume(id);
