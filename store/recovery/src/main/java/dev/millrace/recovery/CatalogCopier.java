@@ -7,7 +7,6 @@ import dev.millrace.base.FolderTree;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogBackup;
-import dev.millrace.catalog.Lineage;
 import dev.millrace.content.ContentStore;
 import dev.millrace.content.ContentWriter;
 import dev.millrace.model.BucketName;
