@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// The copies of the log form a chain. Each begins after the previous one, and one ends at each
 /// checkpoint. So a restore detects a gap, and can restore every moment between two checkpoints. A
-/// new life of the catalog (see [Lineage]) begins with a checkpoint.
+/// new lineage of the catalog begins with a checkpoint.
 ///
 /// Copies older than [#KEEP] are deleted. The newest checkpoint before that time and everything
 /// after it are kept ([CopyAges]), so that every later moment can be restored.
