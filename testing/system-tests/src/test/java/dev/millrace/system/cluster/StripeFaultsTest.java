@@ -20,6 +20,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// These properties make a campaign of it: `millrace.cluster.machines` (all hold a shard of each
 /// chunk, two of them parity), `millrace.cluster.kills` and `millrace.cluster.cuts`.
+@Tag("full")
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 final class StripeFaultsTest {
   private static final int MACHINES = Integer.getInteger("millrace.cluster.machines", 4);
