@@ -89,6 +89,7 @@ sealed interface AnalysisFolder {
             "changes.csv",
             "windows.csv",
             "gaps.csv",
+            "grid.csv",
             "episodes.csv",
             "news2.csv",
             "beats.csv");

@@ -59,7 +59,15 @@ public record Report(
   /// The vital signs of one person.
   ///
   /// @param news2 absent when the template asks for no score
-  public record Person(String name, Map<String, Sign> signs, Optional<Scores> news2) {}
+  /// @param from the time of the first row, as the CSV files write it
+  /// @param seconds from the first row until the last value ceases to hold
+  public record Person(
+      String name,
+      Map<String, Sign> signs,
+      Optional<Scores> news2,
+      Optional<String> from,
+      Optional<String> to,
+      Optional<Double> seconds) {}
 
   /// The course of one vital sign.
   ///
@@ -73,10 +81,35 @@ public record Report(
       long episodes,
       long below,
       long above,
-      Optional<Double> trendPerHour) {}
+      Optional<Double> trendPerHour,
+      Optional<Burden> burden) {}
+
+  /// How long and how far a sign was beyond its limits. The figures of a limit that the sign does
+  /// not have are absent.
+  ///
+  /// @param seconds the time that has values
+  /// @param areaBelow in the sign's unit times minutes
+  /// @param desaturations3PerHour falls by 3 points or more; only for an SpO2 that is measured
+  ///   often enough
+  public record Burden(
+      double seconds,
+      Optional<Double> low,
+      Optional<Double> minutesBelow,
+      Optional<Double> areaBelow,
+      Optional<Double> high,
+      Optional<Double> minutesAbove,
+      Optional<Double> areaAbove,
+      Optional<Double> desaturations3PerHour,
+      Optional<Double> desaturations4PerHour) {}
 
   /// How many windows have a NEWS2 score, and the highest of them.
-  public record Scores(long complete, long incomplete, Optional<Integer> highest) {}
+  ///
+  /// @param highestAtLeast the highest sum of points, with the incomplete scores
+  public record Scores(
+      long complete,
+      long incomplete,
+      Optional<Integer> highest,
+      Optional<Integer> highestAtLeast) {}
 
   /// One stored series for a chart. Its times are seconds after the report's `start`.
   ///

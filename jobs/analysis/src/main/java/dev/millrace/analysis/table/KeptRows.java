@@ -12,7 +12,6 @@ import dev.millrace.analysis.vitals.Moment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /// Writes `cleaned.csv`, and passes all values of one person and time to an algorithm. Not
 /// thread-safe.
@@ -57,19 +56,8 @@ final class KeptRows implements ExternalSort.Sink {
     if (header.channel() >= 0) {
       names.addAll(List.of("channel", "value", "unit"));
     }
-    written.forEach(field -> names.add(heading(columns.get(field))));
+    written.forEach(field -> names.add(BuiltIn.heading(columns.get(field))));
     this.cleaned = output.csv("cleaned.csv", names.toArray(String[]::new));
-  }
-
-  /// A unit is written where a reader would otherwise assume another.
-  private static String heading(Column column) {
-    Optional<String> usual = BuiltIn.STANDARD.column(column.name()).flatMap(Column::unit);
-    return column.name()
-        + column
-            .unit()
-            .filter(_ -> !column.unit().equals(usual))
-            .map(unit -> " [" + unit + "]")
-            .orElse("");
   }
 
   /// The kept rows that have a text in place of a number.

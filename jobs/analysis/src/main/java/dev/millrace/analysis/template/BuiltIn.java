@@ -27,6 +27,18 @@ public final class BuiltIn {
     return named(nameOrJson).orElseGet(() -> TemplateJson.parse(nameOrJson));
   }
 
+  /// The heading of a column in a result. It has the unit where a reader would assume another.
+  public static String heading(Column column) {
+    Optional<String> usual = STANDARD.column(column.name()).flatMap(Column::unit);
+    return column.name()
+        + column
+            .unit()
+            .filter(_ -> !column.unit().equals(usual))
+            .map(unit -> " [" + unit + "]")
+            .filter(unit -> !column.name().endsWith(unit))
+            .orElse("");
+  }
+
   private static Template only(String algorithm) {
     return STANDARD.answer("name", algorithm).answer("algorithm.name", algorithm);
   }

@@ -65,6 +65,8 @@ public record Template(
       Optional<Method> name,
       Optional<Integer> windowSeconds,
       Optional<Double> gapSeconds,
+      Optional<Double> leastEpisodeSeconds,
+      Optional<Integer> gridSeconds,
       Optional<Integer> spo2Scale,
       Optional<String> lead) {}
 

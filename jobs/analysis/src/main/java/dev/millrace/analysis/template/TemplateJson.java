@@ -144,6 +144,9 @@ public final class TemplateJson {
 
   private static void check(Template.Algorithm algorithm) {
     require(algorithm.windowSeconds().orElse(1) > 0, "algorithm.windowSeconds", "1 or more");
+    require(algorithm.gridSeconds().orElse(1) > 0, "algorithm.gridSeconds", "1 or more");
+    double least = algorithm.leastEpisodeSeconds().orElse(0.0);
+    require(least >= 0 && Double.isFinite(least), "algorithm.leastEpisodeSeconds", "0 or more");
     double gap = algorithm.gapSeconds().orElse(1.0);
     require(gap > 0 && Double.isFinite(gap), "algorithm.gapSeconds", "a number above 0");
     int scale = algorithm.spo2Scale().orElse(1);

@@ -2,48 +2,74 @@ package dev.millrace.analysis.vitals;
 
 import dev.millrace.analysis.template.Column;
 import java.io.IOException;
+import java.util.Optional;
 
-/// Writes each run of values of one sign that are under its lower or over its upper limit. Not
-/// thread-safe.
+/// Follows one sign beyond one of its limits. It writes each run of such values, and sums their
+/// time and area. Not thread-safe.
 final class Episodes {
+  private static final double MINUTE_MICROS = 60e6;
+
   private final SignTables tables;
   private final String person;
   private final Column column;
+
+  /// -1 for the lower limit, and 1 for the upper.
+  private final int side;
+
+  /// NaN when the sign has none.
+  private final double limit;
+
   private long episodes;
-  private long below;
-  private long above;
-  private int side;
+  private long allValues;
+  private long allMicros;
+  private double allArea;
+
   private long count;
   private long fromMicros;
   private long toMicros;
+  private long heldMicros;
+  private double area;
   private double extreme;
 
-  Episodes(SignTables tables, String person, Column column) {
+  private Episodes(SignTables tables, String person, Column column, int side) {
     this.tables = tables;
     this.person = person;
     this.column = column;
+    this.side = side;
+    this.limit = (side < 0 ? column.low() : column.high()).orElse(Double.NaN);
   }
 
-  void add(long micros, double value) throws IOException {
-    boolean low = column.low().isPresent() && value < column.low().get();
-    boolean high = column.high().isPresent() && value > column.high().get();
-    int next = low ? -1 : high ? 1 : 0;
-    if (next != side) {
+  static Episodes below(SignTables tables, String person, Column column) {
+    return new Episodes(tables, person, column, -1);
+  }
+
+  static Episodes above(SignTables tables, String person, Column column) {
+    return new Episodes(tables, person, column, 1);
+  }
+
+  /// Adds a value that holds for `lengthMicros`.
+  void add(long micros, double value, long lengthMicros) throws IOException {
+    double excess = side * (value - limit);
+    if (!(excess > 0)) {
       end();
-      side = next;
+      return;
+    }
+    if (count++ == 0) {
       fromMicros = micros;
       extreme = value;
     }
-    below += low ? 1 : 0;
-    above += high ? 1 : 0;
-    count++;
     toMicros = micros;
-    extreme = low ? Math.min(extreme, value) : Math.max(extreme, value);
+    heldMicros += lengthMicros;
+    area += excess * (lengthMicros / MINUTE_MICROS);
+    extreme = side < 0 ? Math.min(extreme, value) : Math.max(extreme, value);
   }
 
-  /// Ends the current episode, if there is one.
+  /// Ends the current run, if there is one.
   void end() throws IOException {
-    if (side != 0) {
+    if (count == 0) {
+      return;
+    }
+    if (heldMicros / 1e6 >= tables.leastEpisodeSeconds()) {
       episodes++;
       tables
           .row(tables.episodes(), person, column, fromMicros)
@@ -51,21 +77,35 @@ final class Episodes {
           .text(side < 0 ? "low" : "high")
           .number(count)
           .number(extreme)
+          .number(heldMicros / 1e6)
+          .number(SignTables.rounded(area))
           .endRow();
     }
-    side = 0;
+    allValues += count;
+    allMicros += heldMicros;
+    allArea += area;
     count = 0;
+    heldMicros = 0;
+    area = 0;
   }
 
   long episodes() {
     return episodes;
   }
 
-  long below() {
-    return below;
+  long values() {
+    return allValues;
   }
 
-  long above() {
-    return above;
+  Optional<Double> minutes() {
+    return figure(allMicros / MINUTE_MICROS);
+  }
+
+  Optional<Double> area() {
+    return figure(allArea);
+  }
+
+  private Optional<Double> figure(double value) {
+    return Double.isNaN(limit) ? Optional.empty() : Optional.of(SignTables.rounded(value));
   }
 }

@@ -37,6 +37,7 @@ final class News2Table {
   private long complete;
   private long incomplete;
   private int highest;
+  private int highestAtLeast = -1;
 
   News2Table(List<Column> columns, Template template, Timeline timeline, Output output)
       throws IOException {
@@ -70,7 +71,8 @@ final class News2Table {
             "systolic",
             "pulse",
             "consciousness",
-            "temperature");
+            "temperature",
+            "atLeast");
   }
 
   /// Of two columns for one parameter, the one that the template lists first counts.
@@ -107,7 +109,9 @@ final class News2Table {
     for (Column.Parameter parameter : Column.Parameter.values()) {
       csv.text(Objects.toString(points.get(parameter), ""));
     }
-    csv.endRow();
+    int atLeast = points.values().stream().mapToInt(Integer::intValue).sum();
+    highestAtLeast = Math.max(highestAtLeast, atLeast);
+    csv.number(atLeast).endRow();
   }
 
   private double number(Column.Parameter parameter, Column column, Moment.Value value) {
@@ -129,10 +133,14 @@ final class News2Table {
   Report.Scores endPerson() {
     var scores =
         new Report.Scores(
-            complete, incomplete, complete == 0 ? Optional.empty() : Optional.of(highest));
+            complete,
+            incomplete,
+            complete == 0 ? Optional.empty() : Optional.of(highest),
+            Optional.of(highestAtLeast).filter(sum -> sum >= 0));
     complete = 0;
     incomplete = 0;
     highest = 0;
+    highestAtLeast = -1;
     return scores;
   }
 }

@@ -26,7 +26,7 @@ final class SignSeries {
   private final @Nullable ChartWriter chart;
   private final ChannelCounter counter;
   private final Windows windows;
-  private final Episodes episodes;
+  private final Burden burden;
   private final Trend trend = new Trend();
   private final List<Sample> ahead = new ArrayList<>();
   private final long firstMicros;
@@ -57,7 +57,7 @@ final class SignSeries {
     this.chart = chart;
     this.counter = new ChannelCounter(column.unit().orElse(""));
     this.windows = new Windows(tables, person, column);
-    this.episodes = new Episodes(tables, person, column);
+    this.burden = new Burden(tables, person, column);
   }
 
   void addEmpty() {
@@ -111,7 +111,7 @@ final class SignSeries {
     lastValueMicros = micros;
     double seconds = tables.timeline().seconds(micros);
     windows.add(micros, sample.value());
-    episodes.add(micros, sample.value());
+    burden.add(micros, sample.value());
     trend.add(seconds, sample.value());
     if (chart != null) {
       chart.add(seconds, sample.value());
@@ -147,7 +147,7 @@ final class SignSeries {
     }
     gaps++;
     gapMicros += toMicros - from;
-    episodes.end();
+    burden.interrupt(from);
     tables
         .row(tables.gaps(), person, column, from)
         .text(tables.timeline().text().apply(toMicros))
@@ -172,7 +172,7 @@ final class SignSeries {
       endGap(lastMicros + intervalMicros);
     }
     windows.flush();
-    episodes.end();
+    burden.interrupt(lastValueMicros + intervalMicros);
     if (chart != null) {
       chart.finish();
     }
@@ -180,9 +180,15 @@ final class SignSeries {
         counter.channel(),
         gaps,
         gapMicros / 1e6,
-        episodes.episodes(),
-        episodes.below(),
-        episodes.above(),
-        trend.perHour());
+        burden.below().episodes() + burden.above().episodes(),
+        burden.below().values(),
+        burden.above().values(),
+        trend.perHour(),
+        burden.figures(intervalMicros));
+  }
+
+  /// The usual interval, after [#finish]. 0 without two times.
+  long intervalMicros() {
+    return intervalMicros;
   }
 }

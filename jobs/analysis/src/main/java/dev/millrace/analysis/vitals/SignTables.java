@@ -15,6 +15,7 @@ record SignTables(
     Timeline timeline,
     long windowMicros,
     Optional<Double> gapSeconds,
+    double leastEpisodeSeconds,
     CsvWriter windows,
     CsvWriter gaps,
     CsvWriter episodes) {
@@ -28,6 +29,7 @@ record SignTables(
         template.algorithm().flatMap(Template.Algorithm::windowSeconds).orElse(USUAL_WINDOW_SECONDS)
             * 1_000_000L,
         template.algorithm().flatMap(Template.Algorithm::gapSeconds),
+        template.algorithm().flatMap(Template.Algorithm::leastEpisodeSeconds).orElse(0.0),
         output.csv(
             "windows.csv",
             "person",
@@ -43,11 +45,26 @@ record SignTables(
             "p75",
             "p95"),
         output.csv("gaps.csv", "person", "channel", "from", "to", "seconds"),
-        output.csv("episodes.csv", "person", "channel", "from", "to", "side", "count", "extreme"));
+        output.csv(
+            "episodes.csv",
+            "person",
+            "channel",
+            "from",
+            "to",
+            "side",
+            "count",
+            "extreme",
+            "seconds",
+            "area"));
   }
 
   /// Begins a row with the cells that all three files have.
   CsvWriter row(CsvWriter table, String person, Column column, long fromMicros) {
     return table.text(person).text(column.name()).text(timeline.text().apply(fromMicros));
+  }
+
+  /// A computed figure, to six decimals.
+  static double rounded(double value) {
+    return Math.rint(value * 1e6) / 1e6;
   }
 }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The algorithm for vital signs. It holds the state of one person at a time. Not thread-safe.
@@ -28,6 +29,7 @@ public final class VitalSigns implements Algorithm {
   private final Output output;
   private final Findings findings;
   private final SignTables tables;
+  private final Grid grid;
   private final @Nullable News2Table news2;
   private final SortedMap<Integer, SignSeries> series = new TreeMap<>();
   private final Map<Integer, String> chartFiles = new HashMap<>();
@@ -56,6 +58,13 @@ public final class VitalSigns implements Algorithm {
     this.output = output;
     this.findings = findings;
     this.tables = SignTables.create(file, template, timeline, output);
+    this.grid =
+        new Grid(
+            columns,
+            IntStream.range(0, columns.size()).filter(i -> columns.get(i).numeric()).toArray(),
+            template,
+            timeline,
+            output);
     this.filled = new boolean[columns.size()];
     boolean scored = columns.stream().anyMatch(column -> column.news2().isPresent());
     this.news2 = scored ? new News2Table(columns, template, timeline, output) : null;
@@ -74,6 +83,9 @@ public final class VitalSigns implements Algorithm {
       filled[value.field()] = true;
       if (columns.get(value.field()).numeric()) {
         series(moment.person(), value.field()).add(moment.micros(), value);
+        if (!Double.isNaN(value.number())) {
+          grid.add(moment, value.field(), value.number());
+        }
       }
     }
     for (int field = 0; wide && field < filled.length; field++) {
@@ -139,8 +151,21 @@ public final class VitalSigns implements Algorithm {
                 column.high()));
       }
     }
+    grid.flush();
+    long interval =
+        series.values().stream()
+            .mapToLong(SignSeries::intervalMicros)
+            .filter(micros -> micros > 0)
+            .min()
+            .orElse(0);
     findings.person(
-        new Report.Person(name, signs, Optional.ofNullable(news2).map(News2Table::endPerson)));
+        new Report.Person(
+            name,
+            signs,
+            Optional.ofNullable(news2).map(News2Table::endPerson),
+            Optional.of(tables.timeline().text().apply(firstMicros)),
+            Optional.of(tables.timeline().text().apply(lastMicros)),
+            Optional.of((lastMicros - firstMicros + interval) / 1e6)));
     series.clear();
     chartFiles.clear();
     person = null;

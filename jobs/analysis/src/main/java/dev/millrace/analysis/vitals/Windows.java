@@ -50,9 +50,9 @@ final class Windows {
     Arrays.sort(values, 0, count);
     CsvWriter row = tables.row(tables.windows(), person, column, window * tables.windowMicros());
     row.number(count).number(values[0]).number(values[count - 1]);
-    row.number(rounded(Arrays.stream(values, 0, count).sum() / count));
+    row.number(SignTables.rounded(Arrays.stream(values, 0, count).sum() / count));
     for (double share : SHARES) {
-      row.number(rounded(percentile(share)));
+      row.number(SignTables.rounded(percentile(share)));
     }
     row.endRow();
     count = 0;
@@ -64,9 +64,5 @@ final class Windows {
     int below = (int) rank;
     return values[below]
         + (rank - below) * (values[Math.min(below + 1, count - 1)] - values[below]);
-  }
-
-  private static double rounded(double value) {
-    return Math.rint(value * 1e6) / 1e6;
   }
 }

@@ -28,9 +28,52 @@ final class VitalSignsTest {
     assertThat(result.rows("gaps.csv"))
         .containsExactly(",HR,0,1,1", ",HR,3,4,1", ",HR,8,20,12", ",HR,21,22,1");
     assertThat(result.rows("episodes.csv"))
-        .containsExactly(",HR,1,2,high,2,120", ",HR,4,4,high,1,105", ",HR,6,6,low,1,40");
+        .containsExactly(
+            ",HR,1,2,high,2,120,2,0.5",
+            ",HR,4,4,high,1,105,1,0.083333",
+            ",HR,6,6,low,1,40,1,0.166667");
     assertThat(result.channel("HR").missing()).isEqualTo(2);
     assertThat(result.sign("HR").above()).isEqualTo(3);
+  }
+
+  @Test
+  void theBurdenIsTheTimeAndTheAreaBeyondALimit() {
+    String text = "minute,MAP\n0,70\n1,60\n2,55\n3,70\n4,64\n60,70\n";
+    Result result = Result.of(text, "algorithm.leastEpisodeSeconds=120");
+
+    Report.Burden burden = result.sign("BPMean").burden().orElseThrow();
+    assertThat(burden.seconds()).isEqualTo(360);
+    assertThat(burden.minutesBelow()).contains(3.0);
+    assertThat(burden.areaBelow()).contains(16.0);
+    assertThat(burden.minutesAbove()).isEmpty();
+    assertThat(result.rows("episodes.csv")).containsExactly(",BPMean,60,120,low,2,55,120,15");
+    assertThat(Result.of(text).sign("BPMean").episodes()).isEqualTo(2);
+  }
+
+  @Test
+  void desaturationsCountWhenTheyAreDeepAndLongEnough() {
+    StringBuilder text = new StringBuilder("Time [s],SpO2\n");
+    for (int second = 0; second < 1800; second++) {
+      int at = second % 600;
+      int fall = at / 20 == 7 ? 3 : at / 20 == 15 ? 6 : at / 5 == 100 ? 8 : 0;
+      text.append(second).append(',').append(97 - fall).append('\n');
+    }
+
+    Report.Burden burden = Result.of(text.toString()).sign("SpO2").burden().orElseThrow();
+    assertThat(burden.desaturations3PerHour()).contains(12.0);
+    assertThat(burden.desaturations4PerHour()).contains(6.0);
+    assertThat(burden.minutesBelow()).contains(0.25);
+  }
+
+  @Test
+  void theGridHasAllSignsSideBySide() {
+    String text =
+        "patient,time [s],parameter,value\na,1,HR,60\na,7,SpO2,97\na,59,HR,65\na,200,HR,70\nb,201,SpO2,90\n";
+
+    assertThat(Result.of(text).files().get("grid.csv"))
+        .isEqualTo("person,time,HR,SpO2\na,0,62.5,97\na,180,70,\nb,180,,90\n");
+    assertThat(Result.of(text, "algorithm.gridSeconds=300").rows("grid.csv"))
+        .containsExactly("a,0,65,97", "b,0,,90");
   }
 
   @Test
@@ -62,14 +105,14 @@ final class VitalSignsTest {
     Result result = Result.of(text);
     assertThat(result.rows("news2.csv"))
         .containsExactly(
-            ",0,0,low,0,0,0,0,0,0,0",
-            ",1,13,high,2,0,2,2,2,3,2",
-            ",2,,incomplete,0,0,0,0,0,,0",
-            ",3,3,low-medium,3,0,0,0,0,0,0");
+            ",0,0,low,0,0,0,0,0,0,0,0",
+            ",1,13,high,2,0,2,2,2,3,2,13",
+            ",2,,incomplete,0,0,0,0,0,,0,0",
+            ",3,3,low-medium,3,0,0,0,0,0,0,3");
     assertThat(result.report().persons().getFirst().news2())
-        .contains(new Report.Scores(3, 1, Optional.of(13)));
+        .contains(new Report.Scores(3, 1, Optional.of(13), Optional.of(13)));
     assertThat(Result.of(text, "algorithm.spo2Scale=2").rows("news2.csv"))
-        .contains(",1,16,high,2,3,2,2,2,3,2");
+        .contains(",1,16,high,2,3,2,2,2,3,2,16");
   }
 
   @Test

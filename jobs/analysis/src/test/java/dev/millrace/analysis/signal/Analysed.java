@@ -47,7 +47,13 @@ record Analysed(Report report, Map<String, byte[]> files) {
         Optional.empty(),
         Optional.of(
             new Template.Algorithm(
-                Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), lead)),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                lead)),
         Optional.empty());
   }
 

@@ -1,0 +1,69 @@
+package dev.millrace.analysis.vitals;
+
+import dev.millrace.analysis.io.CsvWriter;
+import dev.millrace.analysis.io.Output;
+import dev.millrace.analysis.template.BuiltIn;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.Template;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// Writes `grid.csv`: the means of all signs side by side, for each step of time that has a value.
+/// Not thread-safe.
+final class Grid {
+  private static final int USUAL_SECONDS = 60;
+
+  private final int[] signs;
+  private final Timeline timeline;
+  private final long stepMicros;
+  private final CsvWriter csv;
+  private final double[] sums;
+  private final long[] counts;
+  private String person = "";
+  private long fromMicros;
+  private boolean filled;
+
+  /// @param signs the positions in `columns` of those that are written
+  Grid(List<Column> columns, int[] signs, Template template, Timeline timeline, Output output)
+      throws IOException {
+    this.signs = signs;
+    this.timeline = timeline;
+    this.stepMicros =
+        template.algorithm().flatMap(Template.Algorithm::gridSeconds).orElse(USUAL_SECONDS)
+            * 1_000_000L;
+    this.sums = new double[columns.size()];
+    this.counts = new long[columns.size()];
+    Stream<String> names = IntStream.of(signs).mapToObj(columns::get).map(BuiltIn::heading);
+    this.csv =
+        output.csv(
+            "grid.csv", Stream.concat(Stream.of("person", "time"), names).toArray(String[]::new));
+  }
+
+  /// Adds a value. Those of another person may follow only after [#flush].
+  void add(Moment moment, int field, double value) throws IOException {
+    if (!filled || moment.micros() < fromMicros || moment.micros() >= fromMicros + stepMicros) {
+      flush();
+      person = moment.person();
+      fromMicros = moment.micros() - Math.floorMod(moment.micros(), stepMicros);
+      filled = true;
+    }
+    sums[field] += value;
+    counts[field]++;
+  }
+
+  void flush() throws IOException {
+    if (!filled) {
+      return;
+    }
+    csv.text(person).text(timeline.text().apply(fromMicros));
+    for (int field : signs) {
+      csv.number(SignTables.rounded(sums[field] / counts[field]));
+      sums[field] = 0;
+      counts[field] = 0;
+    }
+    csv.endRow();
+    filled = false;
+  }
+}
