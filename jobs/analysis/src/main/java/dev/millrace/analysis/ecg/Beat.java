@@ -1,9 +1,34 @@
 package dev.millrace.analysis.ecg;
 
-/// A heartbeat.
+import java.util.Locale;
+
+/// A heartbeat with its place in the rhythm.
 ///
-/// @param sample the sample nearest to its largest deflection, counted from 0 and through gaps
-/// @param seconds the time of that deflection after sample 0, finer than a sample
+/// @param seconds the time of its largest deflection after sample 0, finer than a sample
+/// @param lead the index of the lead from which it was taken
 /// @param intervalSeconds the RR interval that ends with it; NaN for the first beat, and after a
 ///   stretch without a signal
-record Beat(long sample, double seconds, double intervalSeconds, BeatLabel label) {}
+/// @param normalInterval whether that interval lies between two normal beats, and hides none
+/// @param fast whether it is early, or belongs to a run of fast beats
+record Beat(
+    double seconds,
+    int lead,
+    double intervalSeconds,
+    BeatLabel label,
+    boolean normalInterval,
+    boolean fast,
+    Kind rhythm) {
+  /// What the rhythm around a beat is like.
+  enum Kind {
+    REGULAR,
+    IRREGULAR,
+    PACED,
+    NOISY;
+
+    private final String word = name().toLowerCase(Locale.ROOT);
+
+    String word() {
+      return word;
+    }
+  }
+}

@@ -8,7 +8,7 @@ public enum BeatLabel {
   EARLY("S", 1),
   /// Early, and of another shape.
   EARLY_OTHER_SHAPE("V", 2),
-  /// Of another shape but not early, or among too few beats to compare.
+  /// Of another shape but not early, in noise, or in a long fast run.
   OTHER("Q", 3);
 
   private final String symbol;

@@ -1,60 +1,146 @@
 package dev.millrace.analysis.ecg;
 
+import dev.millrace.analysis.qrs.Medians;
+import dev.millrace.analysis.qrs.Qrs;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 
-/// Labels the beats of a block by comparing each with the beats nearby.
+/// Labels beats by comparing each with the beats around it. It holds some hours of beats, and
+/// labels them together.
 final class BeatLabeller {
-  /// A beat is early if its interval is at most this share of the usual one.
-  private static final double EARLY = 0.85;
+  private static final int HELD_BEATS = 24_000;
 
-  /// The same for a beat of another shape, for which less evidence is enough.
-  private static final double EARLY_OTHER_SHAPE = 0.95;
+  /// A beat is labelled with this many beats on each side.
+  private static final int MARGIN_BEATS = FastRuns.MOST_BEATS + 100;
 
-  /// The least correlation with the usual shape.
-  private static final double SAME_SHAPE = 0.85;
+  private static final int NEARBY = 8;
 
-  /// This many successive beats are compared with the same usual shape.
-  private static final int GROUP = 32;
+  /// A beat is early if its interval falls by this multiple of the jitter, within two bounds.
+  private static final double TIMES_JITTER = 8;
 
-  private BeatLabeller() {}
+  private static final double LEAST_FALL = 0.1;
+  private static final double MOST_FALL = 0.2;
 
-  /// @param usual from [BeatDetector#usualIntervals]
-  static List<BeatLabel> label(List<Candidate> beats, double[] usual) {
-    List<BeatLabel> labels = new ArrayList<>();
-    for (int start = 0; start < beats.size(); start += GROUP) {
-      Shape shape = usualShape(beats, usual, start);
-      for (int i = start; i < Math.min(start + GROUP, beats.size()); i++) {
-        double share = share(beats, usual, i);
-        if (shape.correlation(beats.get(i).shape()) < SAME_SHAPE) {
-          labels.add(share <= EARLY_OTHER_SHAPE ? BeatLabel.EARLY_OTHER_SHAPE : BeatLabel.OTHER);
-        } else {
-          // Breathing changes the intervals too, but gradually.
-          boolean early =
-              share <= EARLY
-                  && (labels.getLast().isEarly() || share <= EARLY * share(beats, usual, i - 1));
-          labels.add(early ? BeatLabel.EARLY : BeatLabel.NORMAL);
-        }
-      }
-    }
-    return labels;
+  /// For a beat of another shape less evidence is enough: this fall, or a pause after it.
+  private static final double FALL_OF_OTHER_SHAPE = 0.05;
+
+  private static final double PAUSE = 1.12;
+
+  /// Where the rhythm is irregular, a beat of another shape is early unless it comes this late.
+  private static final double LATE = 1.1;
+
+  /// Two intervals within this multiple of the usual one have an extra beat between them. It does
+  /// not make the next one early.
+ private static final double INTERPOLATED = 1.25;
+
+  /// The beats of a longer run are a rhythm of their own, and not early.
+  private static final int MOST_EARLY_RUN = 200;
+
+  /// An interval that is longer than the usual one by this factor may hide a beat.
+  private static final double LONGEST_NN = 1.6;
+
+  private final Consumer<Beat> next;
+  private final List<Qrs> beats = new ArrayList<>();
+
+  /// The held beats before this one were passed on.
+  private int first;
+
+  private BeatLabel previous = BeatLabel.OTHER;
+
+  /// The usual interval at the last normal beat.
+ private double lastUsual;
+
+  BeatLabeller(Consumer<Beat> next) {
+    this.next = next;
   }
 
-  /// The median shape of the beats around a group that are on time.
-  private static Shape usualShape(List<Candidate> beats, double[] usual, int start) {
-    List<Shape> shapes = new ArrayList<>();
-    for (int i = Math.max(0, start - GROUP); i < Math.min(start + 2 * GROUP, beats.size()); i++) {
-      if (share(beats, usual, i) > EARLY_OTHER_SHAPE) {
-        shapes.add(beats.get(i).shape());
-      }
+  void add(Qrs beat) {
+    beats.add(beat);
+    if (beats.size() == HELD_BEATS) {
+      new Series().pass(HELD_BEATS - MARGIN_BEATS);
+      beats.subList(0, HELD_BEATS - 2 * MARGIN_BEATS).clear();
+      first = MARGIN_BEATS;
     }
-    return shapes.isEmpty() ? beats.get(start).shape() : Shape.median(shapes);
   }
 
-  /// The interval before a beat, divided by the usual one.
-  private static double share(List<Candidate> beats, double[] usual, int index) {
-    return index == 0
-        ? 1
-        : (beats.get(index).seconds() - beats.get(index - 1).seconds()) / usual[index];
+  void finish() {
+    new Series().pass(beats.size());
+  }
+
+  /// What is derived from the held beats.
+  private final class Series {
+    private final double[] intervals = beats.stream().mapToDouble(Qrs::intervalSeconds).toArray();
+    private final int[] runs = FastRuns.lengths(intervals);
+ private final Regularity regularity = new Regularity(beats, intervals, runs);
+    private final double[] usual = usualIntervals();
+
+    void pass(int end) {
+      for (int i = first; i < end; i++) {
+        Qrs beat = beats.get(i);
+        Beat.Kind kind = regularity.kind(i);
+        BeatLabel label = label(i, kind);
+        boolean normal =
+            label == BeatLabel.NORMAL
+                && previous == BeatLabel.NORMAL
+                && intervals[i] > 0
+                && (kind == Beat.Kind.IRREGULAR || !(intervals[i] >= LONGEST_NN * usual[i]));
+        boolean fast = label.isEarly() || (runs[i] > 0 && kind == Beat.Kind.REGULAR);
+        next.accept(new Beat(beat.seconds(), beat.lead(), intervals[i], label, normal, fast, kind));
+        previous = label;
+ lastUsual = label == BeatLabel.NORMAL && usual[i] > 0 ? usual[i] : lastUsual;
+      }
+    }
+
+    /// Medians of the means of two successive intervals, which an early beat and its pause keep.
+    private double[] usualIntervals() {
+      double[] means = new double[intervals.length];
+      Arrays.setAll(
+          means,
+          i -> i == 0 || runs[i] > 2 || runs[i - 1] > 2 ? Double.NaN : (at(i - 1) + at(i)) / 2);
+      return Medians.around(means, NEARBY);
+    }
+
+    private BeatLabel label(int i, Beat.Kind kind) {
+      if (kind == Beat.Kind.NOISY) {
+        return BeatLabel.OTHER;
+      }
+      if (beats.get(i).hasOtherShape()) {
+        return isEarlyOfOtherShape(i, kind) ? BeatLabel.EARLY_OTHER_SHAPE : BeatLabel.OTHER;
+      }
+      if (kind == Beat.Kind.IRREGULAR) {
+        return BeatLabel.NORMAL;
+      }
+      if (runs[i] > MOST_EARLY_RUN) {
+        return BeatLabel.OTHER;
+      }
+      return runs[i] > 0 || isEarly(i) ? BeatLabel.EARLY : BeatLabel.NORMAL;
+    }
+
+    private boolean isEarlyOfOtherShape(int i, Beat.Kind kind) {
+      double expected = previous == BeatLabel.EARLY_OTHER_SHAPE ? Math.max(usual[i], lastUsual) : usual[i];
+      return runs[i] > 0
+          || at(i) <= (1 - FALL_OF_OTHER_SHAPE) * expected
+          || (at(i) < LATE * usual[i] && (kind == Beat.Kind.IRREGULAR || at(i + 1) >= PAUSE * at(i)));
+    }
+
+    /// Breathing shortens the intervals too, but gradually, and without a pause afterward.
+    private boolean isEarly(int i) {
+      double fall = TIMES_JITTER * regularity.jitter(i);
+      double share = 1 - (fall < MOST_FALL ? Math.max(LEAST_FALL, fall) : MOST_FALL);
+      boolean sudden = !(at(i) > share * at(i - 1));
+      boolean pause = !(at(i) > share * at(i + 1));
+      if (at(i) <= (1 - MOST_FALL) * usual[i]) {
+        
+        boolean interpolated = previous != BeatLabel.NORMAL && at(i - 1) + at(i) < INTERPOLATED * usual[i];
+        return !interpolated && (sudden || previous.isEarly());
+      }
+      return sudden && pause && at(i) <= (1 - LEAST_FALL) * usual[i];
+    }
+
+    private double at(int i) {
+      return i >= 0 && i < intervals.length ? intervals[i] : Double.NaN;
+    }
   }
 }

@@ -1,107 +1,93 @@
 package dev.millrace.analysis.ecg;
 
-import static dev.millrace.analysis.ecg.Figures.figure;
-import static dev.millrace.analysis.ecg.Figures.round;
-
 import dev.millrace.analysis.report.EcgSummary;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Consumer;
+import java.util.DoubleSummaryStatistics;
+import java.util.EnumMap;
+import java.util.Map;
 
-/// Takes beats and gaps in the order of time, and derives the intervals and the figures.
+/// The figures of a series of beats: of a whole recording, or of one window.
+///
+/// Irregular and paced stretches are no part of the variability. When they are most of the series,
+/// the rest does not describe it, so the variability is that of all stretches.
 final class Rhythm {
-  /// A longer time without a beat is a stretch without a signal, and not an RR interval.
-  private static final double LONGEST_INTERVAL_SECONDS = 4;
+  private static final int RUN_BEATS = 3;
 
-  /// An interval that is longer than the usual one by this factor may hide a beat.
-  private static final double LONGEST_NN = 1.6;
-
-  private final double hertz;
-  private final Consumer<Beat> listener;
-  private final HeartRateVariability variability = new HeartRateVariability();
-  private final List<EcgSummary.Stretch> stretches = new ArrayList<>();
-  private long stretchCount;
-  private double stretchSeconds;
-
-  /// The time of the last beat, or the end of the last gap.
-  private double lastSeconds;
-
-  private boolean afterBeat;
-  private boolean afterNormalBeat;
+  private final HeartRateVariability regular = new HeartRateVariability();
+  private final HeartRateVariability all = new HeartRateVariability();
+  private final DoubleSummaryStatistics millis = new DoubleSummaryStatistics();
+  private final Map<Beat.Kind, Long> kinds = new EnumMap<>(Beat.Kind.class);
   private long beats;
   private long normalBeats;
   private long earlyBeats;
-  private long intervals;
-  private double intervalSum;
-  private double shortest = Double.POSITIVE_INFINITY;
-  private double longest = Double.NEGATIVE_INFINITY;
+  private long fastInARow;
+  private long fastRuns;
 
-  Rhythm(double hertz, Consumer<Beat> listener) {
-    this.hertz = hertz;
-    this.listener = listener;
+  void add(Beat beat) {
+    beats++;
+    normalBeats += beat.label() == BeatLabel.NORMAL ? 1 : 0;
+    earlyBeats += beat.label().isEarly() ? 1 : 0;
+    fastInARow = beat.fast() ? fastInARow + 1 : 0;
+    fastRuns += fastInARow == RUN_BEATS ? 1 : 0;
+    kinds.merge(beat.rhythm(), 1L, Long::sum);
+    if (!Double.isNaN(beat.intervalSeconds())) {
+      millis.accept(1000 * beat.intervalSeconds());
+    }
+    addTo(all, beat, beat.normalInterval());
+    addTo(regular, beat, beat.normalInterval() && beat.rhythm() == Beat.Kind.REGULAR);
   }
 
-  void beat(double seconds, BeatLabel label, double usualIntervalSeconds) {
-    notePause(seconds);
-    double interval = afterBeat ? seconds - lastSeconds : Double.NaN;
-    boolean normal = label == BeatLabel.NORMAL;
-    if (afterBeat) {
-      intervals++;
-      intervalSum += interval;
-      shortest = Math.min(shortest, interval);
-      longest = Math.max(longest, interval);
-    }
-    if (normal && afterNormalBeat && interval < LONGEST_NN * usualIntervalSeconds) {
-      variability.add(seconds, interval * 1000);
+  private static void addTo(HeartRateVariability variability, Beat beat, boolean counts) {
+    if (counts) {
+      variability.add(beat.seconds(), 1000 * beat.intervalSeconds());
+    } else if (Double.isNaN(beat.intervalSeconds())) {
+      variability.gap();
     } else {
       variability.skip();
     }
-    beats++;
-    normalBeats += normal ? 1 : 0;
-    earlyBeats += label.isEarly() ? 1 : 0;
-    lastSeconds = seconds;
-    afterBeat = true;
-    afterNormalBeat = normal;
-    listener.accept(new Beat(Math.round(seconds * hertz), seconds, interval, label));
   }
 
-  void gap(double fromSeconds, double toSeconds, String reason) {
-    notePause(fromSeconds);
-    addStretch(fromSeconds, toSeconds, reason);
+  long beats() {
+    return beats;
   }
 
-  EcgSummary finish(String lead, double endSeconds) {
-    notePause(endSeconds);
-    return new EcgSummary(
-        lead,
-        round(hertz),
-        beats,
-        normalBeats,
-        earlyBeats,
-        figure(60 * intervals / intervalSum),
-        figure(1000 * intervalSum / intervals),
-        figure(1000 * shortest),
-        figure(1000 * longest),
-        variability.finish(),
-        round(stretchSeconds),
-        stretchCount,
-        stretches);
+  long normalBeats() {
+    return normalBeats;
   }
 
-  private void notePause(double seconds) {
-    if (seconds - lastSeconds > LONGEST_INTERVAL_SECONDS) {
-      addStretch(lastSeconds, seconds, "no beats");
-    }
+  long earlyBeats() {
+    return earlyBeats;
   }
 
-  private void addStretch(double fromSeconds, double toSeconds, String reason) {
-    if (stretchCount++ < EcgSummary.LISTED_STRETCHES) {
-      stretches.add(new EcgSummary.Stretch(round(fromSeconds), round(toSeconds), reason));
-    }
-    stretchSeconds += toSeconds - fromSeconds;
-    lastSeconds = toSeconds;
-    afterBeat = false;
-    afterNormalBeat = false;
-    variability.gap();
+  long fastRuns() {
+    return fastRuns;
+  }
+
+  /// All RR intervals.
+  DoubleSummaryStatistics millis() {
+    return millis;
+  }
+
+  /// Beats a minute, or NaN.
+  double meanRate() {
+    return 60_000.0 * millis.getCount() / millis.getSum();
+  }
+
+  /// The share of the beats that have this rhythm.
+  double share(Beat.Kind kind) {
+    return (double) kinds.getOrDefault(kind, 0L) / Math.max(1, beats);
+  }
+
+  boolean isMostlyRegular() {
+    return share(Beat.Kind.REGULAR) >= share(Beat.Kind.IRREGULAR) + share(Beat.Kind.PACED);
+  }
+
+  EcgSummary.Variability variability() {
+    return (isMostlyRegular() ? regular : all).finish();
+  }
+
+  /// The share of the RR intervals that are no part of the variability.
+  double leftOutShare() {
+    long intervals = millis.getCount();
+    return (double) (intervals - variability().nnIntervals()) / Math.max(1, intervals);
   }
 }

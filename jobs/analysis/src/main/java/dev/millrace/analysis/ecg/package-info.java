@@ -1,8 +1,8 @@
-/// The analysis of one ECG lead: beats, their labels, and heart rate variability.
+/// The rhythm of an ECG or of a list of RR intervals: labels of beats, heart rate variability, and
+/// a judgement of how far they can be trusted.
 ///
-/// All but `EcgAnalysis`, which writes the results, is pure. Time is linear and memory is bounded.
-/// No rule depends on the unit, the gain or the polarity of the signal. `docs/analysis-signals.md`
-/// describes the methods.
+/// Beats pass `Coverage`, `BeatLabeller` and `Rhythm`, which are pure. Time is linear and memory is
+/// bounded. `docs/analysis-signals.md` describes the methods.
 @NullMarked
 package dev.millrace.analysis.ecg;
 

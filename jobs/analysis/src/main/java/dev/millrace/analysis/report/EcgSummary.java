@@ -1,13 +1,18 @@
 package dev.millrace.analysis.report;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
-/// What was found in one lead of an ECG. A figure is absent if the lead has too few beats for it.
+/// What was found in an ECG, or in a list of RR intervals. A figure is absent if there are too few
+/// beats for it.
 ///
+/// @param lead the one from which most beats were taken
+/// @param samplesPerSecond 0 for a list of intervals
 /// @param meanRate beats a minute, from the mean RR interval
 /// @param noSignalStretches how many stretches have no signal
 /// @param noSignal the first [#LISTED_STRETCHES] of them
+/// @param quality absent in the reports of release 0.2.0
 public record EcgSummary(
     String lead,
     double samplesPerSecond,
@@ -21,7 +26,8 @@ public record EcgSummary(
     Variability variability,
     double noSignalSeconds,
     long noSignalStretches,
-    List<Stretch> noSignal) {
+    List<Stretch> noSignal,
+    Optional<Quality> quality) {
   public static final int LISTED_STRETCHES = 1000;
 
   public EcgSummary {
@@ -33,6 +39,8 @@ public record EcgSummary(
   /// @param pnn50 in percent
   /// @param lf the power from 0.04 to 0.15 Hz, in ms²
   /// @param hf the power from 0.15 to 0.4 Hz, in ms²
+  /// @param sd1Millis the width of the Poincaré plot
+  /// @param sd2Millis its length
   public record Variability(
       long nnIntervals,
       Optional<Double> sdnnMillis,
@@ -40,10 +48,31 @@ public record EcgSummary(
       Optional<Double> pnn50,
       Optional<Double> lf,
       Optional<Double> hf,
-      Optional<Double> lfHf) {}
+      Optional<Double> lfHf,
+      Optional<Double> sd1Millis,
+      Optional<Double> sd2Millis) {}
+
+  /// How far the figures can be trusted. Shares are from 0 to 1.
+  ///
+  /// @param seconds the length of the ECG, with its gaps
+  /// @param usableShare of that time: it has a signal, and is not noisy
+  /// @param leftOutShare of the RR intervals: they are no part of the variability
+  /// @param irregularShare of the beats: their rhythm is too irregular to call one early
+  /// @param pacedShare of the beats: they seem to come from a pacemaker
+  /// @param fastRuns how often three or more beats in a row were early or suddenly fast
+  /// @param leads for each lead, the share of the beats that were taken from it
+  public record Quality(
+      double seconds,
+      double usableShare,
+      double leftOutShare,
+      double irregularShare,
+      double pacedShare,
+      long fastRuns,
+      Map<String, Double> leads) {}
 
   /// A time without a signal.
   ///
-  /// @param reason `missing` samples, a `flat` line, or `no beats`, which is noise or a pause
+  /// @param reason `missing` samples, a `flat` line, a fast `oscillation`, or `no beats`, which is
+  ///   noise or a pause
   public record Stretch(double fromSeconds, double toSeconds, String reason) {}
 }

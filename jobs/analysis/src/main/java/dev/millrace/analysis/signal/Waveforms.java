@@ -169,7 +169,10 @@ final class Waveforms implements SignalReader.Frames {
               .toArray();
       this.counter = findings.channel(name, unit);
       this.chart = new ChartWriter(output, findings.chartFile());
-      this.ecg = isLead ? new EcgAnalysis(name, hertz, output, findings) : null;
+      this.ecg =
+          isLead
+              ? new EcgAnalysis(List.of(name), hertz, CsvWriter::plain, template, output, findings)
+              : null;
     }
 
     boolean rejects(double value) {

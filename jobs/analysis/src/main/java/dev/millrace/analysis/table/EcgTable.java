@@ -3,12 +3,15 @@ package dev.millrace.analysis.table;
 import dev.millrace.analysis.chart.ChartWriter;
 import dev.millrace.analysis.ecg.EcgAnalysis;
 import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.io.CsvWriter;
 import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.report.Findings;
+import dev.millrace.analysis.template.BuiltIn;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.vitals.Algorithm;
 import dev.millrace.analysis.vitals.Moment;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Passes one column of a table to the analysis of an ECG, with the samples that a gap lacks.
@@ -32,7 +35,14 @@ final class EcgTable implements Algorithm {
     this.findings = findings;
     this.stepMicros = layout.sampling().stepMicros();
     Column lead = layout.fields().get(layout.lead());
-    this.ecg = new EcgAnalysis(lead.name(), layout.sampling().perSecond(), output, findings);
+    this.ecg =
+        new EcgAnalysis(
+            List.of(lead.name()),
+            layout.sampling().perSecond(),
+            CsvWriter::plain,
+            BuiltIn.STANDARD,
+            output,
+            findings);
     this.chart = new ChartWriter(output, findings.chartFile());
   }
 

@@ -18,7 +18,7 @@ final class LeadTest {
   private static final int HERTZ = 250;
 
   private final List<Double> times = new ArrayList<>();
-  private final List<Beat> beats = new ArrayList<>();
+  private final List<List<String>> beats = new ArrayList<>();
 
   @ParameterizedTest
   @ValueSource(doubles = {62.5, 128, 360, 1000})
@@ -107,8 +107,8 @@ final class LeadTest {
       }
     }
     EcgSummary summary = analyse(ecg.millivolts(), HERTZ);
-    assertThat(beats.get(30).label()).isEqualTo(BeatLabel.EARLY);
-    assertThat(beats.get(60).label()).isEqualTo(BeatLabel.EARLY_OTHER_SHAPE);
+    assertThat(beats.get(30).get(1)).isEqualTo("S");
+    assertThat(beats.get(60).get(1)).isEqualTo("V");
     assertThat(summary.earlyBeats()).isEqualTo(2);
     assertThat(summary.variability().nnIntervals()).isEqualTo(99 - 4);
     assertThat(summary.variability().rmssdMillis().orElseThrow()).isLessThan(0.5);
@@ -131,11 +131,9 @@ final class LeadTest {
 
   @Test
   void aGapOfYearsTakesNoTime() {
-    Lead lead = new Lead("II", HERTZ, beats::add);
-    lead.skip(100_000_000_000L);
-    Arrays.stream(regular(HERTZ, 10, _ -> 1).millivolts()).forEach(lead::add);
-    assertThat(lead.finish().beats()).isEqualTo(10);
-    assertThat(beats.getFirst().sample()).isEqualTo(100_000_000_100L);
+    Found found = Found.afterGap(100_000_000_000L, HERTZ, regular(HERTZ, 10, _ -> 1).millivolts());
+    assertThat(found.beats()).hasSize(10);
+    assertThat(found.beats().getFirst()).startsWith("100000000100");
   }
 
   @Test
@@ -178,15 +176,15 @@ final class LeadTest {
   }
 
   private EcgSummary analyse(double[] samples, double hertz) {
-    Lead lead = new Lead("II", hertz, beats::add);
-    Arrays.stream(samples).forEach(lead::add);
-    return lead.finish();
+    Found found = Found.inLeads(hertz, samples);
+    beats.addAll(found.beats());
+    return found.summary();
   }
 
   private void assertBeatsAtTheirTimes() {
     assertThat(beats.size()).isEqualTo(times.size());
     for (int i = 0; i < times.size(); i++) {
-      assertThat(beats.get(i).seconds()).isCloseTo(times.get(i), within(0.012));
+      assertThat(Double.parseDouble(beats.get(i).get(2))).isCloseTo(times.get(i), within(0.012));
     }
   }
 }

@@ -104,7 +104,7 @@ final class EdfTest {
     assertThat(ecg.noSignal()).containsExactly(new EcgSummary.Stretch(400, 410, "flat"));
     assertThat(ecg.meanRate().orElseThrow()).isCloseTo(60 / 0.85, within(0.2));
     assertThat(result.lines("beats.csv"))
-        .startsWith("sample,label", "125,N")
+        .anyMatch(row -> row.startsWith("125,N,0.5,"))
         .hasSize((int) ecg.beats() + 1);
   }
 

@@ -108,7 +108,7 @@ final class PublicRecordsTest {
   void analysesABedsideRecordWithClippedSamples() throws IOException {
     Analysed result = Analysed.of(source("mimic2", "v102s.hea"), source("mimic2", "v102s.dat"));
     assertThat(result.report().kept()).isEqualTo(75_000);
-    assertThat(result.report().warnings()).isEmpty();
+    assertThat(result.report().warnings()).anyMatch(text -> text.contains("of the ECG is usable"));
     assertThat(result.report().channels()).containsOnlyKeys("II", "V", "PLETH", "RESP");
     assertThat(result.report().ecg().orElseThrow().lead()).isEqualTo("II");
   }
@@ -150,7 +150,9 @@ final class PublicRecordsTest {
   /// Resamples by linear interpolation, and rounds to whole steps after the gain.
   private static double[] detect(double[] lead, Variant variant) throws IOException {
     try (Output output = new Output(() -> {})) {
-      EcgAnalysis ecg = new EcgAnalysis("lead", variant.hertz(), output, new Findings());
+      EcgAnalysis ecg =
+          new EcgAnalysis(
+              List.of("lead"), variant.hertz(), _ -> "", BuiltIn.STANDARD, output, new Findings());
       for (int i = 0; i < (int) (lead.length * variant.hertz() / HERTZ); i++) {
         double place = i * HERTZ / variant.hertz();
         int left = Math.min((int) place, lead.length - 2);

@@ -1,4 +1,4 @@
-package dev.millrace.analysis.ecg;
+package dev.millrace.analysis.qrs;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,6 +42,11 @@ final class BeatDetector {
   private static final double SHORT_WEIGHT = 0.5;
   private static final double PAUSE_COST = 1.5;
 
+  /// Above this ratio of background to level, an extra wave is more likely noise than a beat.
+  private static final double QUIET = 0.06;
+
+  private static final double NOISY_SHORT_WEIGHT = 15;
+
   /// A wave beside a beat may be its P or T wave below this share of the beat's curvature.
   private static final double MINOR = 0.45;
 
@@ -70,31 +75,33 @@ final class BeatDetector {
   private static final int NEARBY = 8;
 
   private final List<Candidate> candidates;
-  private final double blockSeconds;
+  private final Trace trace;
+ private final Companions companions;
   private final double[] scores;
 
   /// The usual interval at each candidate, or 0 while it is unknown.
   private final double[] intervals;
 
-  private BeatDetector(List<Candidate> candidates, double blockSeconds) {
+  private BeatDetector(List<Candidate> candidates, Trace trace) {
     this.candidates = candidates;
-    this.blockSeconds = blockSeconds;
+    this.trace = trace;
+ this.companions = new Companions(trace);
     this.scores = new double[candidates.size()];
     this.intervals = new double[candidates.size()];
   }
 
-  /// The beats among the first `count` samples, which have no gap.
-  static List<Candidate> detect(double[] samples, int count, double hertz) {
-    return new BeatDetector(Candidates.find(samples, count, hertz), count / hertz).detect();
+  /// The beats among the candidates of a trace.
+  static List<Candidate> detect(Trace trace, List<Candidate> candidates) {
+    return new BeatDetector(candidates, trace).detect();
   }
 
   /// For each of at least three beats, the usual interval nearby. It is the median of the means of
   /// two successive intervals, so an early beat and the pause after it do not change it.
-  static double[] usualIntervals(List<Candidate> beats) {
-    double[] means = new double[beats.size()];
+  static double[] usualIntervals(double[] seconds) {
+    double[] means = new double[seconds.length];
     for (int i = 0; i < means.length; i++) {
       int middle = Math.clamp(i, 1, means.length - 2);
-      means[i] = (beats.get(middle + 1).seconds() - beats.get(middle - 1).seconds()) / 2;
+      means[i] = (seconds[middle + 1] - seconds[middle - 1]) / 2;
     }
     return Medians.around(means, NEARBY);
   }
@@ -102,10 +109,10 @@ final class BeatDetector {
   private List<Candidate> detect() {
     Arrays.setAll(
         scores, i -> score(candidates.get(i), FIRST_THRESHOLD * candidates.get(i).level()));
-    List<Candidate> beats = bestSequence();
+    List<Candidate> beats = companions.removeFrom( bestSequence());
     if (beats.size() >= 3) {
       learnFrom(beats);
-      beats = bestSequence();
+      beats = companions.removeFrom( bestSequence());
     }
     return withoutNoise(beats);
   }
@@ -118,7 +125,7 @@ final class BeatDetector {
   private void learnFrom(List<Candidate> beats) {
     double[] strengths = beats.stream().mapToDouble(Candidate::strength).toArray();
     double[] levels = Medians.lowerSide(strengths, NEARBY);
-    double[] usual = usualIntervals(beats);
+    double[] usual = usualIntervals(beats.stream().mapToDouble(Candidate::seconds).toArray());
     double[] sharpness =
         Medians.around(beats.stream().mapToDouble(Candidate::sharpness).toArray(), NEARBY);
     int near = 0;
@@ -140,7 +147,7 @@ final class BeatDetector {
 
   /// How much a candidate resembles the beats around `near`: the second best correlation, because
   /// one match can be chance.
-  private static double likeness(Candidate candidate, List<Candidate> beats, int near) {
+  static double likeness(Candidate candidate, List<Candidate> beats, int near) {
     double best = 0;
     double second = 0;
     for (int i = Math.max(0, near - 2 * NEARBY); i <= near + 2 * NEARBY && i < beats.size(); i++) {
@@ -186,7 +193,7 @@ final class BeatDetector {
         }
       }
       totals[i] = total + scores[i];
-      double atEnd = totals[i] - pauseCost(blockSeconds - seconds, i);
+      double atEnd = totals[i] - pauseCost(trace.seconds() - seconds, i);
       if (atEnd > bestTotal) {
         bestTotal = atEnd;
         last = i;
@@ -206,9 +213,10 @@ final class BeatDetector {
     double seconds = second.seconds() - first.seconds();
     double cost = pauseCost(seconds, to);
     if (intervals[to] > 0) {
-      cost += SHORT_WEIGHT * excess(SHORT * intervals[to] / seconds);
+      double noise = Math.max(0, second.background() / second.level() - QUIET);
+ cost += (SHORT_WEIGHT + NOISY_SHORT_WEIGHT * noise) * excess(SHORT * intervals[to] / seconds);
     }
-    if (seconds < T_WAVE_END_SECONDS) {
+    if (seconds < T_WAVE_END_SECONDS && !companions.isBeatAfter(second, first)) {
       double weight = (T_WAVE_END_SECONDS - seconds) / (T_WAVE_END_SECONDS - T_WAVE_SECONDS);
       cost += MINOR_WEIGHT * Math.min(1, weight) * minor(second, first);
     }

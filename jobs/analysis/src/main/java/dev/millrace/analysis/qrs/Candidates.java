@@ -1,4 +1,4 @@
-package dev.millrace.analysis.ecg;
+package dev.millrace.analysis.qrs;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,11 +14,6 @@ final class Candidates {
   private static final double LOW_HERTZ = 5;
 
   private static final double HIGH_HERTZ = 20;
-
-  /// The wider band in which a wave is placed and its shape is taken.
-  private static final double WAVE_LOW_HERTZ = 2;
-
-  private static final double WAVE_HIGH_HERTZ = 25;
 
   private static final double ENVELOPE_SECONDS = 0.1;
 
@@ -42,38 +37,44 @@ final class Candidates {
   /// A peak rises above the envelope nearby by this factor. Steady hum has no such peak.
   private static final double PROMINENCE = 1.2;
 
+  private final Trace trace;
   private final double hertz;
   private final double[] envelope;
   private final double[] wave;
   private final int windowSamples;
 
-  private Candidates(double[] samples, int count, double hertz) {
-    this.hertz = hertz;
-    this.envelope = envelope(BandPass.apply(samples, count, hertz, LOW_HERTZ, HIGH_HERTZ));
-    this.wave = BandPass.apply(samples, count, hertz, WAVE_LOW_HERTZ, WAVE_HIGH_HERTZ);
+  Candidates(Trace trace) {
+    this.trace = trace;
+    this.hertz = trace.hertz;
+    this.envelope = envelopeOf(BandPass.apply(trace.samples, hertz, LOW_HERTZ, HIGH_HERTZ));
+    this.wave = trace.wave;
     this.windowSamples = samples(WINDOW_SECONDS);
+    trace.absent.stream().forEach(i -> envelope[i] = 0);
   }
 
-  /// The candidates among the first `count` samples, in the order of time.
-  static List<Candidate> find(double[] samples, int count, double hertz) {
-    return new Candidates(samples, count, hertz).find();
+  /// The strength of the slopes at each sample. It is not a copy.
+  double[] envelope() {
+    return envelope;
   }
 
-  private List<Candidate> find() {
+  /// The candidates in the order of time.
+  List<Candidate> find() {
     int windows = Math.max(1, envelope.length / windowSamples);
     double[] maxima = new double[windows];
     double[] backgrounds = new double[windows];
     measure(maxima, backgrounds);
-    double[] levels = Medians.lowerSide(maxima, LEVEL_WINDOWS);
-    double lowestLevel = LOWEST_LEVEL * Medians.of(maxima, 0, windows);
     int polarity = polarity(maxima);
+    double usual = Medians.of(Arrays.stream(maxima).filter(peak -> peak > 0).toArray());
+    Arrays.setAll(maxima, i -> maxima[i] > 0 ? maxima[i] : usual);
+    double[] levels = Medians.lowerSide(maxima, LEVEL_WINDOWS);
+    double lowestLevel = LOWEST_LEVEL * usual;
     List<Candidate> found = new ArrayList<>();
     for (int window = 0; window < windows; window++) {
       double level = Math.max(levels[window], lowestLevel);
       for (int i = window * windowSamples, end = end(window, windows); i < end; i++) {
         if (envelope[i] > SMALLEST_SHARE_OF_LEVEL * level && isPeak(i)) {
           double seconds = deflection(i, polarity);
-          Shape shape = Shape.at(wave, hertz, seconds);
+          Shape shape = Shape.at(trace, seconds);
           found.add(
               new Candidate(
                   seconds,
@@ -90,7 +91,7 @@ final class Candidates {
   }
 
   /// The root mean square of the slope in a moving window.
-  private double[] envelope(double[] filtered) {
+  private double[] envelopeOf(double[] filtered) {
     int count = filtered.length;
     double[] sums = new double[count + 1];
     for (int i = 0; i < count; i++) {
@@ -131,7 +132,9 @@ final class Candidates {
       while (envelope[peak] < maxima[window]) {
         peak++;
       }
-      votes += Math.signum(wave[extreme(peak, 1)] + wave[extreme(peak, -1)]);
+      votes +=
+          Math.signum(maxima[window])
+              * Math.signum(wave[extreme(peak, 1)] + wave[extreme(peak, -1)]);
     }
     return votes >= 0 ? 1 : -1;
   }

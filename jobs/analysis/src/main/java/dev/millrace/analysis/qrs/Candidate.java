@@ -1,4 +1,4 @@
-package dev.millrace.analysis.ecg;
+package dev.millrace.analysis.qrs;
 
 /// A burst of steep slopes that may be a QRS complex.
 ///

@@ -1,4 +1,4 @@
-package dev.millrace.analysis.ecg;
+package dev.millrace.analysis.qrs;
 
 /// A Butterworth high-pass and low-pass filter of second order. It runs forward and then backward,
 /// so it does not move a wave in time.
@@ -19,16 +19,13 @@ final class BandPass {
     }
   }
 
-  /// The first `count` samples, filtered. `hertz` is their rate.
-  static double[] apply(double[] samples, int count, double hertz, double low, double high) {
+  /// The samples, filtered. They begin at 0, and `hertz` is their rate.
+  static double[] apply(double[] samples, double hertz, double low, double high) {
     Section highPass = Section.of(true, low, hertz);
     Section lowPass = Section.of(false, high, hertz);
-    double[] result = new double[count];
-    for (int i = 0; i < count; i++) {
-      result[i] = samples[i] - samples[0];
-    }
+    double[] result = samples.clone();
     run(result, 0, 1, highPass, lowPass);
-    run(result, count - 1, -1, highPass, lowPass);
+    run(result, result.length - 1, -1, highPass, lowPass);
     return result;
   }
 

@@ -1,0 +1,52 @@
+package dev.millrace.analysis.ecg;
+
+import dev.millrace.analysis.qrs.Qrs;
+import dev.millrace.analysis.qrs.QrsFinder;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Knows an ECG by its samples, for a channel whose name says nothing.
+public final class EcgProbe {
+  private static final int LEAST_BEATS = 3;
+  private static final double LOWEST_RATE = 30;
+  private static final double HIGHEST_RATE = 220;
+  private static final double LEAST_SHARE = 0.6;
+  private static final double PEAK_SECONDS = 0.06;
+
+  private EcgProbe() {}
+
+  /// Whether narrow peaks of one shape recur at the rate of a heart. The waves of a pulse are too
+  /// wide, and so are the beats of some true ECGs.
+  ///
+  /// @param samples those of some seconds
+  public static boolean looksLikeEcg(double[] samples, double hertz) {
+    if (!(hertz >= EcgAnalysis.MIN_HERTZ)) {
+      return false;
+    }
+    List<Qrs> beats = new ArrayList<>();
+    QrsFinder finder = new QrsFinder(1, hertz, new Coverage(beats::add));
+    for (double sample : samples) {
+      finder.add(new double[] {sample});
+    }
+    double minutes = finder.finish() / 60;
+    long clear =
+        beats.stream()
+            .filter(beat -> !beat.noisy() && beat.pacing() != Qrs.Pacing.WIDE)
+            .filter(beat -> isPeak(samples, hertz, beat.seconds()))
+            .count();
+    return clear >= Math.max(LEAST_BEATS, LEAST_SHARE * beats.size())
+        && beats.size() >= LOWEST_RATE * minutes
+        && beats.size() <= HIGHEST_RATE * minutes;
+  }
+
+  /// Whether the signal comes back after a beat, which it does not after a step.
+  private static boolean isPeak(double[] samples, double hertz, double seconds) {
+    double rise = at(samples, hertz, seconds) - at(samples, hertz, seconds - PEAK_SECONDS);
+    double fall = at(samples, hertz, seconds) - at(samples, hertz, seconds + PEAK_SECONDS);
+    return Math.abs(rise - fall) < Math.abs(rise + fall) / 2;
+  }
+
+  private static double at(double[] samples, double hertz, double seconds) {
+    return samples[Math.clamp(Math.round(seconds * hertz), 0, samples.length - 1)];
+  }
+}

@@ -1,0 +1,82 @@
+package dev.millrace.analysis.ecg;
+
+import dev.millrace.analysis.qrs.QrsFinder;
+import dev.millrace.analysis.report.EcgSummary;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Says in words why the figures of an ECG may be wrong. The part of a warning before its colon can
+/// stand alone.
+final class EcgWarnings {
+  private static final double LEAST_USABLE = 0.97;
+  private static final double MOST_LEFT_OUT = 0.2;
+
+  /// A smaller share of irregular or paced beats is only left out.
+  private static final double NOTABLE = 0.03;
+
+  /// Outside these rates, a wrong rate of samples or a wrong count is likely.
+  private static final double LOWEST_RATE = 42;
+
+  private static final double HIGHEST_RATE = 220;
+
+  private EcgWarnings() {}
+
+  /// @param mostlyRegular see [Rhythm]
+  static List<String> of(EcgSummary ecg, boolean mostlyRegular) {
+    EcgSummary.Quality quality = ecg.quality().orElseThrow();
+    List<String> warnings = new ArrayList<>();
+    ecg.noSignal().stream()
+        .filter(stretch -> stretch.reason().equals(QrsFinder.OSCILLATION))
+        .findFirst()
+        .ifPresent(first ->
+            warnings.add(
+                "the ECG has fast, even waves without separate beats: they are not counted; look at"
+                    + " the chart from second "
+                    + (long) first.fromSeconds()));
+    if (ecg.beats() == 0) {
+      String leads = String.join(", ", quality.leads().keySet());
+      warnings.add("no beats were found in " + leads + ": the template can name another lead");
+      return warnings;
+    }
+    if (quality.usableShare() < LEAST_USABLE) {
+      warnings.add(
+          "only %s of the ECG is usable: the rest is noisy or has no signal, so beats may be missing or false"
+              .formatted(percent(quality.usableShare())));
+    }
+    String effect =
+        mostlyRegular
+            ? "these stretches are left out of the variability"
+            : "the variability includes these beats, so do not compare it with that of a normal rhythm";
+    if (quality.irregularShare() >= NOTABLE) {
+      warnings.add(
+          "the rhythm is too irregular for early beats and variability in %s of the beats: %s"
+              .formatted(percent(quality.irregularShare()), effect));
+    }
+    if (quality.pacedShare() >= NOTABLE) {
+      warnings.add(
+          "the rhythm seems to be paced in %s of the beats: early beats and variability do not describe the heart there; %s"
+              .formatted(percent(quality.pacedShare()), effect));
+    }
+    if (quality.fastRuns() > 0) {
+      warnings.add(
+          "the ECG has %s %s of three or more fast beats: they are left out of the variability"
+              .formatted(quality.fastRuns(), quality.fastRuns() == 1 ? "run" : "runs"));
+    }
+    if (quality.leftOutShare() > MOST_LEFT_OUT) {
+      warnings.add(
+          "%s of the intervals are left out of the variability: it rests on few beats, and other waves may have been counted as beats; look at the chart"
+              .formatted(percent(quality.leftOutShare())));
+    }
+    ecg.meanRate()
+        .filter(rate -> rate < LOWEST_RATE || rate > HIGHEST_RATE)
+        .ifPresent(rate ->
+            warnings.add(
+                "a mean rate of %s beats a minute is unusual: small beats may be missing; check the rate of the samples, and look at the chart"
+                    .formatted(Math.round(rate))));
+    return warnings;
+  }
+
+  private static String percent(double share) {
+    return Math.round(100 * share) + " %";
+  }
+}

@@ -1,0 +1,82 @@
+package dev.millrace.analysis.ecg;
+
+import dev.millrace.analysis.io.Output;
+import dev.millrace.analysis.qrs.Qrs;
+import dev.millrace.analysis.report.Findings;
+import dev.millrace.analysis.template.Template;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.DoubleFunction;
+
+/// Analyses a list of RR intervals, with the same results as [EcgAnalysis]. Not thread-safe.
+public final class IntervalAnalysis {
+  private static final double SHORTEST_SECONDS = 0.2;
+
+  /// A longer value is a code, and moves no clock.
+  private static final double LONGEST_SECONDS = 60;
+
+  /// Beats are missing when the stated time is this far ahead of the sum of the intervals.
+  private static final double HOLE_SECONDS = 0.3;
+
+  private final RhythmResults results;
+
+  /// The time of the last beat.
+  private double lastSeconds;
+
+  /// The time at which the next interval begins, if the list has no hole.
+  private double dueSeconds;
+
+  private boolean begun;
+  private boolean broken = true;
+  private boolean wholeSeconds = true;
+
+  /// @param clock writes a number of seconds after second 0 as a time of the recording
+  public IntervalAnalysis(
+      String name,
+      DoubleFunction<String> clock,
+      Template template,
+      Output output,
+      Findings findings)
+      throws IOException {
+    this.results = new RhythmResults(List.of(name), 0, clock, template, output, findings);
+  }
+
+  /// Adds an interval that begins where the last one ends. NaN, or a value that no heart has,
+  /// breaks the series.
+  public void add(double millis) throws IOException {
+    double interval = millis / 1000;
+    if (!(interval >= SHORTEST_SECONDS && interval <= Coverage.LONGEST_INTERVAL_SECONDS)) {
+      dueSeconds += interval > 0 && interval <= LONGEST_SECONDS ? interval : 0;
+      broken = true;
+      return;
+    }
+    if (broken) {
+      if (begun || dueSeconds > Coverage.LONGEST_INTERVAL_SECONDS) {
+        results.listener().gap(lastSeconds, dueSeconds, "missing");
+      }
+      results.listener().beat(Qrs.timed(dueSeconds, Double.NaN));
+    }
+    dueSeconds += interval;
+    lastSeconds = dueSeconds;
+    begun = true;
+    broken = false;
+    results.listener().beat(Qrs.timed(lastSeconds, interval));
+    results.flush();
+  }
+
+  /// Adds an interval with the time at which it ends. That time may be rounded to whole seconds.
+  public void add(double seconds, double millis) throws IOException {
+    wholeSeconds &= seconds == Math.rint(seconds);
+    double start = seconds - millis / 1000;
+    boolean hole = start - dueSeconds > HOLE_SECONDS + (wholeSeconds ? 1 : 0);
+    if (millis > 0 && (hole || !begun)) {
+      dueSeconds = start;
+      broken = true;
+    }
+    add(millis);
+  }
+
+  public void finish() throws IOException {
+    results.finish(Math.max(0, dueSeconds));
+  }
+}

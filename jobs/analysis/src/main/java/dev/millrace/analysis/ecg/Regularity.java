@@ -1,0 +1,153 @@
+package dev.millrace.analysis.ecg;
+
+import dev.millrace.analysis.qrs.Medians;
+import dev.millrace.analysis.qrs.Qrs;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Judges the rhythm around each beat of a series.
+///
+/// The *jitter* of an interval is its relative distance from the most similar of the three before
+/// it. Early beats leave the median jitter low, even when every second or third beat is one. Deep
+/// breathing raises it, but keeps the P waves.
+final class Regularity {
+  private static final int LAGS = 3;
+  private static final int REACH = 20;
+
+  /// A stretch is irregular if it reaches this jitter, or the lower one without steady P waves.
+  private static final double JITTER = 0.07;
+
+  private static final double JITTER_WITHOUT_P = 0.042;
+  private static final double WITHOUT_P = 0.7;
+
+  /// The stretch lasts until the jitter is below this share of those limits, or P waves are back.
+  private static final double END_SHARE = 0.6;
+
+  private static final double STEADY_P = 0.9;
+
+  /// The share of a stretch that must reach the limit.
+  private static final double LEAST_SHARE = 0.3;
+
+  /// An interval of this multiple of the median is a pause, and has no jitter.
+  private static final double PAUSE = 1.9;
+
+  /// Wide beats follow a timer if their intervals stay this close to one value.
+  private static final double TIMER_SECONDS = 0.002;
+
+  private static final int PACED_REACH = 4;
+
+  private final List<Qrs> beats;
+  private final double[] medians;
+  private final double[] jitter;
+  private final double[] atrial;
+  private final boolean[] irregular;
+  private final double[] paced;
+
+  /// @param intervals those of the beats
+  /// @param runs from [FastRuns#lengths]
+ Regularity(List<Qrs> beats, double[] intervals, int[] runs) {
+    this.beats = beats;
+    this.medians = Medians.around(intervals, REACH);
+    int[] plain = IntStream.range(1, beats.size()).filter(this::endsPlainInterval).toArray();
+    this.jitter = around(plain, jitters(plain, intervals));
+    this.atrial = around(plain, Arrays.stream(plain).mapToDouble(i -> beats.get(i).atrialLikeness()).toArray());
+    this.irregular = findIrregular();
+    this.paced = findPaced(intervals);
+    for (int i = 0; i < runs.length; i += Math.max(1, runs[i])) {
+      if (runs[i] > 2 * LAGS) {
+        judgeRun(i, Math.min(i + runs[i], runs.length), intervals);
+      }
+    }
+  }
+
+  Beat.Kind kind(int beat) {
+    if (beats.get(beat).noisy()) {
+      return Beat.Kind.NOISY;
+    }
+    if (paced[beat] > 0) {
+      return Beat.Kind.PACED;
+    }
+    return irregular[beat] ? Beat.Kind.IRREGULAR : Beat.Kind.REGULAR;
+  }
+
+  /// The median jitter around a beat. NaN if the series has too few intervals.
+  double jitter(int beat) {
+    return jitter[beat];
+  }
+
+  private boolean endsPlainInterval(int index) {
+    Qrs beat = beats.get(index);
+    return !beat.hasOtherShape()
+        && !beats.get(index - 1).hasOtherShape()
+        && !beat.noisy()
+        && beat.intervalSeconds() < PAUSE * medians[index];
+  }
+
+  private static double[] jitters(int[] plain, double[] intervals) {
+    double[] jitters = new double[plain.length];
+    Arrays.fill(jitters, Double.NaN);
+    for (int i = LAGS; i < plain.length && plain.length >= 2 * LAGS; i++) {
+      jitters[i] = Double.POSITIVE_INFINITY;
+      for (int lag = 1; lag <= LAGS; lag++) {
+        jitters[i] = Math.min(jitters[i], Math.abs(1 - intervals[plain[i - lag]] / intervals[plain[i]]));
+      }
+    }
+    return jitters;
+  }
+
+  /// For each beat, the median of the values that the plain intervals around it have.
+  private double[] around(int[] plain, double[] values) {
+    double[] ofPlain = Medians.around(values, REACH);
+    double[] ofAll = new double[beats.size()];
+    for (int i = 0, next = 0; i < ofAll.length; i++) {
+      next += next + 1 < plain.length && plain[next] < i ? 1 : 0;
+      ofAll[i] = plain.length == 0 ? Double.NaN : ofPlain[next];
+    }
+    return ofAll;
+  }
+
+  private boolean[] findIrregular() {
+    boolean[] found = new boolean[beats.size()];
+    int from = 0;
+    int reached = 0;
+    for (int i = 0; i <= found.length; i++) {
+      if (i < found.length && jitter[i] > END_SHARE * limit(i, STEADY_P)) {
+        reached += jitter[i] > limit(i, WITHOUT_P) ? 1 : 0;
+      } else {
+        Arrays.fill(found, from, i, reached >= LEAST_SHARE * (i - from));
+        from = i + 1;
+        reached = 0;
+      }
+    }
+    return found;
+  }
+
+  /// A fast run may be too short to move the medians around it.
+  private void judgeRun(int from, int to, double[] intervals) {
+    int[] plain = IntStream.range(from, to).filter(this::endsPlainInterval).toArray();
+    if (Medians.of(jitters(plain, intervals)) > JITTER_WITHOUT_P) {
+      Arrays.fill(irregular, from, to, true);
+    }
+  }
+
+  private double limit(int beat, double leastAtrial) {
+    return atrial[beat] < leastAtrial ? JITTER_WITHOUT_P : JITTER;
+  }
+
+  /// 1 where most beats look paced.
+  private double[] findPaced(double[] intervals) {
+    double[] values = new double[intervals.length];
+    Arrays.setAll(values, i -> Math.abs(intervals[i] - medians[i]));
+    double[] scatter = Medians.around(values, 2 * REACH);
+    Arrays.setAll(
+        values,
+        i ->
+            switch (beats.get(i).pacing()) {
+              case NONE -> 0;
+              case WIDE -> beats.size() > REACH && scatter[i] < TIMER_SECONDS ? 1 : 0;
+              case SPIKE -> 1;
+            });
+    return Medians.around(values, PACED_REACH);
+  }
+}

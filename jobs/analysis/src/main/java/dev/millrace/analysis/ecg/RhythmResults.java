@@ -1,0 +1,146 @@
+package dev.millrace.analysis.ecg;
+
+import static dev.millrace.analysis.ecg.Figures.figure;
+import static dev.millrace.analysis.ecg.Figures.round;
+
+import dev.millrace.analysis.chart.ChartWriter;
+import dev.millrace.analysis.io.CsvWriter;
+import dev.millrace.analysis.io.Output;
+import dev.millrace.analysis.qrs.QrsFinder;
+import dev.millrace.analysis.report.EcgSummary;
+import dev.millrace.analysis.report.Findings;
+import dev.millrace.analysis.template.Template;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.DoubleFunction;
+
+/// Turns beats into `beats.csv`, `variability.csv`, two charts, and the report's figures and
+/// warnings. Not thread-safe.
+final class RhythmResults {
+  private final List<String> leads;
+  private final double hertz;
+  private final DoubleFunction<String> clock;
+  private final Findings findings;
+  private final List<Beat> labelled = new ArrayList<>();
+  private final BeatLabeller labeller = new BeatLabeller(labelled::add);
+  private final Coverage coverage = new Coverage(labeller::add);
+  private final Rhythm rhythm = new Rhythm();
+  private final long[] beatsOfLead;
+  private final CsvWriter table;
+  private final VariabilityWindows windows;
+  private final ChartWriter beats;
+  private final ChartWriter rate;
+  private double lastSeconds = Double.NaN;
+
+  /// @param hertz 0 if the beats do not come from samples
+  RhythmResults(
+      List<String> leads,
+      double hertz,
+      DoubleFunction<String> clock,
+      Template template,
+      Output output,
+      Findings findings)
+      throws IOException {
+    this.leads = leads;
+    this.hertz = hertz;
+    this.clock = clock;
+    this.findings = findings;
+    this.beatsOfLead = new long[leads.size()];
+    this.table =
+        output.csv(
+            "beats.csv", "sample", "label", "seconds", "time", "rr_ms", "nn", "rhythm", "lead");
+    this.windows = new VariabilityWindows(template, clock, output);
+    this.beats = new ChartWriter(output, findings.chartFile());
+    this.rate = new ChartWriter(output, findings.chartFile());
+  }
+
+  /// Takes the beats. Call [#flush] from time to time.
+  QrsFinder.Listener listener() {
+    return coverage;
+  }
+
+  /// Writes the beats that have their labels.
+  void flush() throws IOException {
+    if (!labelled.isEmpty()) {
+      for (Beat beat : labelled) {
+        write(beat);
+      }
+      labelled.clear();
+    }
+  }
+
+  /// @param seconds the length of the recording
+  void finish(double seconds) throws IOException {
+    coverage.advanceTo(seconds);
+    labeller.finish();
+    flush();
+    windows.finish();
+    beats.finish();
+    rate.finish();
+    findings.chart(beats.describe(EcgAnalysis.BEATS, ""));
+    findings.chart(rate.describe(EcgAnalysis.RATE, "bpm"));
+    EcgSummary summary = summary(seconds);
+    findings.ecg(summary);
+    EcgWarnings.of(summary, rhythm.isMostlyRegular()).forEach(findings::warn);
+  }
+
+  private void write(Beat beat) throws IOException {
+    rhythm.add(beat);
+    windows.add(beat);
+    beatsOfLead[beat.lead()]++;
+    table
+        .number(hertz > 0 ? Math.rint(beat.seconds() * hertz) : Double.NaN)
+        .text(beat.label().symbol())
+        .number(round(beat.seconds()))
+        .text(clock.apply(round(beat.seconds())))
+        .number(round(1000 * beat.intervalSeconds()))
+        .number(beat.normalInterval() ? 1 : 0)
+        .text(beat.rhythm().word())
+        .text(leads.get(beat.lead()))
+        .endRow();
+    beats.add(beat.seconds(), beat.label().number());
+    if (!Double.isNaN(beat.intervalSeconds())) {
+      rate.add(beat.seconds(), Math.rint(600 / beat.intervalSeconds()) / 10);
+    } else if (!Double.isNaN(lastSeconds)) {
+      rate.add(lastSeconds, Double.NaN);
+    }
+    lastSeconds = beat.seconds();
+  }
+
+  private EcgSummary summary(double seconds) {
+    int best = 0;
+    Map<String, Double> shares = new LinkedHashMap<>();
+    for (int lead = 0; lead < leads.size(); lead++) {
+      best = beatsOfLead[lead] > beatsOfLead[best] ? lead : best;
+      shares.put(leads.get(lead), round((double) beatsOfLead[lead] / Math.max(1, rhythm.beats())));
+    }
+    double usable = seconds - coverage.stretchSeconds() - coverage.noisySeconds();
+    return new EcgSummary(
+        leads.get(best),
+        round(hertz),
+        rhythm.beats(),
+        rhythm.normalBeats(),
+        rhythm.earlyBeats(),
+        figure(rhythm.meanRate()),
+        figure(60_000 / rhythm.meanRate()),
+        figure(rhythm.millis().getMin()),
+        figure(rhythm.millis().getMax()),
+        rhythm.variability(),
+        round(coverage.stretchSeconds()),
+        coverage.stretchCount(),
+        coverage.stretches(),
+        Optional.of(
+            new EcgSummary.Quality(
+                round(seconds),
+                rhythm.beats() == 0 || usable <= 0 ? 0 : round(usable / seconds),
+                round(rhythm.leftOutShare()),
+                round(rhythm.share(Beat.Kind.IRREGULAR)),
+                round(rhythm.share(Beat.Kind.PACED)),
+                rhythm.fastRuns(),
+                shares)));
+  }
+}

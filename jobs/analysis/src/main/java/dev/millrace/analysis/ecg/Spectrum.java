@@ -1,0 +1,104 @@
+package dev.millrace.analysis.ecg;
+
+/// The power of NN intervals in two bands of frequency, in ms². It is the mean of Lomb
+/// periodograms, which need no values in place of the intervals that are left out.
+final class Spectrum {
+  private static final double WINDOW_SECONDS = 300;
+  private static final double SHORTEST_WINDOW_SECONDS = 120;
+
+  /// The NN intervals must fill this share of a window.
+  private static final double LEAST_COVERAGE = 0.8;
+
+  /// The spectrum is taken in the middle of bins of this width. The bands end at these bins.
+  private static final double BIN_HERTZ = 0.002;
+
+  private static final int LF_BIN = 20;
+  private static final int HF_BIN = 75;
+  private static final int END_BIN = 200;
+
+  // Intervals of 200 ms fill a window.
+  private final double[] windowSeconds = new double[(int) (WINDOW_SECONDS * 5 + 1)];
+  private final double[] windowMillis = new double[windowSeconds.length];
+  private int windowCount;
+  private double spectrumSeconds;
+  private double lfSum;
+  private double hfSum;
+
+  /// Adds the NN interval that ends at `seconds`.
+  void add(double seconds, double millis) {
+
+    if (windowCount == windowSeconds.length || seconds - windowSeconds[0] >= WINDOW_SECONDS) {
+      endWindow();
+    }
+    windowSeconds[windowCount] = seconds;
+    windowMillis[windowCount++] = millis;
+  }
+
+  /// From 0.04 to 0.15 Hz, in the windows that have ended. NaN without one that is long enough.
+  double low() {
+    return lfSum / spectrumSeconds;
+  }
+
+  /// The same from 0.15 to 0.4 Hz.
+  double high() {
+    return hfSum / spectrumSeconds;
+  }
+
+  /// Ends a periodogram, so that it spans no gap.
+  void endWindow() {
+    int intervals = windowCount;
+    windowCount = 0;
+    if (intervals == 0) {
+      return;
+    }
+    double sum = 0;
+    for (int i = 0; i < intervals; i++) {
+      sum += windowMillis[i];
+    }
+    double span = windowSeconds[intervals - 1] - windowSeconds[0] + windowMillis[0] / 1000;
+    if (span >= SHORTEST_WINDOW_SECONDS && sum / 1000 >= LEAST_COVERAGE * span) {
+      addSpectrum(intervals, sum / intervals, span);
+    }
+  }
+
+  /// Fits a sine wave at each frequency by least squares, which is Lomb's periodogram.
+  private void addSpectrum(int intervals, double meanMillis, double span) {
+    double[] valueCos = new double[END_BIN];
+    double[] valueSin = new double[END_BIN];
+    double[] cosCos = new double[END_BIN];
+    double[] cosSin = new double[END_BIN];
+    for (int i = 0; i < intervals; i++) {
+      double value = windowMillis[i] - meanMillis;
+      double step = 2 * Math.PI * BIN_HERTZ * (windowSeconds[i] - windowSeconds[0]);
+      double stepCos = StrictMath.cos(step);
+      double stepSin = StrictMath.sin(step);
+      double cos = StrictMath.cos(step * (LF_BIN + 0.5));
+      double sin = StrictMath.sin(step * (LF_BIN + 0.5));
+      for (int bin = LF_BIN; bin < END_BIN; bin++) {
+        valueCos[bin] += value * cos;
+        valueSin[bin] += value * sin;
+        cosCos[bin] += cos * cos;
+        cosSin[bin] += cos * sin;
+        double nextCos = cos * stepCos - sin * stepSin;
+        sin = sin * stepCos + cos * stepSin;
+        cos = nextCos;
+      }
+    }
+    // Above half of the heart rate, the spectrum only mirrors itself.
+    for (int bin = LF_BIN; bin < END_BIN && (bin + 1) * BIN_HERTZ < 500 / meanMillis; bin++) {
+      double sinSin = intervals - cosCos[bin];
+      double explained =
+          (sinSin * valueCos[bin] * valueCos[bin]
+                  - 2 * cosSin[bin] * valueCos[bin] * valueSin[bin]
+                  + cosCos[bin] * valueSin[bin] * valueSin[bin])
+              / (cosCos[bin] * sinSin - cosSin[bin] * cosSin[bin]);
+      double power = explained / intervals * span * BIN_HERTZ;
+      if (bin < HF_BIN) {
+        lfSum += power * span;
+      } else {
+        hfSum += power * span;
+      }
+    }
+    spectrumSeconds += span;
+  }
+}

@@ -1,0 +1,106 @@
+package dev.millrace.analysis.qrs;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+
+/// Cuts runs of samples without a gap into overlapping blocks, and finds the beats of each.
+///
+/// The cuts depend only on where a run begins. Fast signals are first reduced to between 180 and
+/// 360 samples a second by averaging, because the filters pass nothing near those rates.
+final class Blocks {
+  private static final double WORKING_HERTZ = 180;
+  private static final double BLOCK_SECONDS = 300;
+
+  /// A beat is taken from a block only if it has this much of the run on both sides.
+  private static final double MARGIN_SECONDS = 15;
+
+  private static final double SHORTEST_RUN_SECONDS = 1;
+
+  private final double hertz;
+  private final int factor;
+  private final QrsFinder.Listener listener;
+  private final double[][] block;
+  private final int marginCount;
+  private int count;
+  private int summed;
+
+  /// The number of the first sample in the block.
+  private long start;
+
+  /// Beats and gaps before this time were passed on.
+  private double takenSeconds;
+
+  Blocks(int leads, double hertz, QrsFinder.Listener listener) {
+    this.hertz = hertz;
+    this.factor = Math.max(1, (int) (hertz / WORKING_HERTZ));
+    this.listener = listener;
+    this.block = new double[leads][(int) (BLOCK_SECONDS * hertz / factor)];
+    this.marginCount = (int) (MARGIN_SECONDS * hertz / factor);
+  }
+
+  void add(double[] values) {
+    for (int lead = 0; lead < block.length; lead++) {
+      block[lead][count] = summed == 0 ? values[lead] : block[lead][count] + values[lead];
+    }
+    if (++summed == factor) {
+      summed = 0;
+      if (++count == block[0].length) {
+        endBlock();
+      }
+    }
+  }
+
+  /// Ends the run. The next run begins at `nextSample`.
+  void endRun(long nextSample) {
+    if (count * factor >= SHORTEST_RUN_SECONDS * hertz) {
+      detect(Double.POSITIVE_INFINITY);
+    }
+    start = nextSample;
+    count = 0;
+    summed = 0;
+    takenSeconds = 0;
+  }
+
+  private void endBlock() {
+    detect((start + (long) (count - marginCount) * factor) / hertz);
+    int dropped = count - 2 * marginCount;
+    for (double[] lead : block) {
+      System.arraycopy(lead, dropped, lead, 0, 2 * marginCount);
+    }
+    start += (long) dropped * factor;
+    count -= dropped;
+  }
+
+  private void detect(double untilSeconds) {
+    List<Lead> leads = new ArrayList<>();
+    for (double[] samples : block) {
+      leads.add(new Lead(new Trace(Arrays.copyOf(samples, count), hertz / factor)));
+    }
+    double startSeconds = (start + (factor - 1) / 2.0) / hertz;
+    Deque<Oscillations.Span> spans = new ArrayDeque<>(Oscillations.find(leads, startSeconds));
+    for (Qrs beat : Morphology.measure(leads, LeadChoice.beats(leads), startSeconds)) {
+      while (!spans.isEmpty() && spans.getFirst().fromSeconds() <= beat.seconds()) {
+        pass(spans.removeFirst(), untilSeconds);
+      }
+      if (beat.seconds() >= takenSeconds && beat.seconds() < untilSeconds) {
+        listener.beat(beat);
+        takenSeconds = beat.seconds() + BeatDetector.REFRACTORY_SECONDS * 0.75;
+      }
+    }
+    spans.forEach(span -> pass(span, untilSeconds));
+    // Two blocks may place a beat at the cut slightly differently.
+    takenSeconds = Math.max(takenSeconds, untilSeconds - BeatDetector.REFRACTORY_SECONDS);
+  }
+
+  private void pass(Oscillations.Span span, double untilSeconds) {
+    double from = Math.max(span.fromSeconds(), takenSeconds);
+    double to = Math.min(span.toSeconds(), untilSeconds);
+    if (from < to) {
+      listener.gap(from, to, QrsFinder.OSCILLATION);
+      takenSeconds = to;
+    }
+  }
+}

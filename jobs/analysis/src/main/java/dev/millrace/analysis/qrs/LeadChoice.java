@@ -1,0 +1,179 @@
+package dev.millrace.analysis.qrs;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/// Takes the beats of a block from the best lead, stretch by stretch.
+///
+/// Each second of each lead has a cost, and so has each change of the lead. The Viterbi algorithm
+/// finds the cheapest course. The other leads then correct single beats.
+final class LeadChoice {
+  /// Noise below this level does no harm, so it is no reason to leave a lead.
+  private static final double HARMLESS_NOISE = 0.08;
+
+  private static final double NOISE_WEIGHT = 4;
+  private static final double UNLIKENESS_WEIGHT = 3;
+  private static final double MOST_UNLIKENESS = 0.3;
+  private static final double MISSED_COST = 1;
+  private static final double CHANGE_COST = 0.7;
+
+  /// Of equally good leads the first is taken.
+  private static final double LATER_LEAD_COST = 0.05;
+
+  /// A lead can correct another one up to this noise.
+  private static final double WITNESS_NOISE = 0.2;
+
+ private static final double ARTEFACT_NOISE = 0.15;
+
+  /// A wave that is this far from all beats is not the P or T wave of one.
+  private static final double APART_SECONDS = 0.36;
+
+  /// As multiples of the usual interval: one that lacks no beat, and one that may.
+ private static final double COMPLETE = 1.2;
+
+ private static final double LONG = 1.4;
+
+  /// A beat of one lead.
+  record Chosen(int lead, int beat, double seconds) {}
+
+  private final List<Lead> leads;
+
+  private LeadChoice(List<Lead> leads) {
+    this.leads = leads;
+  }
+
+  /// The beats in the order of time.
+  static List<Chosen> beats(List<Lead> leads) {
+    LeadChoice choice = new LeadChoice(leads);
+    List<Chosen> beats = choice.along(choice.course());
+    return  beats.size() < 3 ? beats : choice.corrected(beats);
+  }
+
+  private double[] costs(int index) {
+    Lead lead = leads.get(index);
+    double[] costs = new double[lead.wholeSeconds()];
+    for (int second = 0; second < costs.length; second++) {
+      costs[second] =
+          NOISE_WEIGHT * Math.max(HARMLESS_NOISE, lead.noise(second))
+              + (index == 0 ? 0 : LATER_LEAD_COST);
+    }
+    for (int beat = 0; beat < lead.beats(); beat++) {
+      costs[(int) lead.seconds(beat)] +=
+          UNLIKENESS_WEIGHT * Math.min(MOST_UNLIKENESS, 1 - lead.likeness(beat));
+    }
+    for (Lead other : leads) {
+      for (int beat = 0; beat < other.beats(); beat++) {
+        double seconds = other.seconds(beat);
+        int nearest = lead.nearest(seconds);
+        if (other.isClear(beat)
+            && (nearest < 0 || Math.abs(lead.seconds(nearest) - seconds) > APART_SECONDS)) {
+          costs[(int) seconds] += MISSED_COST / (leads.size() - 1);
+        }
+      }
+    }
+    return costs;
+  }
+
+  /// The lead of each second.
+  private int[] course() {
+    int[] course = new int[leads.getFirst().wholeSeconds()];
+    double[][] totals = new double[leads.size()][];
+    for (int lead = 0; lead < totals.length; lead++) {
+      totals[lead] = costs(lead);
+    }
+    for (int second = 0; second < course.length; second++) {
+      for (int lead = 0; lead < totals.length; lead++) {
+        if (second > 0) {
+          double changed = totals[course[second - 1]][second - 1] + CHANGE_COST;
+          totals[lead][second] += Math.min(totals[lead][second - 1], changed);
+        }
+        if (totals[lead][second] < totals[course[second]][second]) {
+          course[second] = lead;
+        }
+      }
+    }
+    for (int second = course.length - 2; second >= 0; second--) {
+      if (totals[course[second + 1]][second] <= totals[course[second]][second] + CHANGE_COST) {
+        course[second] = course[second + 1];
+      }
+    }
+    return course;
+  }
+
+  /// A beat at a change may lie on either side of it in the two leads, so the stretches overlap.
+  private List<Chosen> along(int[] course) {
+    List<Chosen> all = new ArrayList<>();
+    for (int lead = 0; lead < leads.size(); lead++) {
+      for (int beat = 0; beat < leads.get(lead).beats(); beat++) {
+        double seconds = leads.get(lead).seconds(beat);
+        int soon = Math.min((int) (seconds + Lead.SAME_BEAT_SECONDS), course.length - 1);
+        if (course[(int) seconds] == lead || course[soon] == lead) {
+          all.add(new Chosen(lead, beat, seconds));
+        }
+      }
+    }
+    all.sort(Comparator.comparingDouble(Chosen::seconds));
+    List<Chosen> beats = new ArrayList<>();
+    for (Chosen one : all) {
+      if (beats.isEmpty()
+          || one.seconds - beats.getLast().seconds >= BeatDetector.REFRACTORY_SECONDS) {
+        beats.add(one);
+      }
+    }
+    return beats;
+  }
+
+  private List<Chosen> corrected(List<Chosen> beats) {
+    double[] usual =
+        BeatDetector.usualIntervals(beats.stream().mapToDouble(Chosen::seconds).toArray());
+    List<Chosen> kept = new ArrayList<>(List.of(beats.getFirst()));
+    for (int i = 1; i < beats.size(); i++) {
+      Chosen beat = beats.get(i);
+      double before = kept.getLast().seconds;
+      boolean extra = i + 1 < beats.size() && beats.get(i + 1).seconds - before < COMPLETE * usual[i];
+      if (beat.seconds - before > LONG * usual[i]) {
+        fillPause(kept, beat.seconds);
+      }
+      if (!isArtefact(beat, extra)) {
+        kept.add(beat);
+      }
+    }
+    return kept;
+  }
+
+  /// Adds a beat that a quiet lead shows between the last one and a time.
+  private void fillPause(List<Chosen> beats, double untilSeconds) {
+    for (int index = 0; index < leads.size(); index++) {
+      Lead lead = leads.get(index);
+      for (int beat = Math.max(0, lead.nearest(beats.getLast().seconds));
+          beat < lead.beats() && lead.seconds(beat) < untilSeconds - APART_SECONDS;
+          beat++) {
+        double seconds = lead.seconds(beat);
+        if (seconds > beats.getLast().seconds + APART_SECONDS
+            && lead.isClear(beat)
+            && lead.noise(seconds) < WITNESS_NOISE) {
+          beats.add(new Chosen(index, beat, seconds));
+        }
+      }
+    }
+  }
+
+  /// Whether a beat is not clear, and either lies in noise or the quiet ones among the other leads show nothing there.
+  ///
+  /// @param extra whether the rhythm is complete without it
+  private boolean isArtefact(Chosen beat, boolean extra) {
+    Lead own = leads.get(beat.lead);
+ if (!extra || own.isClear(beat.beat)) {
+      return false;
+    }
+    int votes = 0;
+    for (int index = 0; index < leads.size(); index++) {
+      Lead other = leads.get(index);
+      if (index != beat.lead && other.noise(beat.seconds) < 2 * WITNESS_NOISE) {
+        votes += other.match(beat.seconds) < 0 ? 1 : -1;
+      }
+    }
+    return votes > 0 || own.noise(beat.seconds) > ARTEFACT_NOISE;
+  }
+}

@@ -1,0 +1,86 @@
+package dev.millrace.analysis.qrs;
+
+import java.util.Arrays;
+
+/// Medians of short ranges of an array. Of two middle values, the lower one is the median. NaN
+/// stands for no value, and is the median of none. A range that crosses an end of the array is
+/// moved inside.
+public final class Medians {
+  /// The values of a moving range, in ascending order.
+  private final double[] sorted;
+
+  private int count;
+
+  private Medians(int capacity) {
+    this.sorted = new double[capacity];
+  }
+
+  /// The median of `length` values from `start` on.
+  public static double of(double[] values, int start, int length) {
+    Medians range = new Medians(Math.min(length, values.length));
+    int from = Math.clamp(start, 0, values.length - range.sorted.length);
+    for (int i = 0; i < range.sorted.length; i++) {
+      range.add(values[from + i]);
+    }
+    return range.median();
+  }
+
+  public static double of(double[] values) {
+    return of(values, 0, values.length);
+  }
+
+  /// For each value, the median of it and the `reach` values on each side.
+  public static double[] around(double[] values, int reach) {
+    return moving(values, -reach, 2 * reach + 1);
+  }
+
+  /// For each value, the median of the `length` values that end with it or of those that begin with
+  /// it, whichever is lower. This follows a sudden change at once, and ignores a short rise.
+  static double[] lowerSide(double[] values, int length) {
+    double[] from = moving(values, 0, length);
+    double[] medians = new double[values.length];
+    Arrays.setAll(medians, i -> Math.min(from[i], from[Math.max(0, i - length + 1)]));
+    return medians;
+  }
+
+  private static double[] moving(double[] values, int offset, int length) {
+    Medians range = new Medians(length);
+    double[] medians = new double[values.length];
+    int end = 0;
+    for (int i = 0; i < values.length; i++) {
+      for (; end < Math.min(Math.max(0, i + offset) + length, values.length); end++) {
+        if (end >= length) {
+          range.remove(values[end - length]);
+        }
+        range.add(values[end]);
+      }
+      medians[i] = range.median();
+    }
+    return medians;
+  }
+
+  private void add(double value) {
+    if (!Double.isNaN(value)) {
+      int at = count++;
+      for (; at > 0 && sorted[at - 1] > value; at--) {
+        sorted[at] = sorted[at - 1];
+      }
+      sorted[at] = value;
+    }
+  }
+
+  private void remove(double value) {
+    if (!Double.isNaN(value)) {
+      int at = 0;
+      while (sorted[at] != value) {
+        at++;
+      }
+      count--;
+      System.arraycopy(sorted, at + 1, sorted, at, count - at);
+    }
+  }
+
+  private double median() {
+    return count == 0 ? Double.NaN : sorted[(count - 1) / 2];
+  }
+}

@@ -1,0 +1,101 @@
+package dev.millrace.analysis.qrs;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// Finds the stretches in which an ECG is close to a fast sine wave, and has no separate beats.
+/// Ventricular flutter and fibrillation look like this, and so does rhythmic movement.
+///
+/// A sine wave cancels itself when it is added to its copy of half a period before. The share that
+/// remains is the leakage.
+final class Oscillations {
+  private static final double WINDOW_SECONDS = 2;
+  private static final double STEP_SECONDS = 0.5;
+  private static final double SHORTEST_SECONDS = 3;
+  private static final double LOWEST_HERTZ = 2.5;
+  private static final double HIGHEST_HERTZ = 8;
+
+  /// A stretch has a window below the first leakage, and lasts while they stay below the second.
+  private static final double CERTAIN_LEAKAGE = 0.4;
+
+  private static final double MOST_LEAKAGE = 0.55;
+
+  /// A lead with less noise has a baseline between its beats.
+  private static final double QUIET = 0.15;
+
+  /// About this many samples of each second are used.
+  private static final double USED_HERTZ = 60;
+
+  record Span(double fromSeconds, double toSeconds) {}
+
+  private Oscillations() {}
+
+  /// The stretches of a block that begins at `startSeconds`, in the order of time.
+  static List<Span> find(List<Lead> leads, double startSeconds) {
+    List<Span> spans = new ArrayList<>();
+    int windows = (int) ((leads.getFirst().trace.seconds() - WINDOW_SECONDS) / STEP_SECONDS) + 1;
+    int first = 0;
+    double least = 1;
+    for (int window = 0; window <= windows; window++) {
+      double leakage = window < windows ? leakage(leads, window * STEP_SECONDS) : 1;
+      if (leakage < MOST_LEAKAGE) {
+        least = Math.min(least, leakage);
+        continue;
+      }
+      double from = startSeconds + first * STEP_SECONDS;
+      double to = startSeconds + (window - 1) * STEP_SECONDS + WINDOW_SECONDS;
+      if (least < CERTAIN_LEAKAGE && to - from >= SHORTEST_SECONDS) {
+        // The outer windows may reach a beat beside the stretch.
+        spans.add(new Span(from + STEP_SECONDS / 2, to - STEP_SECONDS / 2));
+      }
+      first = window + 1;
+      least = 1;
+    }
+    return spans;
+  }
+
+  /// The lowest leakage of all leads, or 1 if one of them shows ordinary beats.
+  private static double leakage(List<Lead> leads, double fromSeconds) {
+    double least = 1;
+    for (Lead lead : leads) {
+      if ( showsBeats(lead, fromSeconds + WINDOW_SECONDS / 2)) {
+        return 1; }
+ least = Math.min(least, leakage(lead.trace, fromSeconds));
+    }
+    return least;
+  }
+
+  private static boolean showsBeats(Lead lead, double seconds) {
+    int beat = lead.nearest(seconds);
+    return beat > 0
+        && lead.isClear(beat)
+        && lead.noise(seconds) < QUIET
+        && Math.abs(lead.seconds(beat) - seconds) < (WINDOW_SECONDS - STEP_SECONDS) / 2
+        && lead.seconds(beat) - lead.seconds(beat - 1) > 1 / LOWEST_HERTZ;
+  }
+
+  private static double leakage(Trace trace, double fromSeconds) {
+    double[] wave = trace.wave;
+    int from = trace.index(fromSeconds);
+    int to = trace.index(fromSeconds + WINDOW_SECONDS);
+    int stride = Math.max(1, (int) (trace.hertz / USED_HERTZ));
+    double sizes = 0;
+    double slopes = 0;
+    for (int i = from; i < to; i += stride) {
+      sizes += Math.abs(wave[i]);
+      slopes += Math.abs(wave[i + 1] - wave[i]);
+    }
+    double hertz = trace.hertz * slopes / sizes / (2 * Math.PI);
+    if (!(hertz >= LOWEST_HERTZ && hertz <= HIGHEST_HERTZ) || trace.absent.get((from + to) / 2)) {
+      return 1;
+    }
+    int half = (int) Math.round(trace.hertz / hertz / 2);
+    double left = 0;
+    double whole = 0;
+    for (int i = from + half; i < to; i += stride) {
+      left += Math.abs(wave[i] + wave[i - half]);
+      whole += Math.abs(wave[i]) + Math.abs(wave[i - half]);
+    }
+    return left / whole;
+  }
+}

@@ -1,0 +1,67 @@
+package dev.millrace.analysis.qrs;
+
+/// Finds the pulse of a pacemaker before a beat. It is narrower than any wave of the heart.
+final class PacingSpikes {
+  /// At a lower rate, an R wave is as narrow as a spike.
+  private static final double LEAST_HERTZ = 175;
+
+  /// A spike lies between these times before the largest deflection.
+  private static final double EARLIEST_SECONDS = 0.28;
+
+  private static final double LATEST_SECONDS = 0.03;
+  private static final double HALF_WIDTH_SECONDS = 0.006;
+  private static final double BEAT_SECONDS = 0.1;
+
+  /// The least height of a spike: as a share of its beat, and as a multiple of the noise.
+  private static final double SHARE_OF_BEAT = 0.08;
+
+  private static final double TIMES_NOISE = 6;
+
+  /// A spike bends this much more sharply than its beat does anywhere.
+  private static final double TIMES_BEAT = 2.5;
+
+  private static final double IMPULSE = 0.45;
+
+ private PacingSpikes() {}
+
+  static boolean precedes(Trace trace, double seconds) {
+    int reach = (int) Math.max(1, HALF_WIDTH_SECONDS * trace.hertz);
+    int from = trace.index(seconds - EARLIEST_SECONDS);
+    int to = trace.index(seconds - LATEST_SECONDS);
+    int end = trace.index(seconds + BEAT_SECONDS);
+    if (trace.hertz < LEAST_HERTZ || from < 4 * reach || end + reach >= trace.samples.length) {
+      return false;
+    }
+    int peak = from;
+    double height = 0;
+    double sum = 0;
+    for (int i = from; i <= to; i++) {
+      double bend = bend(trace.samples, i, reach);
+      sum += bend;
+      if (bend > height) {
+        height = bend;
+        peak = i;
+      }
+    }
+    if (height <= TIMES_NOISE * sum / (to - from + 1) || !isImpulse(trace.samples, peak, reach)) {
+      return false;
+    }
+    for (int i = peak + 4 * reach; i <= end; i++) {
+      if (height < TIMES_BEAT * bend(trace.samples, i, reach)) {
+        return false;
+      }
+    }
+    return height > SHARE_OF_BEAT * trace.range(seconds - BEAT_SECONDS, seconds + BEAT_SECONDS);
+  }
+
+  /// Whether the bend is nearly as large as over three times the width. That of a wave grows with the
+  /// width.
+  private static boolean isImpulse(double[] samples, int peak, int reach) {
+    return bend(samples, peak, reach) > IMPULSE * bend(samples, peak, 3 * reach);
+  }
+
+  /// The distance of a sample from the line between its neighbours.
+  private static double bend(double[] samples, int index, int reach) {
+    return Math.abs(samples[index] - (samples[index - reach] + samples[index + reach]) / 2);
+  }
+}

@@ -1,0 +1,43 @@
+package dev.millrace.analysis.qrs;
+
+/// A heartbeat as it was measured, before it is compared with the rhythm around it.
+///
+/// @param seconds the time of its largest deflection after sample 0, finer than a sample
+/// @param lead the index of the lead from which it was taken
+/// @param intervalSeconds since the beat before, measured within one lead where possible; NaN if
+///   that beat is not known
+/// @param deviation how far it is from the usual shape; above 1 it has another shape
+/// @param atrialLikeness the correlation of the place of its P wave with that of the beats nearby;
+///   NaN without a signal
+/// @param noisy whether even the best lead is too poor to trust it
+public record Qrs(
+    double seconds,
+    int lead,
+    double intervalSeconds,
+    double deviation,
+    double atrialLikeness,
+    boolean noisy,
+    Pacing pacing) {
+  /// What a beat shows of a pacemaker.
+  public enum Pacing {
+    NONE,
+    /// It is as wide as a paced beat. So is a beat with a bundle branch block.
+    WIDE,
+    /// A spike comes before it.
+    SPIKE
+  }
+
+  /// A beat of which only the timing is known.
+  public static Qrs timed(double seconds, double intervalSeconds) {
+    return new Qrs(seconds, 0, intervalSeconds, 0, Double.NaN, false, Pacing.NONE);
+  }
+
+  /// The same beat as the first one after a stretch without a signal.
+  public Qrs withoutInterval() {
+    return new Qrs(seconds, lead, Double.NaN, deviation, atrialLikeness, noisy, pacing);
+  }
+
+  public boolean hasOtherShape() {
+    return deviation > 1;
+  }
+}

@@ -1,0 +1,93 @@
+package dev.millrace.analysis.qrs;
+
+import java.util.Arrays;
+
+/// Cuts the samples of an ECG into runs, and finds their beats. A run ends where all leads are
+/// missing or flat. Not thread-safe.
+public final class QrsFinder {
+  /// The reason of a gap in which the leads show only fast, even waves.
+  public static final String OSCILLATION = "oscillation";
+
+  /// Up to this long, missing samples are bridged, because recorders mark clipped peaks as missing.
+  static final double BRIDGED_SECONDS = 0.04;
+
+  /// A value that stays the same for this long is a flat line.
+  static final double FLAT_SECONDS = 2;
+
+  /// Takes beats and gaps in the order of time, up to five minutes of signal after their samples.
+  public interface Listener {
+    void beat(Qrs beat);
+
+    /// Notes a stretch in which no beats can be found.
+    ///
+    /// @param reason `missing`, `flat` or [#OSCILLATION]
+    void gap(double fromSeconds, double toSeconds, String reason);
+  }
+
+  private final double hertz;
+  private final Listener listener;
+  private final Blocks blocks;
+
+  /// How many samples came before the held ones.
+  private long position;
+
+  /// Equal samples are held back until it is known whether they are a stretch without a signal.
+  private final double[] held;
+
+  private long heldCount;
+
+  public QrsFinder(int leads, double hertz, Listener listener) {
+    this.hertz = hertz;
+    this.listener = listener;
+    this.blocks = new Blocks(leads, hertz, listener);
+    this.held = new double[leads];
+    Arrays.fill(held, Double.NaN);
+  }
+
+  /// Adds the next sample of each lead. NaN is a missing sample, and so is a value beyond the range
+  /// of `float`.
+  public void add(double[] values) {
+    for (int lead = 0; lead < held.length; lead++) {
+      hold(lead, Math.abs(values[lead]) <= Float.MAX_VALUE ? values[lead] : Double.NaN);
+    }
+    heldCount++;
+  }
+
+  /// Adds `count` missing samples to all leads, in constant time.
+  public void skip(long count) {
+    for (int lead = 0; count > 0 && lead < held.length; lead++) {
+      hold(lead, Double.NaN);
+    }
+    heldCount += count;
+  }
+
+  /// Passes the last beats on, and returns the length of the ECG in seconds.
+  public double finish() {
+    release();
+    blocks.endRun(position);
+    return position / hertz;
+  }
+
+  private void hold(int lead, double value) {
+    if (Double.doubleToRawLongBits(value) != Double.doubleToRawLongBits(held[lead])) {
+      release();
+      held[lead] = value;
+    }
+  }
+
+  private void release() {
+    long end = position + heldCount;
+    boolean missing =
+        heldCount > BRIDGED_SECONDS * hertz && Arrays.stream(held).allMatch(Double::isNaN);
+    if (missing || heldCount >= FLAT_SECONDS * hertz) {
+      blocks.endRun(end);
+      listener.gap(position / hertz, end / hertz, missing ? "missing" : "flat");
+    } else {
+      for (int i = 0; i < heldCount; i++) {
+        blocks.add(held);
+      }
+    }
+    position = end;
+    heldCount = 0;
+  }
+}

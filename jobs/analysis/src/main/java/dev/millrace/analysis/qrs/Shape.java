@@ -1,0 +1,107 @@
+package dev.millrace.analysis.qrs;
+
+import java.util.List;
+
+/// The shape of a wave, as a vector that does not depend on the sampling rate.
+final class Shape {
+  private static final int POINTS = 21;
+  private static final double STEP_SECONDS = 0.01;
+
+  /// A P wave lies between 270 and 70 ms before its beat.
+  private static final double P_WAVE_SECONDS = 0.27;
+
+  /// Their mean is 0, and their squares add up to 1.
+  private final double[] points;
+
+  /// The length of the vector before it was scaled.
+  private final double size;
+
+  private Shape(double[] points) {
+    double sum = 0;
+    for (double value : points) {
+      sum += value;
+    }
+    double mean = sum / POINTS;
+    double squares = 0;
+    for (int i = 0; i < POINTS; i++) {
+      points[i] -= mean;
+      squares += points[i] * points[i];
+    }
+    this.size = Math.sqrt(squares);
+    double scale = size > 0 ? 1 / size : 0;
+    for (int i = 0; i < POINTS; i++) {
+      points[i] *= scale;
+    }
+    this.points = points;
+  }
+
+  /// The 200 ms around a time.
+  static Shape at(Trace trace, double seconds) {
+    return new Shape(trace.points(seconds - (POINTS - 1) * STEP_SECONDS / 2, STEP_SECONDS, POINTS));
+  }
+
+  /// The place of the P wave of a beat. Its slope is removed: the filter makes one before any beat.
+  static Shape before(Trace trace, double seconds) {
+    double[] points = trace.points(seconds - P_WAVE_SECONDS, STEP_SECONDS, POINTS);
+    double products = 0;
+    double squares = 0;
+    for (int i = 0; i < POINTS; i++) {
+      int distance = i - POINTS / 2;
+      products += distance * points[i];
+      squares += distance * distance;
+    }
+    double slope = products / squares;
+    for (int i = 0; i < POINTS; i++) {
+      points[i] -= slope * i;
+    }
+    return new Shape(points);
+  }
+
+  /// The median of each point.
+  static Shape median(List<Shape> shapes) {
+    double[] median = new double[POINTS];
+    double[] values = new double[shapes.size()];
+    for (int point = 0; point < POINTS; point++) {
+      for (int i = 0; i < values.length; i++) {
+        values[i] = shapes.get(i).points[point] * shapes.get(i).size;
+      }
+      median[point] = Medians.of(values);
+    }
+    return new Shape(median);
+  }
+
+  /// Pearson's correlation, from -1 to 1.
+  double correlation(Shape other) {
+    double sum = 0;
+    for (int i = 0; i < POINTS; i++) {
+      sum += points[i] * other.points[i];
+    }
+    return sum;
+  }
+
+  /// 0 for equal waves, and about 1.4 for unrelated ones. The size counts less than the form,
+  /// because breathing and posture change it.
+  double distance(Shape other) {
+    double sizes = size == other.size ? 0 : (size - other.size) / (size + other.size);
+    return Math.sqrt(Math.max(0, 2 - 2 * correlation(other)) + 2 * sizes * sizes);
+  }
+
+  /// The least distance from the shapes of a trace within `reachSeconds` of a time.
+  double distanceNear(Trace trace, double seconds, double reachSeconds) {
+    double least = Double.POSITIVE_INFINITY;
+    int shifts = (int) Math.round(2 * reachSeconds / STEP_SECONDS);
+    for (int shift = -shifts; shift <= shifts; shift++) {
+      least = Math.min(least, distance(at(trace, seconds + shift * STEP_SECONDS / 2)));
+    }
+    return least;
+  }
+
+  /// The frequency of a sine wave with equally steep slopes. It is low for a wide wave.
+  double hertz() {
+    double squares = 0;
+    for (int i = 1; i < POINTS; i++) {
+      squares += (points[i] - points[i - 1]) * (points[i] - points[i - 1]);
+    }
+    return Math.sqrt(squares) / (2 * Math.PI * STEP_SECONDS);
+  }
+}

@@ -1,0 +1,100 @@
+package dev.millrace.analysis.qrs;
+
+import java.util.BitSet;
+
+/// The samples of one lead in one block. Times are seconds from the start of the block.
+final class Trace {
+  /// The band in which a wave is placed and its shape is taken.
+  private static final double LOW_HERTZ = 2;
+
+  private static final double HIGH_HERTZ = 25;
+
+  final double hertz;
+
+  /// Unfiltered. A missing sample has the value of the one before.
+  final double[] samples;
+
+  /// The samples without the wander of the baseline and without fast noise.
+  final double[] wave;
+
+  /// The samples at which this lead is missing or flat, while another one is not.
+  final BitSet absent = new BitSet();
+
+  /// @param samples they are changed; NaN is a missing one
+  Trace(double[] samples, double hertz) {
+    this.hertz = hertz;
+    this.samples = samples;
+    markAbsent();
+    bridge();
+    this.wave = BandPass.apply(samples, hertz, LOW_HERTZ, HIGH_HERTZ);
+  }
+
+  double seconds() {
+    return samples.length / hertz;
+  }
+
+  /// The sample that is nearest to a time.
+  int index(double seconds) {
+    return Math.clamp((int) (seconds * hertz + 0.5), 0, samples.length - 1);
+  }
+
+  double at(double seconds) {
+ return samples[index(seconds)];
+ }
+
+  /// Values of the wave at even steps, interpolated between samples.
+  double[] points(double fromSeconds, double stepSeconds, int count) {
+    double[] points = new double[count];
+    int last = wave.length - 1;
+    for (int i = 0; i < count; i++) {
+      double place = (fromSeconds + i * stepSeconds) * hertz;
+      int left = (int) place;
+      points[i] =
+          place < 0 || left >= last
+              ? wave[place < 0 ? 0 : last]
+              : wave[left] + (place - left) * (wave[left + 1] - wave[left]);
+    }
+    return points;
+  }
+
+  /// The distance between the highest and the lowest sample of a time.
+  double range(double fromSeconds, double toSeconds) {
+    double low = Double.POSITIVE_INFINITY;
+    double high = Double.NEGATIVE_INFINITY;
+    for (int i = index(fromSeconds), last = index(toSeconds); i <= last; i++) {
+      low = samples[i] < low ? samples[i] : low;
+      high = samples[i] > high ? samples[i] : high;
+    }
+    return high - low;
+  }
+
+  private void markAbsent() {
+    int bridged = (int) (QrsFinder.BRIDGED_SECONDS * hertz) + 1;
+    int from = 0;
+    for (int i = 1; i <= samples.length; i++) {
+      boolean missing = Double.isNaN(samples[from]);
+      if (i == samples.length
+          || (missing ? !Double.isNaN(samples[i]) : samples[i] != samples[from])) {
+        if (i - from > bridged && (missing || i - from >= QrsFinder.FLAT_SECONDS * hertz)) {
+          absent.set(from, i);
+        }
+        from = i;
+      }
+    }
+  }
+
+  /// The lead goes on at its old level after an absence, because a step would look like a beat.
+  private void bridge() {
+    double last = 0;
+    double offset = Double.NaN;
+    for (int i = 0; i < samples.length; i++) {
+      if (absent.get(i)) {
+        offset = Double.NaN;
+      } else if (!Double.isNaN(samples[i])) {
+        offset = Double.isNaN(offset) ? last - samples[i] : offset;
+        last = samples[i] + offset;
+      }
+      samples[i] = last;
+    }
+  }
+}
