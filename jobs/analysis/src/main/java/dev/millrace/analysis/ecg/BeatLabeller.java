@@ -33,7 +33,7 @@ final class BeatLabeller {
 
   /// Two intervals within this multiple of the usual one have an extra beat between them. It does
   /// not make the next one early.
- private static final double INTERPOLATED = 1.25;
+  private static final double INTERPOLATED = 1.25;
 
   /// The beats of a longer run are a rhythm of their own, and not early.
   private static final int MOST_EARLY_RUN = 200;
@@ -50,7 +50,7 @@ final class BeatLabeller {
   private BeatLabel previous = BeatLabel.OTHER;
 
   /// The usual interval at the last normal beat.
- private double lastUsual;
+  private double lastUsual;
 
   BeatLabeller(Consumer<Beat> next) {
     this.next = next;
@@ -73,7 +73,7 @@ final class BeatLabeller {
   private final class Series {
     private final double[] intervals = beats.stream().mapToDouble(Qrs::intervalSeconds).toArray();
     private final int[] runs = FastRuns.lengths(intervals);
- private final Regularity regularity = new Regularity(beats, intervals, runs);
+    private final Regularity regularity = new Regularity(beats, intervals, runs);
     private final double[] usual = usualIntervals();
 
     void pass(int end) {
@@ -89,7 +89,7 @@ final class BeatLabeller {
         boolean fast = label.isEarly() || (runs[i] > 0 && kind == Beat.Kind.REGULAR);
         next.accept(new Beat(beat.seconds(), beat.lead(), intervals[i], label, normal, fast, kind));
         previous = label;
- lastUsual = label == BeatLabel.NORMAL && usual[i] > 0 ? usual[i] : lastUsual;
+        lastUsual = label == BeatLabel.NORMAL && usual[i] > 0 ? usual[i] : lastUsual;
       }
     }
 
@@ -119,10 +119,12 @@ final class BeatLabeller {
     }
 
     private boolean isEarlyOfOtherShape(int i, Beat.Kind kind) {
-      double expected = previous == BeatLabel.EARLY_OTHER_SHAPE ? Math.max(usual[i], lastUsual) : usual[i];
+      double expected =
+          previous == BeatLabel.EARLY_OTHER_SHAPE ? Math.max(usual[i], lastUsual) : usual[i];
       return runs[i] > 0
           || at(i) <= (1 - FALL_OF_OTHER_SHAPE) * expected
-          || (at(i) < LATE * usual[i] && (kind == Beat.Kind.IRREGULAR || at(i + 1) >= PAUSE * at(i)));
+          || (at(i) < LATE * usual[i]
+              && (kind == Beat.Kind.IRREGULAR || at(i + 1) >= PAUSE * at(i)));
     }
 
     /// Breathing shortens the intervals too, but gradually, and without a pause afterward.
@@ -132,8 +134,9 @@ final class BeatLabeller {
       boolean sudden = !(at(i) > share * at(i - 1));
       boolean pause = !(at(i) > share * at(i + 1));
       if (at(i) <= (1 - MOST_FALL) * usual[i]) {
-        
-        boolean interpolated = previous != BeatLabel.NORMAL && at(i - 1) + at(i) < INTERPOLATED * usual[i];
+
+        boolean interpolated =
+            previous != BeatLabel.NORMAL && at(i - 1) + at(i) < INTERPOLATED * usual[i];
         return !interpolated && (sudden || previous.isEarly());
       }
       return sudden && pause && at(i) <= (1 - LEAST_FALL) * usual[i];

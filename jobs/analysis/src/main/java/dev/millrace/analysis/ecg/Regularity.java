@@ -46,12 +46,14 @@ final class Regularity {
 
   /// @param intervals those of the beats
   /// @param runs from [FastRuns#lengths]
- Regularity(List<Qrs> beats, double[] intervals, int[] runs) {
+  Regularity(List<Qrs> beats, double[] intervals, int[] runs) {
     this.beats = beats;
     this.medians = Medians.around(intervals, REACH);
     int[] plain = IntStream.range(1, beats.size()).filter(this::endsPlainInterval).toArray();
     this.jitter = around(plain, jitters(plain, intervals));
-    this.atrial = around(plain, Arrays.stream(plain).mapToDouble(i -> beats.get(i).atrialLikeness()).toArray());
+    this.atrial =
+        around(
+            plain, Arrays.stream(plain).mapToDouble(i -> beats.get(i).atrialLikeness()).toArray());
     this.irregular = findIrregular();
     this.paced = findPaced(intervals);
     for (int i = 0; i < runs.length; i += Math.max(1, runs[i])) {
@@ -90,7 +92,8 @@ final class Regularity {
     for (int i = LAGS; i < plain.length && plain.length >= 2 * LAGS; i++) {
       jitters[i] = Double.POSITIVE_INFINITY;
       for (int lag = 1; lag <= LAGS; lag++) {
-        jitters[i] = Math.min(jitters[i], Math.abs(1 - intervals[plain[i - lag]] / intervals[plain[i]]));
+        jitters[i] =
+            Math.min(jitters[i], Math.abs(1 - intervals[plain[i - lag]] / intervals[plain[i]]));
       }
     }
     return jitters;

@@ -35,6 +35,11 @@ public final class AnalyseInstruction implements Instruction {
   }
 
   @Override
+  public long semantics() {
+    return 2;
+  }
+
+  @Override
   public Call call(Options options) {
     return new AnalyseCall(BuiltIn.orJson(options.text("template")));
   }

@@ -38,7 +38,7 @@ public final class Redaction {
     }
     try {
       if (Signals.isMain(files.getFirst().name())) {
-        return SignalRedaction.of(files);
+        return SignalRedaction.of(files, mostLines);
       }
       return files.size() == 1
               && TableRedaction.isAnonymous(files.getFirst(), template, mostLines, check)

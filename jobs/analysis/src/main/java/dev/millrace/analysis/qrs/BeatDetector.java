@@ -76,7 +76,7 @@ final class BeatDetector {
 
   private final List<Candidate> candidates;
   private final Trace trace;
- private final Companions companions;
+  private final Companions companions;
   private final double[] scores;
 
   /// The usual interval at each candidate, or 0 while it is unknown.
@@ -85,7 +85,7 @@ final class BeatDetector {
   private BeatDetector(List<Candidate> candidates, Trace trace) {
     this.candidates = candidates;
     this.trace = trace;
- this.companions = new Companions(trace);
+    this.companions = new Companions(trace);
     this.scores = new double[candidates.size()];
     this.intervals = new double[candidates.size()];
   }
@@ -109,10 +109,10 @@ final class BeatDetector {
   private List<Candidate> detect() {
     Arrays.setAll(
         scores, i -> score(candidates.get(i), FIRST_THRESHOLD * candidates.get(i).level()));
-    List<Candidate> beats = companions.removeFrom( bestSequence());
+    List<Candidate> beats = companions.removeFrom(bestSequence());
     if (beats.size() >= 3) {
       learnFrom(beats);
-      beats = companions.removeFrom( bestSequence());
+      beats = companions.removeFrom(bestSequence());
     }
     return withoutNoise(beats);
   }
@@ -214,7 +214,7 @@ final class BeatDetector {
     double cost = pauseCost(seconds, to);
     if (intervals[to] > 0) {
       double noise = Math.max(0, second.background() / second.level() - QUIET);
- cost += (SHORT_WEIGHT + NOISY_SHORT_WEIGHT * noise) * excess(SHORT * intervals[to] / seconds);
+      cost += (SHORT_WEIGHT + NOISY_SHORT_WEIGHT * noise) * excess(SHORT * intervals[to] / seconds);
     }
     if (seconds < T_WAVE_END_SECONDS && !companions.isBeatAfter(second, first)) {
       double weight = (T_WAVE_END_SECONDS - seconds) / (T_WAVE_END_SECONDS - T_WAVE_SECONDS);

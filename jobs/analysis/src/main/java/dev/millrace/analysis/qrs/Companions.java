@@ -1,9 +1,8 @@
 package dev.millrace.analysis.qrs;
 
-import java.util.TreeMap;
-import java.util.NavigableMap;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /// Removes the P and T waves that are pointed enough to pass for beats.
 ///
@@ -18,17 +17,16 @@ final class Companions {
 
   private static final double T_FROM_SECONDS = 0.12;
   private static final double T_TO_SECONDS = 0.32;
- private static final double OPPOSITE_FROM_SECONDS = 0.2;
- private static final double OPPOSITE_TO_SECONDS = 0.29;
- private static final double ALONE_SECONDS = 3;
+  private static final double OPPOSITE_FROM_SECONDS = 0.2;
+  private static final double OPPOSITE_TO_SECONDS = 0.29;
+  private static final double ALONE_SECONDS = 3;
 
   /// The T wave of a beat has more than this share of its height.
   private static final double SMALLEST_T = 0.15;
 
- private static final double AS_TALL = 0.7;
+  private static final double AS_TALL = 0.7;
 
   private static final double SAME_DISTANCE_SECONDS = 0.025;
-  
 
   /// The greatest [Shape#distance] between two waves of one kind.
   private static final double SAME_WAVE = 0.55;
@@ -37,19 +35,19 @@ final class Companions {
   private static final double OTHER_WAVE = 0.2;
 
   /// Waves of one kind also keep within this share of the distance between the two kinds.
- private static final double OWN_KIND = 0.7;
+  private static final double OWN_KIND = 0.7;
 
   /// A companion has at most this share of its beat's sharpness, and the second of its prominence.
- private static final double SHARPEST = 1.05;
+  private static final double SHARPEST = 1.05;
 
- private static final double SAME_KIND = 0.85;
+  private static final double SAME_KIND = 0.85;
 
   private static final int NEARBY = 12;
 
   /// The share of the waves of either kind that have the other one beside them.
   private static final double LEAST_SHARE = 0.7;
 
-  private static final int LEAST_BEATS = 2;
+  private static final int LEAST_BEATS = 3;
 
   private final Trace trace;
   private final NavigableMap<Double, Pair> found = new TreeMap<>();
@@ -67,7 +65,8 @@ final class Companions {
     for (int i = 0; i < waves.size(); i++) {
       for (int neighbour = i - 1; neighbour <= i + 1; neighbour += 2) {
         if (accompanies(i, neighbour)) {
-          found.put(waves.get(i).seconds(), new Pair(waves.get(i).shape(), waves.get(neighbour).shape()));
+          found.put(
+              waves.get(i).seconds(), new Pair(waves.get(i).shape(), waves.get(neighbour).shape()));
         }
       }
     }
@@ -76,8 +75,13 @@ final class Companions {
 
   /// A P wave also comes alone: when its beat is blocked, or lies beyond the end.
   private boolean isCompanion(Candidate wave) {
-    return found.subMap(wave.seconds() - ALONE_SECONDS, wave.seconds() + ALONE_SECONDS).values().stream()
-        .anyMatch(pair -> wave.shape().distance(pair.companion) < Math.min(OTHER_WAVE, wave.shape().distance(pair.beat)));
+    return found
+        .subMap(wave.seconds() - ALONE_SECONDS, wave.seconds() + ALONE_SECONDS)
+        .values()
+        .stream()
+        .anyMatch(pair ->
+            wave.shape().distance(pair.companion)
+                < Math.min(OTHER_WAVE, wave.shape().distance(pair.beat)));
   }
 
   /// Whether a wave at the place of a T wave is a ventricular beat: it is about as tall as the beat
@@ -86,13 +90,19 @@ final class Companions {
     double seconds = wave.seconds();
     double base = trace.at(seconds + T_FROM_SECONDS);
     double height = trace.at(seconds) - base;
-    for (double after = OPPOSITE_FROM_SECONDS; after < OPPOSITE_TO_SECONDS; after += SAME_DISTANCE_SECONDS) {
+    for (double after = OPPOSITE_FROM_SECONDS;
+        after < OPPOSITE_TO_SECONDS;
+        after += SAME_DISTANCE_SECONDS) {
       double value = trace.at(seconds + after);
-      if (!((base - value) / height > SMALLEST_T && (trace.at(seconds + FAR_SECONDS) - value) / height > SMALLEST_T)) {
-        return false; } }
- double before = beat.seconds();
- return Math.abs(height) > AS_TALL * trace.range(before - T_FROM_SECONDS, before + T_FROM_SECONDS)
- && Math.abs(trace.at(seconds + FAR_SECONDS) - base) < SMALLEST_T * Math.abs(height);
+      if (!((base - value) / height > SMALLEST_T
+          && (trace.at(seconds + FAR_SECONDS) - value) / height > SMALLEST_T)) {
+        return false;
+      }
+    }
+    double before = beat.seconds();
+    return Math.abs(height)
+            > AS_TALL * trace.range(before - T_FROM_SECONDS, before + T_FROM_SECONDS)
+        && Math.abs(trace.at(seconds + FAR_SECONDS) - base) < SMALLEST_T * Math.abs(height);
   }
 
   private boolean accompanies(int index, int neighbour) {
@@ -105,15 +115,20 @@ final class Companions {
     boolean close =
         Math.abs(distance) <= NEAR_SECONDS
             || (Math.abs(distance) <= FAR_SECONDS && lacksTWave(wave));
-    return close && !(distance > 0 && isBeatAfter(wave, beat)) && wave.shape().distance(beat.shape()) > OTHER_WAVE
+    return close
+        && !(distance > 0 && isBeatAfter(wave, beat))
+        && wave.shape().distance(beat.shape()) > OTHER_WAVE
         && isBlunter(wave, beat)
-        && recurs(neighbour, wave) && recurs(index, beat);
+        && recurs(neighbour, wave, LEAST_BEATS)
+        && recurs(index, beat, 1);
   }
 
-  /// In the prominence, sharpness counts more than strength, because a T wave can be taller than its beat.
+  /// In the prominence, sharpness counts more than strength, because a T wave can be taller than
+  /// its beat.
   private static boolean isBlunter(Candidate wave, Candidate beat) {
     double sharpness = wave.sharpness() / beat.sharpness();
-    return sharpness < SHARPEST && sharpness * sharpness * sharpness * wave.strength() / beat.strength() < SAME_KIND;
+    return sharpness < SHARPEST
+        && sharpness * sharpness * sharpness * wave.strength() / beat.strength() < SAME_KIND;
   }
 
   private boolean lacksTWave(Candidate wave) {
@@ -123,7 +138,7 @@ final class Companions {
   }
 
   /// Whether most waves like the one at `index` have such a partner, chosen as a beat or not.
-  private boolean recurs(int index, Candidate partner) {
+  private boolean recurs(int index, Candidate partner, int least) {
     Candidate wave = waves.get(index);
     double distance = partner.seconds() - wave.seconds();
     double same = Math.min(SAME_WAVE, OWN_KIND * wave.shape().distance(partner.shape()));
@@ -133,9 +148,10 @@ final class Companions {
       if (waves.get(i).shape().distance(wave.shape()) < same) {
         alike++;
         double due = waves.get(i).seconds() + distance;
-        accompanied += partner.shape().distanceNear(trace, due, SAME_DISTANCE_SECONDS) < same ? 1 : 0;
+        accompanied +=
+            partner.shape().distanceNear(trace, due, SAME_DISTANCE_SECONDS) < same ? 1 : 0;
       }
     }
-    return accompanied >= Math.max(LEAST_BEATS, LEAST_SHARE * alike);
+    return accompanied >= Math.max(least, LEAST_SHARE * alike);
   }
 }

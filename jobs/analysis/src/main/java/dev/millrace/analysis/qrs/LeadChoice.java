@@ -24,15 +24,15 @@ final class LeadChoice {
   /// A lead can correct another one up to this noise.
   private static final double WITNESS_NOISE = 0.2;
 
- private static final double ARTEFACT_NOISE = 0.15;
+  private static final double ARTEFACT_NOISE = 0.15;
 
   /// A wave that is this far from all beats is not the P or T wave of one.
   private static final double APART_SECONDS = 0.36;
 
   /// As multiples of the usual interval: one that lacks no beat, and one that may.
- private static final double COMPLETE = 1.2;
+  private static final double COMPLETE = 1.2;
 
- private static final double LONG = 1.4;
+  private static final double LONG = 1.4;
 
   /// A beat of one lead.
   record Chosen(int lead, int beat, double seconds) {}
@@ -47,7 +47,7 @@ final class LeadChoice {
   static List<Chosen> beats(List<Lead> leads) {
     LeadChoice choice = new LeadChoice(leads);
     List<Chosen> beats = choice.along(choice.course());
-    return  beats.size() < 3 ? beats : choice.corrected(beats);
+    return beats.size() < 3 ? beats : choice.corrected(beats);
   }
 
   private double[] costs(int index) {
@@ -131,7 +131,8 @@ final class LeadChoice {
     for (int i = 1; i < beats.size(); i++) {
       Chosen beat = beats.get(i);
       double before = kept.getLast().seconds;
-      boolean extra = i + 1 < beats.size() && beats.get(i + 1).seconds - before < COMPLETE * usual[i];
+      boolean extra =
+          i + 1 < beats.size() && beats.get(i + 1).seconds - before < COMPLETE * usual[i];
       if (beat.seconds - before > LONG * usual[i]) {
         fillPause(kept, beat.seconds);
       }
@@ -159,12 +160,13 @@ final class LeadChoice {
     }
   }
 
-  /// Whether a beat is not clear, and either lies in noise or the quiet ones among the other leads show nothing there.
+  /// Whether a beat is not clear, and either lies in noise or the quiet ones among the other leads
+  /// show nothing there.
   ///
   /// @param extra whether the rhythm is complete without it
   private boolean isArtefact(Chosen beat, boolean extra) {
     Lead own = leads.get(beat.lead);
- if (!extra || own.isClear(beat.beat)) {
+    if (!extra || own.isClear(beat.beat)) {
       return false;
     }
     int votes = 0;

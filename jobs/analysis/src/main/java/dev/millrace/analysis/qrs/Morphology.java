@@ -18,16 +18,17 @@ final class Morphology {
   /// A beat is a model if its interval has at least this share of the usual one.
   private static final double ON_TIME = 0.97;
 
- private static final int MEAN_BEATS = 6;
+  private static final int MEAN_BEATS = 6;
 
   /// A beat is no model if the next interval is longer by this factor.
   private static final double BEFORE_PAUSE = 1.2;
 
-  /// Another shape has at least this distance, and these multiples of the models' distance and of the noise.
+  /// Another shape has at least this distance, and these multiples of the models' distance and of
+  /// the noise.
   private static final double OTHER_DISTANCE = 0.45;
 
   private static final double TIMES_SCATTER = 2.5;
- private static final double TIMES_NOISE = 2.5;
+  private static final double TIMES_NOISE = 2.5;
   private static final double LEAST_SCATTER = 0.1;
 
   /// The mark of a beat may lie on another of its peaks, so it is also compared in shifted places.
@@ -36,7 +37,7 @@ final class Morphology {
   private static final double WIDE_HERTZ = 7.5;
 
   /// The share of the leads that must show the spike of a pacemaker.
- private static final double SPIKE_LEADS = 0.25;
+  private static final double SPIKE_LEADS = 0.25;
 
   /// Beats are not trusted where most have more noise, or resemble no other beat better than this.
   private static final double MOST_NOISE = 0.22;
@@ -111,7 +112,10 @@ final class Morphology {
       for (int i = start; i < Math.min(start + GROUP, times.length); i++) {
         double doubt = Math.max(LEAST_SCATTER, scatter) + lead.noise(times[i]);
         double weight = 1 / (doubt * doubt * doubt);
-        deviations[i] += weight * distance(lead.trace, times[i], shape) / Math.max(limit, TIMES_NOISE * lead.noise(times[i]));
+        deviations[i] +=
+            weight
+                * distance(lead.trace, times[i], shape)
+                / Math.max(limit, TIMES_NOISE * lead.noise(times[i]));
         weights[i] += weight;
         atrial[i] = Math.max(atrial[i], before.correlation(Shape.before(lead.trace, times[i])));
       }
@@ -137,7 +141,9 @@ final class Morphology {
 
   private static double distance(Trace trace, double seconds, Shape shape) {
     double distance = shape.distance(Shape.at(trace, seconds));
- return distance < OTHER_DISTANCE / 2 ? distance : shape.distanceNear(trace, seconds, SHIFT_SECONDS);
+    return distance < OTHER_DISTANCE / 2
+        ? distance
+        : shape.distanceNear(trace, seconds, SHIFT_SECONDS);
   }
 
   private List<Qrs> results(double startSeconds) {

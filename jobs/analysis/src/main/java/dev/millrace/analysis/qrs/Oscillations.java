@@ -58,9 +58,10 @@ final class Oscillations {
   private static double leakage(List<Lead> leads, double fromSeconds) {
     double least = 1;
     for (Lead lead : leads) {
-      if ( showsBeats(lead, fromSeconds + WINDOW_SECONDS / 2)) {
-        return 1; }
- least = Math.min(least, leakage(lead.trace, fromSeconds));
+      if (showsBeats(lead, fromSeconds + WINDOW_SECONDS / 2)) {
+        return 1;
+      }
+      least = Math.min(least, leakage(lead.trace, fromSeconds));
     }
     return least;
   }

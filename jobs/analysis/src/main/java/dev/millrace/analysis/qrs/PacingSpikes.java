@@ -22,7 +22,7 @@ final class PacingSpikes {
 
   private static final double IMPULSE = 0.45;
 
- private PacingSpikes() {}
+  private PacingSpikes() {}
 
   static boolean precedes(Trace trace, double seconds) {
     int reach = (int) Math.max(1, HALF_WIDTH_SECONDS * trace.hertz);
@@ -54,8 +54,8 @@ final class PacingSpikes {
     return height > SHARE_OF_BEAT * trace.range(seconds - BEAT_SECONDS, seconds + BEAT_SECONDS);
   }
 
-  /// Whether the bend is nearly as large as over three times the width. That of a wave grows with the
-  /// width.
+  /// Whether the bend is nearly as large as over three times the width. That of a wave grows with
+  /// the width.
   private static boolean isImpulse(double[] samples, int peak, int reach) {
     return bend(samples, peak, reach) > IMPULSE * bend(samples, peak, 3 * reach);
   }

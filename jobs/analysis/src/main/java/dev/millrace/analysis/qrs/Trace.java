@@ -39,8 +39,8 @@ final class Trace {
   }
 
   double at(double seconds) {
- return samples[index(seconds)];
- }
+    return samples[index(seconds)];
+  }
 
   /// Values of the wave at even steps, interpolated between samples.
   double[] points(double fromSeconds, double stepSeconds, int count) {

@@ -1,7 +1,53 @@
 package dev.millrace.analysis.signal;
 
+import java.util.regex.Pattern;
+
 /// One signal of a recording.
 ///
 /// @param samplesPerFrame they are evenly spaced, and the first lies at the start of the frame
 /// @param resolution the smallest difference between two of its values
-record Channel(String name, String unit, int samplesPerFrame, double resolution) {}
+record Channel(String name, String unit, int samplesPerFrame, double resolution) {
+  /// The unit of a signal that is not calibrated: steps of the converter.
+  static final String STEPS = "adu";
+
+  private static final Pattern VOLTS = Pattern.compile("(?i)[munµμ]?v(?:olts?)?|" + STEPS);
+  private static final Pattern RAW = Pattern.compile("(?i)nu|a\\.?u\\.?|[km]?ohms?");
+
+  Channel named(String other) {
+    return new Channel(other, unit, samplesPerFrame, resolution);
+  }
+
+  /// The heading of its column.
+  String heading() {
+    return unit.isEmpty() ? name : name + " [" + unit + "]";
+  }
+
+  boolean mayBeVoltage() {
+    return unit.isEmpty() || VOLTS.matcher(unit).matches();
+  }
+
+  /// Whether its unit is that of a sensor's output, which no vital sign has.
+  boolean isRaw() {
+    return VOLTS.matcher(unit).matches() || RAW.matcher(unit).matches();
+  }
+
+  /// The value that a monitor showed: the number with the fewest decimals within half a step of the
+  /// sample. An odd scale stores 100 as 100.0007, which would be beyond a limit of 100.
+  double shown(double sample) {
+    double thousandths = resolution * 1000;
+    if (Math.abs(thousandths - Math.rint(thousandths)) > 1e-9 * thousandths) {
+      for (double scale = 1; scale * resolution < 1 && scale <= 1000; scale *= 10) {
+        double round = Math.rint(sample * scale) / scale;
+        if (Math.abs(round - sample) <= halfStep()) {
+          return round + 0.0;
+        }
+      }
+    }
+    return sample;
+  }
+
+  /// A sample is at most this far from the value that was measured.
+  double halfStep() {
+    return resolution * 0.500001;
+  }
+}

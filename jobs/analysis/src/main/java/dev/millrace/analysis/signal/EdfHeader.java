@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The header of an EDF or EDF+ file. The field that identifies the patient is not read.
+/// The header of an EDF, EDF+, BDF or BDF+ file. The field that identifies the patient is not read.
 ///
 /// ```
 /// version 8, patient 80, recording 80, date 8, time 8, header bytes 8, reserved 44, records 8,
@@ -23,7 +23,9 @@ import java.util.regex.Pattern;
 ///
 /// @param records -1 if the recorder did not write their number
 /// @param discontinuous whether it is EDF+D, in which the records may have gaps between them
+/// @param sampleBytes 2 in EDF, and 3 in BDF
 record EdfHeader(
+    int sampleBytes,
     long records,
     double recordSeconds,
     boolean discontinuous,
@@ -44,7 +46,7 @@ record EdfHeader(
       double digitalMax,
       int samples) {
     boolean isAnnotations() {
-      return label.equals("EDF Annotations");
+      return label.equals("EDF Annotations") || label.equals("BDF Annotations");
     }
 
     /// The units of one digital step.
@@ -62,15 +64,16 @@ record EdfHeader(
   }
 
   long recordBytes() {
-    return 2 * signals.stream().mapToLong(Signal::samples).sum();
+    return sampleBytes * signals.stream().mapToLong(Signal::samples).sum();
   }
 
   /// @throws BadRecording if the file is not EDF
   static EdfHeader read(Source source) {
     String file = source.name();
     String fixed = new String(source.bytes(0, PART_BYTES), ISO_8859_1);
-    if (fixed.length() < PART_BYTES || !text(fixed, 0, 8).equals("0")) {
-      throw new BadRecording(file, "it has no EDF header", "export the recording as EDF or EDF+");
+    boolean bdf = fixed.startsWith("BIOSEMI", 1);
+    if (fixed.length() < PART_BYTES || !(bdf || text(fixed, 0, 8).equals("0"))) {
+      throw new BadRecording(file, "it has no EDF header", "export the recording as EDF or BDF");
     }
     int count =
         (int) whole(file, "number of signals", text(fixed, 252, 4), 1, SignalReader.MAX_CHANNELS);
@@ -97,12 +100,13 @@ record EdfHeader(
     }
     EdfHeader header =
         new EdfHeader(
+            bdf ? 3 : 2,
             records,
             number(text(fixed, 244, 8)),
-            fixed.startsWith("EDF+D", 192),
+            fixed.startsWith("DF+D", 193),
             start(fixed),
             signals);
-    if (header.recordBytes() > 2L * SignalReader.MAX_FRAME_SAMPLES) {
+    if (header.recordBytes() / header.sampleBytes() > SignalReader.MAX_FRAME_SAMPLES) {
       throw new BadRecording(
           file,
           "a data record has more than " + SignalReader.MAX_FRAME_SAMPLES + " samples",

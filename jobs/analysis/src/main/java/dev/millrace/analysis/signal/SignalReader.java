@@ -1,9 +1,8 @@
 package dev.millrace.analysis.signal;
 
+import dev.millrace.analysis.report.RecordingClock;
 import java.io.IOException;
-import java.time.LocalDateTime;
 import java.util.List;
-import java.util.Optional;
 
 /// A recording whose header has been read. A frame has the samples of all channels for a fixed
 /// time: one sampling interval in WFDB, one data record in EDF.
@@ -14,15 +13,18 @@ interface SignalReader {
   /// About 30 years.
   double MAX_SECONDS = 1e9;
 
-  /// At least one.
+  /// At least one, unless the recording has only annotations.
   List<Channel> channels();
 
   double framesPerSecond();
 
-  /// The local date and time of the first frame.
-  Optional<LocalDateTime> start();
+  /// Its second 0 is the start of the first frame.
+  RecordingClock clock();
 
-  /// Passes on all frames in the order of time.
+  /// Passes on the notes that the recording has.
+  default void readAnnotations(AnnotationTable table) throws IOException {}
+
+  /// Passes on all frames in the order of time. It can be called several times.
   void read(Frames frames) throws IOException;
 
   /// Takes what a reader finds.
@@ -32,6 +34,11 @@ interface SignalReader {
     /// @param seconds the start of the frame, after that of the first one
     /// @param values channel after channel, with NaN for a missing sample; the array is reused
     void frame(double seconds, double[] values) throws IOException;
+
+    /// False stops the reader.
+    default boolean wantsMore() {
+      return true;
+    }
 
     /// Notes frames that the recording should have, but that can't be used.
     void reject(long count, String reason, String place) throws IOException;

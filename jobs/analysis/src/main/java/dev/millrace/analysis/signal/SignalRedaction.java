@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 
 /// Blanks the parts of WFDB records and EDF files that describe the patient. The analysis does not
 /// read them, and no file changes its size.
@@ -27,15 +28,18 @@ public final class SignalRedaction {
 
   private SignalRedaction() {}
 
-  /// The files of a recording without the fields and annotations of EDF, or the comments of WFDB.
-  /// Absent when a file is no part of the recording.
+  /// The files of a recording without the patient's fields of EDF, or the comments of WFDB. Absent
+  /// when a file is no part of the recording, and when it has annotations: the result needs their
+  /// texts, and these may name a person.
   ///
   /// @param files the main one first
+  /// @param mostRecords how many data records are searched for annotations
   /// @throws BadRecording if a header can't be read
-  public static Optional<List<Source>> of(List<Source> files) {
+  public static Optional<List<Source>> of(List<Source> files, long mostRecords) {
     Source main = files.getFirst();
     List<String> parts = Signals.parts(Recording.of(files));
-    if (!files.stream().skip(1).map(Source::name).allMatch(parts::contains)) {
+    if (!files.stream().skip(1).map(Source::name).allMatch(parts::contains)
+        || (!Signals.isWfdb(main.name()) && hasAnnotations(main, mostRecords))) {
       return Optional.empty();
     }
     return Optional.of(
@@ -44,6 +48,12 @@ public final class SignalRedaction {
                 .map(file -> Signals.isWfdb(file.name()) ? withoutComments(file) : file)
                 .toList()
             : List.of(new BlankedEdf(main, EdfHeader.read(main))));
+  }
+
+  private static boolean hasAnnotations(Source edf, long mostRecords) {
+    var annotations = new EdfAnnotations(edf, EdfHeader.read(edf));
+    return LongStream.range(0, Math.min(mostRecords, annotations.records()))
+        .anyMatch(record -> !annotations.of(record, 0).isEmpty());
   }
 
   private static Source withoutComments(Source file) {
@@ -97,7 +107,7 @@ public final class SignalRedaction {
     private void blankAnnotations(Span read, long record) {
       long from = record;
       for (EdfHeader.Signal signal : header.signals()) {
-        long to = from + 2L * signal.samples();
+        long to = from + (long) header.sampleBytes() * signal.samples();
         if (signal.isAnnotations() && from < read.end() && to > read.position) {
           read.blank(from + kept(ONSET, read, from, Math.min(to, from + ONSET_BYTES)), to, 0);
         }

@@ -6,10 +6,12 @@ import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.io.Recording;
 import dev.millrace.analysis.io.Source;
 import dev.millrace.analysis.report.Findings;
+import dev.millrace.analysis.report.RecordingClock;
+import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.table.TableAnalysis;
 import dev.millrace.analysis.template.Template;
 import java.io.IOException;
-import java.time.format.DateTimeFormatter;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -18,16 +20,20 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/// Analyses WFDB records and EDF files.
+/// Analyses WFDB records, and EDF and BDF files.
 public final class Signals {
-  /// Up to this rate a channel has measurements, such as a heart rate. Above it, it is a waveform.
-  static final double FASTEST_TREND_HERTZ = 10;
+  /// The heading of the column with the seconds.
+  static final String TIME = "Time [s]";
+
+  /// The results for vital signs that have times.
+  private static final List<String> TIMED =
+      List.of("cleaned.csv", "windows.csv", "gaps.csv", "episodes.csv", "news2.csv", "grid.csv");
 
   private Signals() {}
 
   /// Whether a file is the main one of a recording, by its name.
   public static boolean isMain(String fileName) {
-    return isWfdb(fileName) || fileName.toLowerCase(Locale.ROOT).endsWith(".edf");
+    return isWfdb(fileName) || fileName.toLowerCase(Locale.ROOT).matches("(?s).*\\.[eb]df");
   }
 
   /// The names of the other files that a recording needs, whether they exist or not. A wrong header
@@ -51,31 +57,74 @@ public final class Signals {
         isWfdb(file)
             ? new WfdbReader(recording, findings::warn)
             : new EdfReader(recording.main(), findings::warn);
-    List<String> names = names(reader.channels());
-    Optional<Integer> lead = Leads.choose(file, reader, names, template);
-    int most = reader.channels().stream().mapToInt(Channel::samplesPerFrame).max().orElseThrow();
-    if (lead.isEmpty() && most * reader.framesPerSecond() <= FASTEST_TREND_HERTZ) {
-      TableAnalysis.run(
-          file, new Trends(reader, names, output, findings), template, output, findings);
-    } else {
-      if (lead.isEmpty()
-          && template.method().isEmpty()
-          && reader.channels().stream()
-              .anyMatch(channel -> channel.unit().equalsIgnoreCase("mV"))) {
-        findings.warn(
-            "no channel is an ECG by its name and rate: to find beats, name the lead in the template");
-      }
-      Waveforms waveforms = new Waveforms(reader, names, lead, template, output, findings);
-      reader.read(waveforms);
-      waveforms.finish();
+    RecordingClock clock = reader.clock();
+    if (!reader.channels().isEmpty()) {
+      analyseChannels(file, reader, template, output, findings);
+    }
+    AnnotationTable annotations = new AnnotationTable(output, clock);
+    reader.readAnnotations(annotations);
+    if (reader.channels().isEmpty()) {
+      findings.kept(annotations.count());
+      findings.warn("it has annotations but no signal: see annotations.csv");
       checkDamage(file, template, findings);
     }
-    reader.start().map(DateTimeFormatter.ISO_LOCAL_DATE_TIME::format).ifPresent(findings::start);
+    if (clock.start().filter(LocalDateTime.class::isInstance).isPresent()) {
+      findings.start(clock.at(0));
+    }
   }
 
-  /// The heading of a channel's column.
-  static String heading(String name, String unit) {
-    return unit.isEmpty() ? name : name + " [" + unit + "]";
+  private static void analyseChannels(
+      String file, SignalReader reader, Template template, Output output, Findings findings)
+      throws IOException {
+    var roles =
+        new ChannelRoles(file, reader, distinct(reader.channels()), template, findings::warn);
+    if (roles.isTable()) {
+      TableAnalysis.run(
+          file, new Trends(reader, roles, output, findings), template, output, findings);
+      addClockTimes(reader.clock(), output);
+      return;
+    }
+    List<Integer> signs = roles.signs();
+    if (!signs.isEmpty()) {
+      try {
+        analyseSigns(
+            file, new Trends(reader, roles, output, new Findings()), template, output, findings);
+        addClockTimes(reader.clock(), output);
+      } catch (BadRecording e) {
+        findings.warn("the vital signs have no figures: " + e.getMessage());
+        output.files().clear();
+        signs = List.of();
+      }
+    }
+    Waveforms waveforms = new Waveforms(reader, roles, signs, template, output, findings);
+    reader.read(waveforms);
+    waveforms.finish();
+    checkDamage(file, template, findings);
+  }
+
+  /// Takes the figures and charts of the signs beside waveforms. Rows are counted with the
+  /// waveforms.
+  private static void analyseSigns(
+      String file, Trends signs, Template template, Output output, Findings findings)
+      throws IOException {
+    Findings own = new Findings();
+    TableAnalysis.run(file, signs, template.answer("algorithm.name", "vitals"), output, own);
+    output.files().keySet().removeAll(Set.of("cleaned.csv", "rejects.csv", "changes.csv"));
+    Report report = own.report(file, template.name(), Optional.empty(), List.of());
+    report.warnings().forEach(findings::warn);
+    report.persons().forEach(findings::person);
+    for (Report.Chart chart : report.charts()) {
+      findings.chartFile();
+      findings.chart(chart);
+    }
+  }
+
+  private static void addClockTimes(RecordingClock clock, Output output) throws IOException {
+    if (clock.start().isPresent()) {
+      for (String table : TIMED) {
+        ClockColumns.add(output, table, clock);
+      }
+    }
   }
 
   private static void checkDamage(String file, Template template, Findings findings) {
@@ -111,17 +160,17 @@ public final class Signals {
   }
 
   /// The second channel of a name gets the ending ` (2)`.
-  private static List<String> names(List<Channel> channels) {
+  private static List<Channel> distinct(List<Channel> channels) {
     Set<String> taken = new HashSet<>(List.of(EcgAnalysis.BEATS, EcgAnalysis.RATE));
-    List<String> names = new ArrayList<>();
+    List<Channel> named = new ArrayList<>();
     for (Channel channel : channels) {
       String name = channel.name();
       for (int number = 2; !taken.add(name); number++) {
         name = channel.name() + " (" + number + ")";
       }
-      names.add(name);
+      named.add(channel.named(name));
     }
-    return names;
+    return named;
   }
 
   static boolean isWfdb(String fileName) {

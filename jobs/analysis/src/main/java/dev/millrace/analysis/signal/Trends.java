@@ -13,30 +13,49 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A recording of slow measurements as a table, so that it is analysed as vital signs in CSV are.
-/// Not thread-safe.
+/// The vital signs of a recording as a table, so that they are analysed as those in CSV are. A sign
+/// that is stored as fast as a waveform only repeats its values, so the table has the first of each
+/// second. Not thread-safe.
 final class Trends implements SignalReader.Frames, Rows.Opener {
   private final Output output;
   private final Findings findings;
   private final FrameRows rows;
   private final int timeDecimals;
-  private final int[] decimals;
-  private final List<String> headings = new ArrayList<>(List.of("Time [s]"));
+  private final List<Sign> signs = new ArrayList<>();
+  private final List<String> headings = new ArrayList<>(List.of(Signals.TIME));
   private final EncryptedSpool spool;
   private final NumberRows table;
 
+  /// One column.
+  private static final class Sign {
+    final int index;
+    final Channel channel;
+    final int decimals;
+    final boolean fast;
+    double dueSeconds;
+
+    Sign(int index, ChannelRoles roles) {
+      this.index = index;
+      this.channel = roles.channels().get(index);
+      this.decimals = NumberRows.decimals(channel.resolution());
+      this.fast = roles.hertz(index) > ChannelRoles.FASTEST_TREND_HERTZ;
+    }
+
+    boolean isDue(double seconds, double[] values) {
+      return values[index] != FrameRows.NOT_DUE && (!fast || seconds >= dueSeconds);
+    }
+  }
+
   /// Reads all frames.
-  Trends(SignalReader reader, List<String> names, Output output, Findings findings)
+  Trends(SignalReader reader, ChannelRoles roles, Output output, Findings findings)
       throws IOException {
-    List<Channel> channels = reader.channels();
     this.output = output;
     this.findings = findings;
-    this.rows = new FrameRows(channels, reader.framesPerSecond());
+    this.rows = new FrameRows(roles.channels(), reader.framesPerSecond());
     this.timeDecimals = rows.timeDecimals();
-    this.decimals =
-        channels.stream().mapToInt(one -> NumberRows.decimals(one.resolution())).toArray();
-    for (int i = 0; i < names.size(); i++) {
-      headings.add(Signals.heading(names.get(i), channels.get(i).unit()));
+    for (int index : roles.signs()) {
+      signs.add(new Sign(index, roles));
+      headings.add(signs.getLast().channel.heading());
     }
     this.spool = output.scratch();
     this.table = new NumberRows(spool);
@@ -46,17 +65,29 @@ final class Trends implements SignalReader.Frames, Rows.Opener {
 
   @Override
   public void frame(double frameSeconds, double[] frame) throws IOException {
+    rows.split(frameSeconds, frame, this::row);
+  }
+
+  private void row(double exactSeconds, double[] values) throws IOException {
+    double seconds = NumberRows.round(exactSeconds, timeDecimals);
+    boolean due = false;
+    for (Sign sign : signs) {
+      due |= sign.isDue(seconds, values);
+    }
+    if (!due) {
+      return;
+    }
     output.check();
-    rows.split(
-        frameSeconds,
-        frame,
-        (seconds, values) -> {
-          table.cell(seconds, timeDecimals);
-          for (int i = 0; i < values.length; i++) {
-            table.cell(values[i] == FrameRows.NOT_DUE ? Double.NaN : values[i], decimals[i]);
-          }
-          table.endRow();
-        });
+    table.cell(seconds, timeDecimals);
+    for (Sign sign : signs) {
+      double value = Double.NaN;
+      if (sign.isDue(seconds, values)) {
+        value = sign.channel.shown(values[sign.index]);
+        sign.dueSeconds = Math.floor(seconds) + 1;
+      }
+      table.cell(value, sign.decimals);
+    }
+    table.endRow();
   }
 
   @Override

@@ -1,80 +1,93 @@
 package dev.millrace.analysis.signal;
 
-import dev.millrace.analysis.chart.ChartWriter;
 import dev.millrace.analysis.ecg.EcgAnalysis;
 import dev.millrace.analysis.io.CsvWriter;
 import dev.millrace.analysis.io.Output;
-import dev.millrace.analysis.report.ChannelCounter;
 import dev.millrace.analysis.report.Findings;
-import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Template;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Analyses a recording with waveforms in one pass: counts, `cleaned.csv`, `rejects.csv`, a chart
-/// of each channel, and the beats of one lead. Not thread-safe.
+/// Analyses a recording with waveforms in one pass: counts, `cleaned.csv`, `rejects.csv`, charts,
+/// and the beats of its leads. Not thread-safe.
+///
+/// Rows are gathered into batches, so that each step is a short loop of its own.
 final class Waveforms implements SignalReader.Frames {
-  private static final int ROWS_BETWEEN_CHECKS = 1 << 12;
+  private static final int BATCH_ROWS = 512;
 
   private final Output output;
   private final Findings findings;
   private final FrameRows rows;
   private final FrameRows.Target target = this::row;
-  private final double framesPerSecond;
   private final double frameSeconds;
+
+  /// The readers join frames that are less than half a sample apart.
+  private final double leastGapSeconds;
+
   private final int timeDecimals;
-  private final NumberRows cleaned;
+  private final @Nullable NumberRows cleaned;
   private final CsvWriter rejects;
   private final Track[] tracks;
   private final boolean rejecting;
+  private final int[] leads;
+  private final double leadHertz;
+  private final @Nullable EcgAnalysis ecg;
+  private long leadSamples;
 
   /// The time at which the next frame is due.
   private double dueSeconds;
 
-  private long rowsSeen;
+  private final double[] times = new double[BATCH_ROWS];
+  private final double[][] cells;
+  private int batched;
 
-  /// @param names of the channels, each different
-  /// @param lead the channel in which beats are searched
+  /// @param signs the channels that were analysed as vital signs
   Waveforms(
       SignalReader reader,
-      List<String> names,
-      Optional<Integer> lead,
+      ChannelRoles roles,
+      List<Integer> signs,
       Template template,
       Output output,
       Findings findings)
       throws IOException {
+    List<Channel> channels = roles.channels();
     this.output = output;
     this.findings = findings;
-    this.rows = new FrameRows(reader.channels(), reader.framesPerSecond());
-    this.framesPerSecond = reader.framesPerSecond();
-    this.frameSeconds = 1 / framesPerSecond;
+    this.rows = new FrameRows(channels, reader.framesPerSecond());
+    this.frameSeconds = 1 / reader.framesPerSecond();
+    this.leastGapSeconds = frameSeconds / rows.rowsPerFrame() / 4;
     this.timeDecimals = rows.timeDecimals();
-    OutputStream table = output.create("cleaned.csv");
-    CsvWriter header = new CsvWriter(table).text("Time [s]");
-    this.cleaned = new NumberRows(table);
+    this.cleaned = template.writesCleaned() ? beginCleaned(channels, output) : null;
     this.rejects = output.csv("rejects.csv", "line", "reason", "text");
-    this.tracks = new Track[names.size()];
-    boolean anyRejects = false;
-    for (int i = 0; i < tracks.length; i++) {
-      Channel channel = reader.channels().get(i);
-      header.text(Signals.heading(names.get(i), channel.unit()));
-      tracks[i] = new Track(names.get(i), channel, template, lead.equals(Optional.of(i)));
-      anyRejects |= tracks[i].outside == Column.Outside.REJECT;
-    }
+    this.tracks = new Track[channels.size()];
+    Arrays.setAll(
+        tracks, i -> new Track(channels.get(i), signs.contains(i), template, output, findings));
+    this.rejecting = Arrays.stream(tracks).anyMatch(Track::mayReject);
+    this.cells = new double[tracks.length][BATCH_ROWS];
+    this.leads = roles.leads().stream().mapToInt(Integer::intValue).toArray();
+    this.leadHertz = leads.length == 0 ? 0 : roles.hertz(leads[0]);
+    List<String> names = roles.leads().stream().map(lead -> channels.get(lead).name()).toList();
+    this.ecg =
+        names.isEmpty()
+            ? null
+            : new EcgAnalysis(names, leadHertz, reader.clock()::at, template, output, findings);
+  }
+
+  private static NumberRows beginCleaned(List<Channel> channels, Output output) throws IOException {
+    OutputStream table = output.create("cleaned.csv");
+    CsvWriter header = new CsvWriter(table).text(Signals.TIME);
+    channels.forEach(channel -> header.text(channel.heading()));
     header.endRow();
-    this.rejecting = anyRejects;
+    return new NumberRows(table);
   }
 
   @Override
   public void frame(double seconds, double[] values) throws IOException {
-    // The readers join frames that are less than half a sample apart.
-    if (seconds - dueSeconds > frameSeconds / rows.rowsPerFrame() / 4) {
-      for (Track track : tracks) {
-        track.gap(dueSeconds, seconds);
-      }
+    if (seconds - dueSeconds > leastGapSeconds) {
+      gap(seconds);
     }
     rows.split(seconds, values, target);
     dueSeconds = seconds + frameSeconds;
@@ -82,160 +95,109 @@ final class Waveforms implements SignalReader.Frames {
 
   @Override
   public void reject(long count, String reason, String place) throws IOException {
-    rejects.number(findings.rowsIn() + 1).text(reason).text(place).endRow();
-    findings.rejected(count * rows.rowsPerFrame());
+    rejectRows(count * rows.rowsPerFrame(), reason, place);
   }
 
   void finish() throws IOException {
-    cleaned.flush();
+    endBatch();
+    if (cleaned != null) {
+      cleaned.flush();
+    }
     for (Track track : tracks) {
-      track.finish();
+      track.finish(findings);
+    }
+    if (ecg != null) {
+      ecg.finish();
+    }
+  }
+
+  private void gap(double toSeconds) throws IOException {
+    endBatch();
+    for (Track track : tracks) {
+      track.beginGap(dueSeconds);
+    }
+    skipLeads(Math.max(0, Math.round(toSeconds * leadHertz) - leadSamples));
+  }
+
+  private void skipLeads(long samples) {
+    if (ecg != null) {
+      leadSamples += samples;
+      ecg.skip(samples);
     }
   }
 
   private void row(double seconds, double[] values) throws IOException {
-    if (rowsSeen++ % ROWS_BETWEEN_CHECKS == 0) {
-      output.check();
-    }
-    if (rejecting && isRejected(seconds, values)) {
-      return;
-    }
-    findings.kept(1);
-    cleaned.cell(seconds, timeDecimals);
     for (int i = 0; i < tracks.length; i++) {
-      double value =
-          values[i] == FrameRows.NOT_DUE ? Double.NaN : tracks[i].take(seconds, values[i]);
-      cleaned.cell(value, tracks[i].decimals);
+      if (rejecting && tracks[i].rejects(values[i])) {
+        rejectRow(seconds, values, i);
+        return;
+      }
+      cells[i][batched] = values[i];
     }
-    cleaned.endRow();
+    times[batched] = seconds;
+    if (++batched == BATCH_ROWS) {
+      endBatch();
+    }
   }
 
-  private boolean isRejected(double seconds, double[] values) throws IOException {
+  private void rejectRow(double seconds, double[] values, int cause) throws IOException {
+    rejectRows(
+        1,
+        tracks[cause].channel.name() + " is outside its range",
+        CsvWriter.plain(values[cause])
+            + " at second "
+            + CsvWriter.plain(NumberRows.round(seconds, timeDecimals)));
     for (int i = 0; i < tracks.length; i++) {
-      if (tracks[i].rejects(values[i])) {
-        rejects
-            .number(findings.rowsIn() + 1)
-            .text(tracks[i].name + " is outside its range")
-            .text(
-                CsvWriter.plain(values[i])
-                    + " at second "
-                    + CsvWriter.plain(NumberRows.round(seconds, timeDecimals)))
-            .endRow();
-        findings.rejected(1);
-        for (int k = 0; k < tracks.length; k++) {
-          if (values[k] != FrameRows.NOT_DUE) {
-            tracks[k].pass(seconds, Double.NaN);
-          }
-        }
-        return true;
+      if (values[i] != FrameRows.NOT_DUE) {
+        tracks[i].beginGap(seconds);
       }
     }
-    return false;
+    skipLeads(leads.length > 0 && values[leads[0]] != FrameRows.NOT_DUE ? 1 : 0);
   }
 
-  /// What becomes of the samples of one channel.
-  private final class Track {
-    final String name;
-    final int decimals;
-    final Column.Outside outside;
-    private final String unit;
-    private final double hertz;
-    private final double min;
-    private final double max;
-    private final double[] noSignal;
-    private final ChannelCounter counter;
-    private final ChartWriter chart;
-    private final @Nullable EcgAnalysis ecg;
-    private long samples;
+  private void rejectRows(long count, String reason, String text) throws IOException {
+    endBatch();
+    rejects.number(findings.rowsIn() + 1).text(reason).text(text).endRow();
+    findings.rejected(count);
+  }
 
-    Track(String name, Channel channel, Template template, boolean isLead) throws IOException {
-      this.name = name;
-      this.unit = channel.unit();
-      this.decimals = NumberRows.decimals(channel.resolution());
-      this.hertz = channel.samplesPerFrame() * framesPerSecond;
-      // A waveform often has the name of the rate that is derived from it, such as RESP.
-      Optional<Column> column =
-          template
-              .column(name)
-              .filter(one ->
-                  hertz <= Signals.FASTEST_TREND_HERTZ
-                      || one.unit().orElse(unit).equalsIgnoreCase(unit));
-      this.min = column.flatMap(Column::min).orElse(Double.NEGATIVE_INFINITY);
-      this.max = column.flatMap(Column::max).orElse(Double.POSITIVE_INFINITY);
-      this.outside = column.flatMap(Column::outside).orElse(Column.Outside.DROP);
-      this.noSignal =
-          column.map(Column::noSignal).orElse(List.of()).stream()
-              .mapToDouble(Double::doubleValue)
-              .toArray();
-      this.counter = findings.channel(name, unit);
-      this.chart = new ChartWriter(output, findings.chartFile());
-      this.ecg =
-          isLead
-              ? new EcgAnalysis(List.of(name), hertz, CsvWriter::plain, template, output, findings)
-              : null;
+  private void endBatch() throws IOException {
+    output.check();
+    findings.kept(batched);
+    for (int i = 0; i < tracks.length; i++) {
+      tracks[i].clean(cells[i], batched);
+      tracks[i].draw(times, cells[i], batched);
     }
-
-    boolean rejects(double value) {
-      return outside == Column.Outside.REJECT
-          && Double.isFinite(value)
-          && isOutside(NumberRows.round(value, decimals))
-          && !isNoSignal(NumberRows.round(value, decimals));
+    if (ecg != null) {
+      passLeads(ecg);
     }
+    if (cleaned != null) {
+      write(cleaned);
+    }
+    batched = 0;
+  }
 
-    /// Counts a sample, and returns what is kept of it, or NaN.
-    double take(double seconds, double sample) throws IOException {
-      double value = NumberRows.round(sample, decimals);
-      if (Double.isNaN(value)) {
-        counter.missing(1);
-      } else if (isNoSignal(value) || (isOutside(value) && outside != Column.Outside.FLAG)) {
-        counter.dropped();
-        value = Double.NaN;
-      } else {
-        counter.add(value);
-        if (isOutside(value)) {
-          counter.flagged();
-        }
+  private void passLeads(EcgAnalysis analysis) throws IOException {
+    double[] samples = new double[leads.length];
+    for (int row = 0; row < batched; row++) {
+      for (int i = 0; i < samples.length; i++) {
+        samples[i] = cells[leads[i]][row];
       }
-      pass(seconds, value);
-      return value;
-    }
-
-    void pass(double seconds, double value) throws IOException {
-      chart.add(seconds, value);
-      samples++;
-      if (ecg != null) {
-        ecg.add(value);
+      if (samples[0] != FrameRows.NOT_DUE) {
+        analysis.add(samples);
+        leadSamples++;
       }
     }
+  }
 
-    void gap(double fromSeconds, double toSeconds) throws IOException {
-      chart.add(fromSeconds, Double.NaN);
-      long absent = Math.max(0, Math.round(toSeconds * hertz) - samples);
-      samples += absent;
-      if (ecg != null) {
-        ecg.skip(absent);
+  private void write(NumberRows table) throws IOException {
+    for (int row = 0; row < batched; row++) {
+      table.cell(times[row], timeDecimals);
+      for (int i = 0; i < tracks.length; i++) {
+        double cell = cells[i][row];
+        table.cell(cell == FrameRows.NOT_DUE ? Double.NaN : cell, tracks[i].decimals);
       }
-    }
-
-    void finish() throws IOException {
-      chart.finish();
-      findings.chart(chart.describe(name, unit));
-      if (ecg != null) {
-        ecg.finish();
-      }
-    }
-
-    private boolean isOutside(double value) {
-      return value < min || value > max;
-    }
-
-    private boolean isNoSignal(double value) {
-      for (double code : noSignal) {
-        if (value == code) {
-          return true;
-        }
-      }
-      return false;
+      table.endRow();
     }
   }
 }

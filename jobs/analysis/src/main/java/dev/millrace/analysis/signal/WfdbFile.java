@@ -12,6 +12,8 @@ final class WfdbFile {
   private final int[] places;
   private final SampleInput input;
   private final int invalid;
+  private final boolean differences;
+  private final int[] previous;
   private final int[] sums;
   private final long storedFrames;
   private long framesLeft;
@@ -23,12 +25,15 @@ final class WfdbFile {
     this.source = source;
     this.signals = signals.toArray(Signal[]::new);
     this.places = places;
-    this.input = new SampleInput(source, first.offset(), first.format(), bufferBytes);
-    this.invalid = input.invalid();
+    this.input =
+        first.format().isFlac()
+            ? new FlacSamples(source, signals, bufferBytes)
+            : new PackedSamples(new ByteInput(source, first.offset(), bufferBytes), first.format());
+    this.invalid = first.format().invalid();
+    this.differences = first.format() == WfdbFormat.DIFFERENCES;
+    this.previous = signals.stream().mapToInt(Signal::initial).toArray();
     this.sums = new int[places.length];
-    this.storedFrames =
-        SampleInput.samples(first.format(), source.sizeBytes() - first.offset())
-            / signals.stream().mapToLong(Signal::samplesPerFrame).sum();
+    this.storedFrames = input.count() / signals.stream().mapToLong(Signal::samplesPerFrame).sum();
   }
 
   String name() {
@@ -38,6 +43,11 @@ final class WfdbFile {
   /// How many whole frames the file has.
   long storedFrames() {
     return storedFrames;
+  }
+
+  /// Whether bytes that cannot be decoded follow those frames.
+  boolean damaged() {
+    return input.damaged();
   }
 
   /// Prepares to read `frames`, and passes over those before the first frame of the recording.
@@ -59,6 +69,10 @@ final class WfdbFile {
       Signal signal = signals[i];
       for (int k = 0; k < signal.samplesPerFrame(); k++) {
         int sample = stored ? input.next() : invalid;
+        if (differences && stored) {
+          sample += previous[i];
+          previous[i] = sample;
+        }
         sums[i] += stored ? sample : 0;
         if (places[i] >= 0) {
           frame[places[i] + k] =

@@ -6,9 +6,11 @@ import dev.millrace.analysis.io.BadRecording;
 import dev.millrace.analysis.io.Source;
 import java.time.DateTimeException;
 import java.time.LocalDate;
-import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
@@ -23,7 +25,7 @@ record WfdbHeader(
     String file,
     double hertz,
     long frames,
-    Optional<LocalDateTime> start,
+    Optional<Temporal> start,
     List<Signal> signals,
     List<Segment> segments) {
   /// The name of a segment or a file that has no samples.
@@ -38,15 +40,18 @@ record WfdbHeader(
   /// @param offset how many bytes of the file come before the samples
   /// @param gain steps of the converter for one unit
   /// @param baseline the sample that stands for 0 units
+  /// @param unit [Channel#STEPS] if the header has no gain
+  /// @param initial the sample to which the first difference is added
   record Signal(
       String file,
-      int format,
+      WfdbFormat format,
       int samplesPerFrame,
       int skew,
       long offset,
       double gain,
       long baseline,
       String unit,
+      int initial,
       OptionalInt checksum,
       String name) {}
 
@@ -115,11 +120,17 @@ record WfdbHeader(
     Matcher format = FORMAT.matcher(fields[1]);
     Matcher scale = GAIN.matcher(fields.length > 2 ? fields[2] : "0");
     require(format.matches() && scale.matches());
-    int code = Integer.parseInt(format.group(1));
-    if (code != 0 && code != 16 && code != 80 && code != 212) {
-      throw new BadRecording(
-          file, "signal " + number + " has format " + code, "convert it to format 16, 212 or 80");
-    }
+    WfdbFormat code =
+        WfdbFormat.of(Integer.parseInt(format.group(1)))
+            .orElseThrow(() ->
+                new BadRecording(
+                    file,
+                    "signal "
+                        + number
+                        + " has format "
+                        + format.group(1)
+                        + ", which WFDB does not define",
+                    "correct the header"));
     double gain = Double.parseDouble(scale.group(1));
     require(gain == 0 || (Math.abs(gain) >= 1e-12 && Math.abs(gain) <= 1e18));
     long zero = fields.length > 4 ? Long.parseLong(fields[4]) : 0;
@@ -129,28 +140,32 @@ record WfdbHeader(
         (int) Math.max(1, number(format.group(2), 1)),
         (int) number(format.group(3), 0),
         number(format.group(4), 0),
-        gain == 0 ? 200 : gain,
+        gain == 0 ? 1 : gain,
         number(scale.group(2), zero),
-        scale.group(3) == null ? "mV" : scale.group(3),
+        gain == 0 ? Channel.STEPS : Objects.requireNonNullElse(scale.group(3), "mV"),
+        fields.length > 5 && code == WfdbFormat.DIFFERENCES
+            ? Integer.parseInt(fields[5])
+            : (int) zero,
         fields.length > 6 ? OptionalInt.of(Integer.parseInt(fields[6])) : OptionalInt.empty(),
         fields.length > 8 ? fields[8] : "signal " + number);
   }
 
-  /// The time may lack its hours. Without a valid date, the record has no start.
-  private static Optional<LocalDateTime> start(String[] fields) {
-    String[] date = fields.length > 5 ? fields[5].split("/", -1) : new String[0];
-    if (date.length != 3) {
-      return Optional.empty();
-    }
+  /// The time may lack its hours. Without a date, a time of 0 means that it is not known.
+  private static Optional<Temporal> start(String[] fields) {
     try {
       double seconds = 0;
-      for (String part : fields[4].split(":", -1)) {
+      for (String part : (fields.length > 4 ? fields[4] : "0").split(":", -1)) {
         seconds = 60 * seconds + Double.parseDouble(part);
+      }
+      long nanos = Math.round(seconds * 1e6) * 1000;
+      String[] date = (fields.length > 5 ? fields[5] : "").split("/", -1);
+      if (date.length != 3 || Integer.parseInt(date[0]) == 0) {
+        return nanos == 0 ? Optional.empty() : Optional.of(LocalTime.ofNanoOfDay(nanos));
       }
       LocalDate day =
           LocalDate.of(
-              Integer.parseInt(date[2]), Integer.parseInt(date[1]), Integer.parseInt(date[0]));
-      return Optional.of(day.atStartOfDay().plusNanos(Math.round(seconds * 1e6) * 1000));
+              Short.parseShort(date[2]), Integer.parseInt(date[1]), Integer.parseInt(date[0]));
+      return Optional.of(day.atStartOfDay().plusNanos(nanos));
     } catch (NumberFormatException | DateTimeException e) {
       return Optional.empty();
     }

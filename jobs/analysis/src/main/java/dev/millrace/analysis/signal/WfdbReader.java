@@ -3,17 +3,18 @@ package dev.millrace.analysis.signal;
 import dev.millrace.analysis.io.BadRecording;
 import dev.millrace.analysis.io.Recording;
 import dev.millrace.analysis.io.Source;
+import dev.millrace.analysis.report.RecordingClock;
 import dev.millrace.analysis.signal.WfdbHeader.Segment;
 import dev.millrace.analysis.signal.WfdbHeader.Signal;
 import java.io.IOException;
-import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// Reads a WFDB record of one or several segments.
@@ -24,6 +25,8 @@ final class WfdbReader implements SignalReader {
   /// Shared by the files that are read at the same time.
   private static final int BUFFER_BYTES = 1 << 20;
 
+  private static final int BATCH_FRAMES = 1024;
+
   /// The second signal of a header that has the name `ECG` is `("ECG", 2)`.
   private record Key(String name, int occurrence) {}
 
@@ -32,6 +35,7 @@ final class WfdbReader implements SignalReader {
   private final WfdbHeader header;
   private final Map<Key, Channel> channels = new LinkedHashMap<>();
   private final Map<Key, Integer> places = new HashMap<>();
+  private final Set<Key> sampled = new HashSet<>();
   private int frameSamples;
 
   /// @throws BadRecording if a header is missing or wrong
@@ -66,8 +70,8 @@ final class WfdbReader implements SignalReader {
   }
 
   @Override
-  public Optional<LocalDateTime> start() {
-    return header.start();
+  public RecordingClock clock() {
+    return new RecordingClock(header.start());
   }
 
   @Override
@@ -78,7 +82,9 @@ final class WfdbReader implements SignalReader {
     }
     long first = 0;
     for (Segment segment : header.segments()) {
-      if (segment.frames() > 0 && !segment.name().equals(WfdbHeader.NOTHING)) {
+      if (frames.wantsMore()
+          && segment.frames() > 0
+          && !segment.name().equals(WfdbHeader.NOTHING)) {
         read(segmentHeader(segment), first, segment.frames(), frame, frames);
       }
       first += segment.frames();
@@ -106,12 +112,17 @@ final class WfdbReader implements SignalReader {
     Arrays.fill(frame, Double.NaN);
     for (WfdbFile file : files) {
       file.begin(count, frame);
-    }
-    for (long i = 0; i < count; i++) {
-      for (WfdbFile file : files) {
-        file.read(frame);
+      if (file.damaged()) {
+        warnings.accept(
+            "%s can't be decoded after %s frames: copy it again"
+                .formatted(file.name(), file.storedFrames()));
       }
-      frames.frame((first + i) / header.hertz(), frame);
+    }
+    for (long i = 0; i < count; i += BATCH_FRAMES) {
+      if (!frames.wantsMore()) {
+        return;
+      }
+      pass(files, first + i, (int) Math.min(BATCH_FRAMES, count - i), frame, frames);
     }
     if (count < expected) {
       String place = "%s ends after %s of %s frames".formatted(shortest.name(), count, expected);
@@ -122,14 +133,24 @@ final class WfdbReader implements SignalReader {
     }
   }
 
+  private void pass(WfdbFile[] files, long first, int count, double[] frame, Frames frames)
+      throws IOException {
+    for (int i = 0; i < count; i++) {
+      for (WfdbFile file : files) {
+        file.read(frame);
+      }
+      frames.frame((first + i) / header.hertz(), frame);
+    }
+  }
+
   private void check(WfdbFile file, long declared) {
     for (String name : file.wrongChecksums()) {
       warnings.accept(
           "%s: the samples of %s do not match the checksum in the header: the file may be damaged"
               .formatted(file.name(), name));
     }
-    // Format 212 may pad its last pair.
-    if (file.storedFrames() > declared + 1) {
+    // The last pair or triple may be padded.
+    if (file.storedFrames() > declared + 2) {
       warnings.accept(
           "%s has %s frames, but only the %s that the header declares were read"
               .formatted(file.name(), file.storedFrames(), declared));
@@ -141,7 +162,8 @@ final class WfdbReader implements SignalReader {
     List<Key> keys = keys(signals);
     Map<String, List<Integer>> byFile = new LinkedHashMap<>();
     for (int i = 0; i < signals.size(); i++) {
-      if (signals.get(i).format() != 0 && !signals.get(i).file().equals(WfdbHeader.NOTHING)) {
+      if (signals.get(i).format() != WfdbFormat.NONE
+          && !signals.get(i).file().equals(WfdbHeader.NOTHING)) {
         byFile.computeIfAbsent(signals.get(i).file(), _ -> new ArrayList<>()).add(i);
       }
     }
@@ -170,11 +192,18 @@ final class WfdbReader implements SignalReader {
       Signal signal = segment.signals().get(i);
       double resolution = 1 / Math.abs(signal.gain());
       Channel known = channels.get(keys.get(i));
+      // A layout only announces a signal, often without a gain.
+      boolean first = signal.format() != WfdbFormat.NONE && sampled.add(keys.get(i));
+      if (first && signal.unit().equals(Channel.STEPS)) {
+        warnings.accept(
+            signal.name()
+                + " is uncalibrated, because its gain is 0 or missing: its values are steps of the converter");
+      }
       if (known == null) {
         places.put(keys.get(i), frameSamples);
         frameSamples += signal.samplesPerFrame();
       } else if (known.samplesPerFrame() != signal.samplesPerFrame()
-          || !known.unit().equalsIgnoreCase(signal.unit())) {
+          || !(first || known.unit().equalsIgnoreCase(signal.unit()))) {
         throw new BadRecording(
             segment.file(),
             signal.name() + " has another rate or unit than in the segments before",

@@ -61,6 +61,7 @@ public record Template(
   /// @param name absent to choose by the recording
   /// @param lead of an ECG
   /// @param spo2Scale of NEWS2: 1 or 2
+  /// @param cleaned false leaves `cleaned.csv` out
   public record Algorithm(
       Optional<Method> name,
       Optional<Integer> windowSeconds,
@@ -68,7 +69,8 @@ public record Template(
       Optional<Double> leastEpisodeSeconds,
       Optional<Integer> gridSeconds,
       Optional<Integer> spo2Scale,
-      Optional<String> lead) {}
+      Optional<String> lead,
+      Optional<Boolean> cleaned) {}
 
   public enum Method {
     VITALS,
@@ -102,6 +104,10 @@ public record Template(
 
   public Optional<String> lead() {
     return algorithm.flatMap(Algorithm::lead);
+  }
+
+  public boolean writesCleaned() {
+    return algorithm.flatMap(Algorithm::cleaned).orElse(true);
   }
 
   public double damageThreshold() {

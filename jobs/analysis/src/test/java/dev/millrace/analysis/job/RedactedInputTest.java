@@ -71,7 +71,7 @@ final class RedactedInputTest {
   }
 
   @Test
-  void anEdfFileLosesItsIdentityAndAnnotationsButNotItsTimes() throws IOException {
+  void anEdfFileLosesItsIdentityButNotItsTimesAndStaysWithAnnotations() throws IOException {
     var edf =
         new StringBuilder(
             "%-8s%-80s%-80s01.02.9908.00.00%-8s%-44s%-8s%-8s%-4s"
@@ -91,7 +91,8 @@ final class RedactedInputTest {
       edf.append("F\0")
           .append("%-90sDoe wakes.".formatted("+" + onset + "\24\24\0+1\24Mrs Doe\24"));
     }
-    assertRedacted(file("a.edf", edf.toString()));
+    assertThat(shown(BuiltIn.STANDARD, file("a.edf", edf.toString()))).isEmpty();
+    assertRedacted(file("a.edf", edf.toString().replace("\0+1\24Mrs", "\0\0\0\0Mrs")));
   }
 
   @Test

@@ -53,7 +53,8 @@ record Analysed(Report report, Map<String, byte[]> files) {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                lead)),
+                lead,
+                Optional.empty())),
         Optional.empty());
   }
 

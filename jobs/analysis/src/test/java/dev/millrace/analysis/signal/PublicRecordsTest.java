@@ -110,7 +110,7 @@ final class PublicRecordsTest {
     assertThat(result.report().kept()).isEqualTo(75_000);
     assertThat(result.report().warnings()).anyMatch(text -> text.contains("of the ECG is usable"));
     assertThat(result.report().channels()).containsOnlyKeys("II", "V", "PLETH", "RESP");
-    assertThat(result.report().ecg().orElseThrow().lead()).isEqualTo("II");
+    assertThat(result.report().ecg().orElseThrow().lead()).isEqualTo("V");
   }
 
   @Test

@@ -89,7 +89,7 @@ final class WfdbTest {
     "r 1 20|r.dat 16 high, 'r.dat 16 high'",
     "r 2 20|r.dat 16, describes 1 of its 2 signals",
     "r 0 20, has no signal",
-    "r 1 20|r.dat 310, has format 310",
+    "r 1 20|r.dat 312, has format 312",
     "r 1 20|lost.dat 16, needs the file lost.dat",
     "r 1 20|r.dat 16+100, no samples",
     "r 1 20 9999999999|r.dat 16, rows are damaged",

@@ -1,0 +1,33 @@
+package dev.millrace.analysis.signal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// A note in an EDF+ file, such as a stage of sleep.
+///
+/// @param durationSeconds NaN if it has none
+record Annotation(double seconds, double durationSeconds, String text) {
+  /// A list has an onset, perhaps a duration, and texts that each end with the character 20.
+  private static final Pattern LIST =
+      Pattern.compile(
+          "(?<![^\\x00])([-+]\\d{1,10}(?:\\.\\d*+)?)(?:\\x15(\\d{1,10}(?:\\.\\d*+)?))?\\x14([^\\x00]*+)");
+
+  /// The annotations in the bytes that one data record has for them.
+  ///
+  /// @param originSeconds the onset that becomes second 0
+  static List<Annotation> parse(String lists, double originSeconds) {
+    List<Annotation> found = new ArrayList<>();
+    for (Matcher list = LIST.matcher(lists); list.find(); ) {
+      double seconds = NumberRows.round(Double.parseDouble(list.group(1)) - originSeconds, 7);
+      double duration = list.group(2) == null ? Double.NaN : Double.parseDouble(list.group(2));
+      for (String text : list.group(3).split("\u0014", -1)) {
+        if (!text.isBlank()) {
+          found.add(new Annotation(seconds, duration, text));
+        }
+      }
+    }
+    return found;
+  }
+}

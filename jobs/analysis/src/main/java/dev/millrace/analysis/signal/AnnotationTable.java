@@ -1,0 +1,37 @@
+package dev.millrace.analysis.signal;
+
+import dev.millrace.analysis.io.CsvWriter;
+import dev.millrace.analysis.io.Output;
+import dev.millrace.analysis.report.RecordingClock;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/// Writes `annotations.csv`, if there is an annotation. Not thread-safe.
+final class AnnotationTable {
+  private final Output output;
+  private final RecordingClock clock;
+  private @Nullable CsvWriter table;
+  private long count;
+
+  AnnotationTable(Output output, RecordingClock clock) {
+    this.output = output;
+    this.clock = clock;
+  }
+
+  void add(Annotation annotation) throws IOException {
+    if (table == null) {
+      table = output.csv("annotations.csv", "seconds", "time", "duration", "text");
+    }
+    table
+        .number(annotation.seconds())
+        .text(clock.at(annotation.seconds()))
+        .number(annotation.durationSeconds())
+        .text(annotation.text())
+        .endRow();
+    count++;
+  }
+
+  long count() {
+    return count;
+  }
+}

@@ -1,0 +1,43 @@
+package dev.millrace.analysis.signal;
+
+import dev.millrace.analysis.io.Source;
+
+/// The bytes of a file from a position on. Not thread-safe.
+final class ByteInput {
+  private final Source source;
+  private final int bufferBytes;
+  private long position;
+  private byte[] buffer = new byte[0];
+  private int at;
+
+  ByteInput(Source source, long offset, int bufferBytes) {
+    this.source = source;
+    this.position = offset;
+    this.bufferBytes = bufferBytes;
+  }
+
+  long remaining() {
+    return Math.max(0, source.sizeBytes() - position) + buffer.length - at;
+  }
+
+  /// The next byte, or 0 after the end.
+  int next() {
+    return at < buffer.length || fill() ? buffer[at++] & 0xff : 0;
+  }
+
+  /// The next number of 1 to 4 bytes in two's complement, with the low byte first.
+  int signed(int bytes) {
+    int value = 0;
+    for (int i = 0; i < bytes; i++) {
+      value = (value >>> Byte.SIZE) | (next() << 24);
+    }
+    return value >> (Integer.SIZE - Byte.SIZE * bytes);
+  }
+
+  private boolean fill() {
+    buffer = source.bytes(position, bufferBytes);
+    position += buffer.length;
+    at = 0;
+    return buffer.length > 0;
+  }
+}

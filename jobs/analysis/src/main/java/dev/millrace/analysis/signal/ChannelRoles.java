@@ -1,0 +1,169 @@
+package dev.millrace.analysis.signal;
+
+import dev.millrace.analysis.ecg.EcgAnalysis;
+import dev.millrace.analysis.ecg.EcgProbe;
+import dev.millrace.analysis.ecg.LeadNames;
+import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.Template;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Decides for each channel, from its name, unit, rate and values, whether it is a lead of an ECG,
+/// a vital sign, or another waveform.
+final class ChannelRoles {
+  /// A recording without a faster channel has measurements, whatever their names.
+  static final double FASTEST_TREND_HERTZ = 10;
+
+  private static final Pattern UNNAMED = Pattern.compile("(?:.*signal|sig|channel|ch|col)?\\d*");
+
+  /// These often pick up the heart, but are no ECG.
+  private static final Pattern OTHER_ORGAN = Pattern.compile(".*(?:e[emo]g|chin|leg|pleth|ppg).*");
+
+  /// Within a breath, a vital sign moves by less than this share of its value.
+  private static final double STEADY_SHARE = 0.15;
+
+  private static final double BREATH_SECONDS = 3;
+
+  private final SignalReader reader;
+  private final List<Channel> channels;
+  private final Template template;
+  private final List<Integer> leads;
+  private final List<Integer> signs;
+
+  /// @param channels those of the reader, with names that differ
+  /// @throws BadRecording if the template asks for a lead that the recording does not have
+  ChannelRoles(
+      String file,
+      SignalReader reader,
+      List<Channel> channels,
+      Template template,
+      Consumer<String> warnings)
+      throws IOException {
+    this.reader = reader;
+    this.channels = channels;
+    this.template = template;
+    boolean wanted = template.method().filter(Template.Method.VITALS::equals).isEmpty();
+    List<Integer> found = wanted ? findLeads(warnings) : List.of();
+    if (wanted && found.isEmpty()) {
+      reportNoLead(file, warnings);
+    }
+    this.leads = found.stream().filter(i -> hertz(i) == hertz(found.getFirst())).toList();
+    this.signs = findSigns(found);
+  }
+
+  List<Channel> channels() {
+    return channels;
+  }
+
+  /// The channels in which beats are searched. They have the same rate.
+  List<Integer> leads() {
+    return leads;
+  }
+
+  List<Integer> signs() {
+    return signs;
+  }
+
+  /// Whether the whole recording is a table of vital signs.
+  boolean isTable() {
+    return signs.size() == channels.size() && isSlow();
+  }
+
+  double hertz(int channel) {
+    return channels.get(channel).samplesPerFrame() * reader.framesPerSecond();
+  }
+
+  private boolean isSlow() {
+    return where(i -> hertz(i) > FASTEST_TREND_HERTZ).isEmpty();
+  }
+
+  private List<Integer> findLeads(Consumer<String> warnings) throws IOException {
+    if (template.lead().isPresent()) {
+      return where(i -> folded(i).equals(Column.fold(template.lead().get())));
+    }
+    IntPredicate fast = i -> hertz(i) >= EcgAnalysis.MIN_HERTZ;
+    List<Integer> named = where(fast.and(i -> LeadNames.isLead(channels.get(i).name())));
+    if (!named.isEmpty()) {
+      return named;
+    }
+    IntPredicate possible =
+        fast.and(i -> channels.get(i).mayBeVoltage() && !OTHER_ORGAN.matcher(folded(i)).matches());
+    Preview preview = new Preview(reader, where(possible));
+    List<Integer> shaped =
+        where(possible.and(i -> EcgProbe.looksLikeEcg(preview.samples(i), hertz(i))));
+    List<Integer> numbered =
+        where(fast.and(this::isMillivolts).and(i -> UNNAMED.matcher(folded(i)).matches()));
+    if (!numbered.containsAll(shaped)) {
+      warnings.accept(
+          "beats were searched in %s, whose waves look like an ECG: the template can name another lead"
+              .formatted(names(shaped)));
+    }
+    return shaped.isEmpty() ? numbered.stream().limit(1).toList() : shaped;
+  }
+
+  private void reportNoLead(String file, Consumer<String> warnings) {
+    if (template.lead().isPresent() || template.method().isPresent()) {
+      throw new BadRecording(
+          file,
+          template
+              .lead()
+              .map(lead -> "it has no channel " + lead)
+              .orElse("no channel is an ECG by its name or its waves"),
+          "name one of these as the template's lead: " + names(where(_ -> true)));
+    }
+    if (!isSlow()
+        && !where(i -> isMillivolts(i) || LeadNames.isLead(channels.get(i).name())).isEmpty()) {
+      warnings.accept(
+          "no channel is an ECG by its name, rate and waves: to find beats, name the lead with"
+              + " --answer algorithm.lead=NAME");
+    }
+  }
+
+  /// A waveform often has the name of the sign that is derived from it, such as RESP.
+  private List<Integer> findSigns(List<Integer> allLeads) throws IOException {
+    IntPredicate known = i -> template.column(channels.get(i).name()).isPresent();
+    Preview preview = new Preview(reader, where(known.and(i -> hertz(i) > 1)));
+    boolean slow = isSlow();
+    IntPredicate steady = i -> !channels.get(i).isRaw() && isSteady(preview.samples(i), hertz(i));
+    return where(i -> !allLeads.contains(i) && (known.test(i) ? steady.test(i) : slow));
+  }
+
+  /// Whether the values mostly hold, or move little.
+  private static boolean isSteady(double[] samples, double hertz) {
+    int length = (int) Math.ceil(BREATH_SECONDS * hertz);
+    int votes = 0;
+    for (int from = 0; from + length <= samples.length; from += length) {
+      DoubleSummaryStatistics values =
+          Arrays.stream(samples, from, from + length).summaryStatistics();
+      boolean holds =
+          Arrays.stream(samples, from, from + length).distinct().count() <= BREATH_SECONDS + 1;
+      votes += holds || values.getMax() - values.getMin() < STEADY_SHARE * values.getMax() ? 1 : -1;
+    }
+    return votes >= 0;
+  }
+
+  private boolean isMillivolts(int channel) {
+    String unit = channels.get(channel).unit();
+    return unit.equalsIgnoreCase("mV") || unit.equals(Channel.STEPS);
+  }
+
+  private String folded(int channel) {
+    return Column.fold(channels.get(channel).name());
+  }
+
+  private String names(List<Integer> indexes) {
+    return indexes.stream().map(i -> channels.get(i).name()).collect(Collectors.joining(", "));
+  }
+
+  private List<Integer> where(IntPredicate test) {
+    return IntStream.range(0, channels.size()).filter(test).boxed().toList();
+  }
+}

@@ -1,0 +1,64 @@
+package dev.millrace.analysis.signal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.analysis.io.Source;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The annotation signals of an EDF+ or BDF+ file. They are read fastest in the order of the data
+/// records. Not thread-safe.
+final class EdfAnnotations {
+  private static final int BUFFER_BYTES = 1 << 18;
+  private static final Pattern ONSET = Pattern.compile("([-+]\\d+(?:\\.\\d*)?)[\\x14\\x15]");
+
+  private final Source source;
+  private final EdfHeader header;
+  private final long recordBytes;
+  private byte[] buffer = new byte[0];
+  private long bufferPosition;
+
+  EdfAnnotations(Source source, EdfHeader header) {
+    this.source = source;
+    this.header = header;
+    this.recordBytes = header.recordBytes();
+  }
+
+  /// How many whole data records with annotation signals the file has.
+  long records() {
+    boolean any =
+        header.signals().stream().anyMatch(one -> one.isAnnotations() && one.samples() > 0);
+    return any ? (source.sizeBytes() - header.bytes()) / recordBytes : 0;
+  }
+
+  /// The seconds from the header's start to a data record, counted from 0, or NaN.
+  double onset(long record) {
+    Matcher onset = ONSET.matcher(lists(record));
+    double seconds = onset.lookingAt() ? Double.parseDouble(onset.group(1)) : Double.NaN;
+    return Math.abs(seconds) <= SignalReader.MAX_SECONDS ? seconds : Double.NaN;
+  }
+
+  /// The annotations of a data record, with times after `originSeconds`.
+  List<Annotation> of(long record, double originSeconds) {
+    return Annotation.parse(lists(record), originSeconds);
+  }
+
+  private String lists(long record) {
+    StringBuilder lists = new StringBuilder();
+    long position = header.bytes() + record * recordBytes;
+    for (EdfHeader.Signal signal : header.signals()) {
+      int length = signal.samples() * header.sampleBytes();
+      if (signal.isAnnotations()) {
+        if (position < bufferPosition || position + length > bufferPosition + buffer.length) {
+          buffer = source.bytes(position, Math.max(length, BUFFER_BYTES));
+          bufferPosition = position;
+        }
+        lists.append(new String(buffer, (int) (position - bufferPosition), length, UTF_8));
+        lists.append('\0');
+      }
+      position += length;
+    }
+    return lists.toString();
+  }
+}

@@ -1,0 +1,208 @@
+package dev.millrace.analysis.signal;
+
+import static dev.millrace.analysis.signal.FlacBits.require;
+
+import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.io.Source;
+import java.util.Arrays;
+import java.util.zip.DataFormatException;
+
+/// Decodes a FLAC stream (RFC 9639) of up to 24 bits, one block at a time. Not thread-safe.
+final class FlacDecoder {
+  /// `fLaC`.
+  private static final int MAGIC = 0x664c6143;
+
+  private static final int STREAM_INFO_BYTES = 34;
+  private static final int SYNC = 0x7ffc;
+
+  // Codes for two channels of which one is stored as their difference, the side.
+  private static final int LEFT_SIDE = 8;
+  private static final int SIDE_RIGHT = 9;
+  private static final int MID_SIDE = 10;
+
+  // Types of subframes. The order of a predictor is added to its type.
+  private static final int CONSTANT = 0;
+  private static final int VERBATIM = 1;
+  private static final int FIXED = 8;
+  private static final int LINEAR = 31;
+
+  private static final int[][] FIXED_PREDICTORS = {{}, {1}, {2, -1}, {3, -3, 1}, {4, -6, 4, -1}};
+
+  /// A block has at most this many samples for each byte of the buffer, which bounds the memory.
+  private static final int SAMPLES_PER_BUFFER_BYTE = 8;
+
+  private final FlacBits in;
+  private final int bits;
+  private final int[][] block;
+  private int length;
+  private boolean damaged;
+
+  /// @throws BadRecording if the file does not begin as FLAC does
+  FlacDecoder(Source source, int bufferBytes) {
+    this.in = new FlacBits(new ByteInput(source, 0, bufferBytes));
+    try {
+      require(in.unsigned(32) == MAGIC);
+      boolean last = in.unsigned(1) == 1;
+      require(in.unsigned(31) == STREAM_INFO_BYTES);
+      in.skipBytes(2); // the shortest block
+      int longest = in.unsigned(16);
+      in.skipBytes(6); // the sizes of frames
+      in.unsigned(20); // the rate, which WFDB does not use
+      int channels = in.unsigned(3) + 1;
+      this.bits = in.unsigned(5) + 1;
+      require(channels * longest <= SAMPLES_PER_BUFFER_BYTE * bufferBytes);
+      this.block = new int[channels][longest];
+      in.unsigned(4);
+      in.skipBytes(20); // the number of samples, and their MD5
+      while (!last) {
+        last = in.unsigned(8) >= 0x80;
+        in.skipBytes(in.unsigned(24));
+      }
+    } catch (DataFormatException _) {
+      throw new BadRecording(
+          source.name(),
+          "it has no FLAC header that can be used",
+          "copy it again, or correct the format in the record's header");
+    }
+  }
+
+  int channels() {
+    return block.length;
+  }
+
+  int bits() {
+    return bits;
+  }
+
+  /// Whether decoding has stopped before the end of the file.
+  boolean damaged() {
+    return damaged;
+  }
+
+  int sample(int channel, int index) {
+    return block[channel][index];
+  }
+
+  /// Decodes a block, and returns its samples for each channel: 0 at the end, or if it is damaged.
+  int nextBlock() {
+    if (in.ended()) {
+      return 0;
+    }
+    try {
+      int assignment = readHeader();
+      int side = assignment < LEFT_SIDE ? -1 : assignment == SIDE_RIGHT ? 0 : 1;
+      for (int channel = 0; channel < block.length; channel++) {
+        readSubframe(block[channel], channel == side ? bits + 1 : bits);
+      }
+      in.endFrame();
+      if (side >= 0) {
+        restorePair(assignment, block[0], block[1]);
+      }
+      return length;
+    } catch (DataFormatException _) {
+      damaged = true;
+      return 0;
+    }
+  }
+
+  /// Sets the length, and returns the assignment of the channels.
+  private int readHeader() throws DataFormatException {
+    in.beginFrame();
+    require(in.unsigned(16) >> 1 == SYNC);
+    int lengthCode = in.unsigned(4);
+    int rateCode = in.unsigned(4);
+    int assignment = in.unsigned(4);
+    in.unsigned(4); // the bits of a sample, again
+    // The frame's number is coded as a character is in UTF-8.
+    in.skipBytes(Integer.numberOfLeadingZeros(~(in.unsigned(8) << 24)) - 1);
+    length =
+        switch (lengthCode) {
+          case 0 -> 0;
+          case 1 -> 192;
+          case 2, 3, 4, 5 -> 144 << lengthCode;
+          case 6 -> in.unsigned(8) + 1;
+          case 7 -> in.unsigned(16) + 1;
+          default -> 1 << lengthCode;
+        };
+    in.skipBytes(rateCode < 12 ? 0 : rateCode == 12 ? 1 : 2);
+    in.skipBytes(1); // a CRC-8, which the CRC-16 covers
+    require(length > 0 && length <= block[0].length && assignment <= MID_SIDE);
+    require(block.length == (assignment < LEFT_SIDE ? assignment + 1 : 2));
+    return assignment;
+  }
+
+  private void readSubframe(int[] samples, int fullBits) throws DataFormatException {
+    int type = in.unsigned(7);
+    int wasted = in.unsigned(1) == 0 ? 0 : in.unary() + 1;
+    require(wasted >= 0 && wasted < fullBits);
+    int width = fullBits - wasted;
+    if (type == CONSTANT) {
+      Arrays.fill(samples, 0, length, in.signed(width));
+    } else if (type == VERBATIM) {
+      readPlain(samples, 0, length, width);
+    } else if (type >= FIXED && type < FIXED + FIXED_PREDICTORS.length) {
+      readPlain(samples, 0, type - FIXED, width);
+      readPredicted(samples, FIXED_PREDICTORS[type - FIXED], 0);
+    } else {
+      require(type > LINEAR && type < 64);
+      int[] predictor = new int[type - LINEAR];
+      readPlain(samples, 0, predictor.length, width);
+      int precision = in.unsigned(4) + 1;
+      int shift = in.unsigned(5);
+      readPlain(predictor, 0, predictor.length, precision);
+      readPredicted(samples, predictor, shift);
+    }
+    for (int i = 0; wasted > 0 && i < length; i++) {
+      samples[i] <<= wasted;
+    }
+  }
+
+  private void readPlain(int[] values, int from, int to, int width) throws DataFormatException {
+    require(to <= length);
+    for (int i = from; i < to; i++) {
+      values[i] = in.signed(width);
+    }
+  }
+
+  private void readPredicted(int[] samples, int[] predictor, int shift) throws DataFormatException {
+    readResidual(samples, predictor.length);
+    for (int i = predictor.length; i < length; i++) {
+      long sum = 0;
+      for (int back = 0; back < predictor.length; back++) {
+        sum += (long) predictor[back] * samples[i - 1 - back];
+      }
+      samples[i] += (int) (sum >> shift);
+    }
+  }
+
+  /// The errors of the predictor lie in partitions. Each has a Rice code, or plain numbers.
+  private void readResidual(int[] samples, int order) throws DataFormatException {
+    int parameterBits = 4 + in.unsigned(2);
+    int partitions = 1 << in.unsigned(4);
+    int size = length / partitions;
+    require(parameterBits <= 5 && length % partitions == 0 && size >= order);
+    for (int end = size; end <= length; end += size) {
+      int from = Math.max(order, end - size);
+      int parameter = in.unsigned(parameterBits);
+      if (parameter == (1 << parameterBits) - 1) {
+        readPlain(samples, from, end, in.unsigned(5));
+        continue;
+      }
+      for (int i = from; i < end; i++) {
+        int zigzag = (in.unary() << parameter) | in.unsigned(parameter);
+        samples[i] = (zigzag >>> 1) ^ -(zigzag & 1);
+      }
+    }
+  }
+
+  private void restorePair(int assignment, int[] first, int[] second) {
+    for (int i = 0; i < length; i++) {
+      if (assignment == SIDE_RIGHT) {
+        first[i] += second[i];
+      } else {
+        first[i] += assignment == MID_SIDE ? (second[i] + 1) >> 1 : 0;
+        second[i] = first[i] - second[i];
+      }
+    }
+  }
+}

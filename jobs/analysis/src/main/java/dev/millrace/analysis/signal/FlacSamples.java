@@ -1,0 +1,77 @@
+package dev.millrace.analysis.signal;
+
+import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.io.Source;
+import dev.millrace.analysis.signal.WfdbHeader.Signal;
+import java.util.List;
+
+/// The samples of a WFDB signal file in FLAC. Each signal is a channel of the stream, and the
+/// header's offset counts samples. The file ends at its first damaged block, so it is decoded once
+/// to count the samples.
+final class FlacSamples implements SampleInput {
+  private final FlacDecoder decoder;
+  private final int perFrame;
+  private final long count;
+  private final boolean damaged;
+  private final int[] frame;
+  private int taken;
+  private int blockLength;
+  private long inBlock;
+
+  /// @throws BadRecording if the file is not what the header describes
+  FlacSamples(Source source, List<Signal> signals, int bufferBytes) {
+    Signal first = signals.getFirst();
+    this.decoder = new FlacDecoder(source, bufferBytes);
+    this.perFrame = first.samplesPerFrame();
+    if (decoder.channels() != signals.size()
+        || decoder.bits() > first.format().bits()
+        || signals.stream().anyMatch(signal -> signal.samplesPerFrame() != perFrame)) {
+      throw new BadRecording(
+          source.name(),
+          "its %s channels of %s bits are not the signals that the header describes"
+              .formatted(decoder.channels(), decoder.bits()),
+          "correct the header");
+    }
+    long stored = 0;
+    FlacDecoder counter = new FlacDecoder(source, bufferBytes);
+    for (int length; (length = counter.nextBlock()) > 0; ) {
+      stored += length;
+    }
+    this.count = Math.max(0, stored - first.offset()) * signals.size();
+    this.damaged = counter.damaged();
+    this.frame = new int[perFrame * signals.size()];
+    this.taken = frame.length;
+    this.inBlock = first.offset();
+  }
+
+  @Override
+  public long count() {
+    return count;
+  }
+
+  @Override
+  public boolean damaged() {
+    return damaged;
+  }
+
+  @Override
+  public int next() {
+    if (taken == frame.length) {
+      readFrame();
+      taken = 0;
+    }
+    return frame[taken++];
+  }
+
+  private void readFrame() {
+    for (int i = 0; i < perFrame; i++, inBlock++) {
+      while (inBlock >= blockLength) {
+        inBlock -= blockLength;
+        blockLength = decoder.nextBlock();
+      }
+      for (int channel = 0; channel < decoder.channels(); channel++) {
+        frame[channel * perFrame + i] = decoder.sample(channel, (int) inBlock);
+      }
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package dev.millrace.analysis.signal;
+
+/// The samples of a file in a [WfdbFormat] that is not compressed.
+final class PackedSamples implements SampleInput {
+  private final ByteInput bytes;
+  private final WfdbFormat format;
+  private final long count;
+
+  /// The samples of a pair or a triple that are still to come. The next one has the lowest bits.
+  private int group;
+
+  private int grouped;
+
+  PackedSamples(ByteInput bytes, WfdbFormat format) {
+    this.bytes = bytes;
+    this.format = format;
+    long size = bytes.remaining();
+    this.count =
+        switch (format) {
+          case SPLIT_TRIPLES -> size / 2 * 3 / 2;
+          case TRIPLES -> size * 3 / 4;
+          default -> size * Byte.SIZE / format.bits();
+        };
+  }
+
+  @Override
+  public long count() {
+    return count;
+  }
+
+  @Override
+  public int next() {
+    return switch (format) {
+      case DIFFERENCES, BITS_24, BITS_32 -> bytes.signed(format.bits() / Byte.SIZE);
+      case BITS_16 -> bytes.signed(2);
+      case HIGH_BYTE_FIRST -> Short.reverseBytes((short) bytes.signed(2));
+      case OFFSET_8 -> bytes.next() + Byte.MIN_VALUE;
+      case OFFSET_16 -> (bytes.signed(2) & 0xffff) + Short.MIN_VALUE;
+      case PAIRS, SPLIT_TRIPLES, TRIPLES -> nextOfGroup();
+      case NONE, FLAC_8, FLAC_16, FLAC_24 -> throw new IllegalStateException("bug: " + format);
+    };
+  }
+
+  private int nextOfGroup() {
+    if (grouped == 0) {
+      readGroup();
+    }
+    int unused = Integer.SIZE - format.bits();
+    int sample = (group << unused) >> unused;
+    group >>= format.bits();
+    grouped--;
+    return sample;
+  }
+
+  private void readGroup() {
+    grouped = format == WfdbFormat.PAIRS ? 2 : 3;
+    int word = bytes.signed(grouped + 1);
+    group =
+        switch (format) {
+          case PAIRS -> bits(word, 0, 12) | (bits(word, 16, 8) << 12) | (bits(word, 12, 4) << 20);
+          case SPLIT_TRIPLES ->
+              bits(word, 1, 10)
+                  | (bits(word, 17, 10) << 10)
+                  | (bits(word, 11, 5) << 20)
+                  | (bits(word, 27, 5) << 25);
+          default -> word;
+        };
+  }
+
+  private static int bits(int word, int from, int count) {
+    return (word >>> from) & ((1 << count) - 1);
+  }
+}

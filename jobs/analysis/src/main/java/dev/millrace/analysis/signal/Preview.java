@@ -1,0 +1,81 @@
+package dev.millrace.analysis.signal;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+
+/// The first half minute of some channels, to tell what they are. Each begins where its value first
+/// changes, because sensors are often attached after the start.
+final class Preview implements SignalReader.Frames {
+  private static final double SECONDS = 30;
+  private static final double LONGEST_WAIT_SECONDS = 3600;
+
+  /// Of all channels together.
+  private static final int MOST_SAMPLES = 1 << 21;
+
+  private final Sampled[] channels;
+  private int incomplete;
+  private double seconds;
+
+  private static final class Sampled {
+    final int perFrame;
+    final double[] samples;
+    double first = Double.NaN;
+    int count;
+
+    Sampled(int perFrame, int wanted) {
+      this.perFrame = perFrame;
+      this.samples = new double[wanted];
+    }
+  }
+
+  /// Reads the channels with these indexes.
+  Preview(SignalReader reader, List<Integer> wanted) throws IOException {
+    List<Channel> all = reader.channels();
+    this.channels = new Sampled[all.size()];
+    for (int i = 0; i < channels.length; i++) {
+      int perFrame = all.get(i).samplesPerFrame();
+      int count = (int) Math.ceil(SECONDS * perFrame * reader.framesPerSecond());
+      channels[i] =
+          new Sampled(
+              perFrame, wanted.contains(i) ? Math.min(count, MOST_SAMPLES / wanted.size()) : 0);
+    }
+    this.incomplete = wanted.size();
+    if (incomplete > 0) {
+      reader.read(this);
+    }
+  }
+
+  /// Without the missing ones. Empty for a channel that does not change.
+  double[] samples(int channel) {
+    return Arrays.copyOf(channels[channel].samples, channels[channel].count);
+  }
+
+  @Override
+  public void frame(double frameSeconds, double[] values) {
+    seconds = frameSeconds;
+    int start = 0;
+    for (Sampled channel : channels) {
+      for (int i = 0; i < channel.perFrame && channel.count < channel.samples.length; i++) {
+        add(channel, values[start + i]);
+      }
+      start += channel.perFrame;
+    }
+  }
+
+  private void add(Sampled channel, double value) {
+    channel.first = Double.isNaN(channel.first) ? value : channel.first;
+    if (!Double.isNaN(value) && (channel.count > 0 || value != channel.first)) {
+      channel.samples[channel.count++] = value;
+      incomplete -= channel.count == channel.samples.length ? 1 : 0;
+    }
+  }
+
+  @Override
+  public boolean wantsMore() {
+    return incomplete > 0 && seconds < LONGEST_WAIT_SECONDS;
+  }
+
+  @Override
+  public void reject(long count, String reason, String place) {}
+}

@@ -1,0 +1,118 @@
+package dev.millrace.analysis.signal;
+
+import dev.millrace.analysis.chart.ChartWriter;
+import dev.millrace.analysis.io.Output;
+import dev.millrace.analysis.report.ChannelCounter;
+import dev.millrace.analysis.report.Findings;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.Template;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Cleans, counts and charts the samples of one channel of a recording with waveforms. Not
+/// thread-safe.
+final class Track {
+  final Channel channel;
+  final int decimals;
+  private final boolean sign;
+  private final Column.Outside outside;
+  private final double min;
+  private final double max;
+  private final double[] noSignal;
+  private final ChannelCounter counter;
+  private final @Nullable ChartWriter chart;
+
+  /// @param sign whether it is a vital sign, which has its chart already
+  Track(Channel channel, boolean sign, Template template, Output output, Findings findings) {
+    this.channel = channel;
+    this.sign = sign;
+    this.decimals = NumberRows.decimals(channel.resolution());
+    String unit = channel.unit();
+    Optional<Column> column =
+        template
+            .column(channel.name())
+            .filter(one -> sign || one.unit().orElse(unit).equalsIgnoreCase(unit));
+    this.min = column.flatMap(Column::min).orElse(Double.NEGATIVE_INFINITY) - channel.halfStep();
+    this.max = column.flatMap(Column::max).orElse(Double.POSITIVE_INFINITY) + channel.halfStep();
+    this.outside = column.flatMap(Column::outside).orElse(Column.Outside.DROP);
+    this.noSignal =
+        column
+            .filter(one -> one.noSignalWith().isEmpty())
+            .map(Column::noSignal)
+            .orElse(List.of())
+            .stream()
+            .mapToDouble(Double::doubleValue)
+            .toArray();
+    this.counter = findings.channel(channel.name(), unit);
+    this.chart = sign ? null : new ChartWriter(output, findings.chartFile());
+  }
+
+  boolean mayReject() {
+    return outside == Column.Outside.REJECT;
+  }
+
+  boolean rejects(double sample) {
+    return mayReject() && Double.isFinite(sample) && isOutside(sample) && !isNoSignal(sample);
+  }
+
+  /// Counts the channel's cells of some rows, and replaces each by what is kept of it, or NaN.
+  void clean(double[] cells, int rows) {
+    for (int row = 0; row < rows; row++) {
+      if (cells[row] != FrameRows.NOT_DUE) {
+        cells[row] =
+            take(NumberRows.round(sign ? channel.shown(cells[row]) : cells[row], decimals));
+      }
+    }
+  }
+
+  void draw(double[] seconds, double[] cells, int rows) throws IOException {
+    for (int row = 0; chart != null && row < rows; row++) {
+      if (cells[row] != FrameRows.NOT_DUE) {
+        chart.add(seconds[row], cells[row]);
+      }
+    }
+  }
+
+  void beginGap(double seconds) throws IOException {
+    if (chart != null) {
+      chart.add(seconds, Double.NaN);
+    }
+  }
+
+  void finish(Findings findings) throws IOException {
+    if (chart != null) {
+      chart.finish();
+      findings.chart(chart.describe(channel.name(), channel.unit()));
+    }
+  }
+
+  private double take(double value) {
+    if (Double.isNaN(value)) {
+      counter.missing(1);
+    } else if (isNoSignal(value) || (isOutside(value) && outside != Column.Outside.FLAG)) {
+      counter.dropped();
+      return Double.NaN;
+    } else {
+      counter.add(value);
+      if (isOutside(value)) {
+        counter.flagged();
+      }
+    }
+    return value;
+  }
+
+  private boolean isOutside(double value) {
+    return value < min || value > max;
+  }
+
+  private boolean isNoSignal(double value) {
+    for (double code : noSignal) {
+      if (Math.abs(value - code) <= channel.halfStep()) {
+        return true;
+      }
+    }
+    return false;
+  }
+}
