@@ -50,7 +50,8 @@ public interface CatalogBackup {
   /// @throws dev.millrace.base.MillraceException DISK_FULL, IO_ERROR, UNAVAILABLE
   Checkpoint exportCheckpoint(Path folder);
 
-  /// Committed entries after `index`, whole, about `limitBytes` of them but at least one.
+  /// Committed entries after `index`, whole, about `limitBytes` of them but at least one. The next
+  /// checkpoint leaves the entries after them in the log, unless the disk is short of space.
   ///
   /// @throws dev.millrace.base.MillraceException UNAVAILABLE, IO_ERROR
   Since entriesSince(long index, long limitBytes);

@@ -69,6 +69,7 @@ final class CatalogStateMachine extends BaseStateMachine {
   private volatile RocksTables tables;
   private CatalogCore core;
   private volatile long checkpointIndex = -1;
+  private volatile long retainedAfterIndex = Long.MAX_VALUE;
   private volatile @Nullable Exception checkpointFailure;
 
   /// @param client as whom this process appends entries
@@ -358,6 +359,14 @@ final class CatalogStateMachine extends BaseStateMachine {
     return Optional.ofNullable(checkpointFailure);
   }
 
+  /// Asks the next checkpoint to leave the entries after `index` in the log. It does so unless the
+  /// checkpoint before it covers some of them, so a reader that has stopped can't fill the disk.
+  void retainLogAfter(long index) {
+    retainedAfterIndex = index;
+  }
+
+  /// Takes a checkpoint, and returns the index up to which Ratis purges the log.
+  ///
   /// A failure is remembered and not thrown: Ratis would log it, and let this caller and all later
   /// ones wait until their requests time out.
   @Override
@@ -369,10 +378,12 @@ final class CatalogStateMachine extends BaseStateMachine {
     try {
       Applied at = checkpoints.take(tables);
       bytesSinceCheckpoint.set(0);
+      long retained = retainedAfterIndex;
+      long purgeIndex = retained < checkpointIndex ? at.index() : Math.min(retained, at.index());
       checkpointIndex = at.index();
       checkpointFailure = null;
       LOG.info("event=catalog-checkpoint index={} term={}", at.index(), at.term());
-      return at.index();
+      return purgeIndex;
     } catch (MillraceException | IOException e) {
       LOG.warn("event=catalog-checkpoint-failed reason=\"{}\"", e.toString());
       checkpointFailure = e;

@@ -344,6 +344,9 @@ public final class RaftCatalog implements Catalog, CatalogMaster, CatalogBackup 
             || now - lastCheckpointNanos >= config.checkpointInterval().toNanos();
     if (due && space.enoughForCheckpoint(division.machine().bytesSinceCheckpoint())) {
       lastCheckpointNanos = now;
+      if (!space.hasRoom()) {
+        division.machine().retainLogAfter(Long.MAX_VALUE);
+      }
       if (entries > 0) {
         division.checkpoint();
       }

@@ -341,6 +341,7 @@ final class RaftDivision implements AutoCloseable {
     } catch (IOException e) {
       throw Disk.failure(Path.of("raft"), e);
     }
+    machine.retainLogAfter(next - 1);
     return new CatalogBackup.Since.Entries(entries, next - 1);
   }
 

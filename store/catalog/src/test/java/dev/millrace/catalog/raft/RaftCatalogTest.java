@@ -304,18 +304,7 @@ final class RaftCatalogTest {
     List<String> rows;
     try (RaftCatalog catalog = RaftCatalog.open(config)) {
       createBucket(catalog);
-      // More than a segment of the log, so that there is one to let go of.
-      Stored large = large(15_000_000);
-      for (int i = 0; i < 5; i++) {
-        catalog.execute(
-            new CatalogCommand.CommitVersion(
-                BUCKET,
-                new ObjectKey("large"),
-                new VersionId(new Id128(2, i)),
-                large,
-                new Precondition.None()));
-      }
-      catalog.checkpoint();
+      fillSegmentsAndCheckpoint(catalog);
       catalog.execute(commit("later", 7));
       assertThat(catalog.entriesSince(-1, 1)).isInstanceOf(CatalogBackup.Since.Gone.class);
       rows = CatalogFolders.dump(catalog);
@@ -325,6 +314,37 @@ final class RaftCatalogTest {
       assertThat(CatalogFolders.dump(catalog)).isEqualTo(rows);
       catalog.verify();
     }
+  }
+
+  @Test
+  void aReaderOfTheLogOutlastsOneCheckpointButNotTwo() {
+    try (RaftCatalog catalog = CatalogFolders.open(temp.resolve("c"))) {
+      createBucket(catalog);
+      long read = ((CatalogBackup.Since.Entries) catalog.entriesSince(-1, Long.MAX_VALUE)).upTo();
+
+      fillSegmentsAndCheckpoint(catalog);
+      catalog.execute(commit("after one", 7));
+      assertThat(catalog.entriesSince(read, 1)).isInstanceOf(CatalogBackup.Since.Entries.class);
+
+      catalog.checkpoint();
+      catalog.execute(commit("after two", 8));
+      assertThat(catalog.entriesSince(read, 1)).isInstanceOf(CatalogBackup.Since.Gone.class);
+    }
+  }
+
+  /// Writes more than a segment of the log, so that there is one to let go of.
+  private static void fillSegmentsAndCheckpoint(RaftCatalog catalog) {
+    Stored large = large(15_000_000);
+    for (int i = 0; i < 5; i++) {
+      catalog.execute(
+          new CatalogCommand.CommitVersion(
+              BUCKET,
+              new ObjectKey("large"),
+              new VersionId(new Id128(2, i)),
+              large,
+              new Precondition.None()));
+    }
+    catalog.checkpoint();
   }
 
   private static Stored large(int bytes) {
