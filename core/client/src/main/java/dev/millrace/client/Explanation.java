@@ -14,14 +14,27 @@ import java.util.Optional;
 /// @param inputCount how many inputs that job had
 /// @param inputs the first of them, in order
 /// @param ancestors the jobs that the answer goes back to, nearest first, as far as they are known
+/// @param inputFolder the deepest folder that holds all inputs, as `bucket/prefix/`. Absent when
+///   they lie in several buckets or are copies of local files, and from a node of release 0.2
 public record Explanation(
-    JobInfo job, JobInfo computed, int inputCount, List<Input> inputs, List<Ancestor> ancestors) {
+    JobInfo job,
+    JobInfo computed,
+    int inputCount,
+    List<Input> inputs,
+    List<Ancestor> ancestors,
+    Optional<String> inputFolder) {
   /// How many inputs are shown unless more are asked for.
   public static final int SHOWN_INPUTS = 20;
 
   public Explanation {
     inputs = List.copyOf(inputs);
     ancestors = List.copyOf(ancestors);
+  }
+
+  /// Without the folder of the inputs.
+  public Explanation(
+      JobInfo job, JobInfo computed, int inputCount, List<Input> inputs, List<Ancestor> ancestors) {
+    this(job, computed, inputCount, inputs, ancestors, Optional.empty());
   }
 
   /// An input.

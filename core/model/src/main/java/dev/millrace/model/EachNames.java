@@ -26,6 +26,11 @@ public final class EachNames {
               + (instruction.arguments().stream().anyMatch(it -> it.endsWith("gzip"))
                   ? ".gz"
                   : ".zst");
+      case "archive" ->
+          label
+              + (instruction.arguments().stream().anyMatch(it -> it.endsWith("tar.zst"))
+                  ? ".tar.zst"
+                  : ".zip");
       case "decompress" -> label.replaceFirst("(?<=[^/])\\.(zst|gz)$", "");
       default -> label;
     };

@@ -34,4 +34,10 @@ public record Listed(
   public ObjectRef in(BucketName bucket) {
     return new ObjectRef(bucket, key, Optional.of(version));
   }
+
+  /// Whether it only keeps a folder in existence: it has no bytes, and its key ends with `/`. S3
+  /// tools and the console store empty folders so.
+  public boolean folderMarker() {
+    return sizeBytes == 0 && key.value().endsWith("/");
+  }
 }

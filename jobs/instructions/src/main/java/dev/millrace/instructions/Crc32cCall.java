@@ -70,7 +70,7 @@ record Crc32cCall() implements Call {
       ByteBuffer state = ByteBuffer.wrap(result.state().toArray());
       while (state.hasRemaining()) {
         int input = state.getInt();
-        crcs[input] = Crc32cCombination.combine(crcs[input], state.getInt(), state.getLong());
+        crcs[input] = CrcCombination.CRC32C.combine(crcs[input], state.getInt(), state.getLong());
       }
     }
     for (int i = 0; i < crcs.length; i++) {

@@ -101,10 +101,10 @@ final class ChecksumTest {
     long length = 1 << 20;
     int doubled = zeroCrc;
     for (int i = 20; i < 35; i++) {
-      doubled = Crc32cCombination.combine(doubled, doubled, length);
+      doubled = CrcCombination.CRC32C.combine(doubled, doubled, length);
       length *= 2;
     }
-    int atOnce = Crc32cCombination.combine(stepwise, doubled, length);
+    int atOnce = CrcCombination.CRC32C.combine(stepwise, doubled, length);
     int quarter = doubled;
     int parts = stepwise;
     long left = length;
@@ -112,10 +112,10 @@ final class ChecksumTest {
       quarter = zeroCrc;
       long step = 1L << 20;
       while (step * 2 <= left / 2) {
-        quarter = Crc32cCombination.combine(quarter, quarter, step);
+        quarter = CrcCombination.CRC32C.combine(quarter, quarter, step);
         step *= 2;
       }
-      parts = Crc32cCombination.combine(parts, quarter, step);
+      parts = CrcCombination.CRC32C.combine(parts, quarter, step);
       left -= step;
     }
     assertThat(parts).isEqualTo(atOnce);

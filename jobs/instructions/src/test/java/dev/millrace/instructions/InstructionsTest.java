@@ -19,6 +19,7 @@ final class InstructionsTest {
   void findsWhatIsOnTheClassPath() {
     assertThat(instructions.all().stream().map(instruction -> instruction.info().name()))
         .containsExactly(
+            "archive",
             "checksum",
             "compress",
             "count",
@@ -40,7 +41,7 @@ final class InstructionsTest {
     assertSuggests("COUNT", "did you mean 'count'?");
     assertSuggests("decompres", "did you mean 'decompress'?");
     assertSuggests("check", "did you mean 'checksum'?");
-    assertSuggests("sed", "choose one of checksum, compress, count, cut, decompress");
+    assertSuggests("sed", "choose one of archive, checksum, compress, count, cut");
     assertSuggests("sed", "any other command runs with --exec CMD");
     assertSuggests("", "choose one of");
     assertSuggests("x".repeat(100_000), "choose one of");

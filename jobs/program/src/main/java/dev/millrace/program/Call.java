@@ -52,6 +52,12 @@ public interface Call {
     return false;
   }
 
+  /// Whether its answer is an archive of the inputs. Their labels are then distinct relative paths,
+  /// the markers of folders are inputs too, and the answer depends on [PieceInput#attributes].
+  default boolean archives() {
+    return false;
+  }
+
   /// The highest number of inputs that a job may have, 1 or more.
   default int mostInputs() {
     return Integer.MAX_VALUE;

@@ -1,5 +1,6 @@
 package dev.millrace.program;
 
+import dev.millrace.model.FileAttributes;
 import java.util.List;
 
 /// The input of one task. Only the task's thread may use it, and only until the task ends. The task
@@ -37,5 +38,11 @@ public interface PieceInput {
   /// inputs.
   default long inputBytes(Segment segment) {
     return segment.lengthBytes();
+  }
+
+  /// The attributes of the input that the segment is a part of. A stored input without a time of
+  /// its own has the time at which it was stored.
+  default FileAttributes attributes(Segment segment) {
+    return FileAttributes.NONE;
   }
 }

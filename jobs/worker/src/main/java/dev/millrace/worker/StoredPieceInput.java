@@ -2,8 +2,11 @@ package dev.millrace.worker;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Check;
+import dev.millrace.base.IdSource;
 import dev.millrace.base.Limits;
 import dev.millrace.content.ContentReader;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.Stored;
 import dev.millrace.model.task.InputPart;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.plugin.Split;
@@ -12,7 +15,9 @@ import dev.millrace.program.Segment;
 import dev.millrace.worker.cut.Edges;
 import dev.millrace.worker.cut.InputBytes;
 import dev.millrace.worker.data.TaskData;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// A piece of stored inputs. An input is opened when it is first read, and only the last one is
@@ -30,6 +35,7 @@ final class StoredPieceInput implements PieceInput {
   private List<Segment> segments;
   private int opened = -1;
   private @Nullable ContentReader reader;
+  private FileAttributes openedFile = FileAttributes.NONE;
   private long pieceBytes;
   private long read;
 
@@ -111,6 +117,23 @@ final class StoredPieceInput implements PieceInput {
         segment, position, target, offset, (int) Math.min(length, Math.max(0, size - position)));
   }
 
+  @Override
+  public FileAttributes attributes(Segment segment) {
+    int index = index(segment);
+    reader(index);
+    Optional<Instant> stored =
+        inputs
+            .get(index)
+            .version()
+            .version()
+            .map(id -> Instant.ofEpochMilli(IdSource.millis(id.value())));
+    return new FileAttributes(
+        openedFile.kind(),
+        openedFile.modified().or(() -> stored),
+        openedFile.mode(),
+        openedFile.sparse());
+  }
+
   private int readAt(Segment segment, long at, byte[] target, int offset, int length) {
     attempt.check();
     int n = (int) Math.min(length, READ_BYTES - at % READ_BYTES);
@@ -143,7 +166,9 @@ final class StoredPieceInput implements PieceInput {
     ContentReader current = reader;
     if (current == null || opened != index) {
       InputPart input = inputs.get(index);
-      current = data.open(input.stored().orElseGet(() -> data.input(input)));
+      Stored stored = input.stored().orElseGet(() -> data.input(input));
+      current = data.open(stored);
+      openedFile = stored.file();
       reader = current;
       opened = index;
     }

@@ -29,6 +29,7 @@ final class LocalInputs {
   private final Map<String, List<LocalTree.Found.File>> byWord = new LinkedHashMap<>();
   private final Set<Path> namedFiles = new HashSet<>();
   private final Set<Path> folders = new HashSet<>();
+  private final Map<String, List<String>> emptyByWord = new LinkedHashMap<>();
   private int count;
 
   LocalInputs(Session session, KeyFilter filter) {
@@ -42,7 +43,10 @@ final class LocalInputs {
   }
 
   /// Reads a folder, and follows links as a program would that opens the files.
-  void addFolder(String word) {
+  ///
+  /// @param emptyToo whether the empty folders in it are inputs
+  void addFolder(String word, boolean emptyToo) {
+    List<String> empty = new ArrayList<>();
     Path root = session.path(word);
     List<LocalTree.Found.File> found = new ArrayList<>();
     LocalTree tree = new LocalTree(root, session.home(), Links.FOLLOW, filter, "");
@@ -50,7 +54,9 @@ final class LocalInputs {
       switch (tree.next()) {
         case LocalTree.Found.File file -> add(file, found, word);
         case LocalTree.Found.Skipped(Path path, String why) -> {
-          if (!path.equals(root)) { // The error below says that.
+          if (emptyToo && why.equals(LocalTree.EMPTY_FOLDER)) {
+            empty.add(PathNames.shown(root.relativize(path)) + "/");
+          } else if (!path.equals(root)) { // The error below says that.
             skip(path, why);
           }
         }
@@ -64,6 +70,7 @@ final class LocalInputs {
           Text.printable(word) + ": no file in this folder is selected: name another folder");
     }
     byWord.put(word, found);
+    emptyByWord.put(word, empty);
     folders.add(real(root));
   }
 
@@ -86,6 +93,11 @@ final class LocalInputs {
   /// The files of a folder that was added; none for any other word.
   List<LocalTree.Found.File> under(String word) {
     return byWord.getOrDefault(word, List.of());
+  }
+
+  /// The paths of the empty folders in a folder that was added, if they are inputs.
+  List<String> emptyUnder(String word) {
+    return emptyByWord.getOrDefault(word, List.of());
   }
 
   /// Refuses an output that would replace an input, or become one when the command is repeated.

@@ -97,7 +97,8 @@ public final class RunCommand implements Command {
               fresh(arguments, words),
               filter(arguments, words),
               arguments.flag(RunWords.DETACH),
-              arguments.flag(RunWords.EACH));
+              arguments.flag(RunWords.EACH),
+              false);
       JobOptions options =
           executable
               .options()
@@ -129,7 +130,8 @@ public final class RunCommand implements Command {
             fresh(arguments, sorted),
             filter(arguments, sorted),
             arguments.flag(RunWords.DETACH) || sorted.flags().contains(RunWords.DETACH),
-            arguments.flag(RunWords.EACH) || sorted.flags().contains(RunWords.EACH));
+            arguments.flag(RunWords.EACH) || sorted.flags().contains(RunWords.EACH),
+            instruction.name().equals("archive"));
     sorted.arguments().forEach(argument -> Syntax.requireText("argument", argument));
     boolean unpack =
         arguments.flag(ExecutableOptions.UNPACK)
@@ -137,7 +139,7 @@ public final class RunCommand implements Command {
     Program program =
         new Program.Instruction(
             instruction.name(),
-            sorted.arguments(),
+            programArguments(running),
             ProgramSettings.NONE.withEach(running.each()).withUnpack(unpack));
     JobOptions options =
         executable
@@ -145,6 +147,16 @@ public final class RunCommand implements Command {
             .with(priority(arguments, sorted.priority()))
             .with(VolunteerOptions.of(arguments, sorted));
     run(running, () -> program, options, session);
+  }
+
+  /// An archive without a `--format` gets that of its output's name.
+  private static List<String> programArguments(Running running) {
+    List<String> given = running.words().arguments();
+    boolean tar =
+        running.archives()
+            && running.output().filter(name -> name.endsWith(".tar.zst")).isPresent()
+            && given.stream().noneMatch(word -> word.startsWith("--f"));
+    return tar ? Stream.concat(Stream.of("--format", "tar.zst"), given.stream()).toList() : given;
   }
 
   /// Shows a help page if the arguments ask for one, and returns whether they did. The page is
@@ -202,7 +214,8 @@ public final class RunCommand implements Command {
       JobRequest.Reuse reuse,
       KeyFilter filter,
       boolean detach,
-      boolean each) {}
+      boolean each,
+      boolean archives) {}
 
   private static KeyFilter filter(Arguments arguments, RunWords words) {
     return KeyFilter.of(
@@ -233,7 +246,7 @@ public final class RunCommand implements Command {
     }
     check(running, session);
     RunInputs inputs = new RunInputs(session, Clock.system(), running.filter(), running.each());
-    inputs.check(words.inputs(), running.choices());
+    inputs.check(words.inputs(), running.choices(), running.archives() && !running.each());
     Optional<Program> early = localFolder.map(_ -> program.get()); // its outputs are found by it
     try (RunOutput sink =
         early.isPresent()

@@ -32,6 +32,7 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.security.MessageDigest;
@@ -100,7 +101,8 @@ public final class RunInputs {
   /// Checks every input before any byte is sent, so that a mistyped name costs no time.
   ///
   /// @param choices arguments of the program that the first word could be a mistyped form of
-  void check(List<String> words, List<String> choices) {
+  /// @param emptyFolders whether empty local folders are inputs
+  void check(List<String> words, List<String> choices, boolean emptyFolders) {
     checked.addAll(words);
     for (int i = 0; i < words.size(); i++) {
       String word = words.get(i);
@@ -110,7 +112,7 @@ public final class RunInputs {
       }
       if (java.nio.file.Files.isDirectory(session.path(word))) {
         Syntax.requireText("folder", word);
-        local.addFolder(word);
+        local.addFolder(word, emptyFolders);
         continue;
       }
       try {
@@ -242,6 +244,11 @@ public final class RunInputs {
     }
     String head = each ? "" : word.endsWith("/") ? word : word + "/";
     found.forEach(one -> take(Objects.requireNonNull(stored.get(one.key())), head + one.key()));
+    if (!local.emptyUnder(word).isEmpty()) {
+      var marker = Files.PutRequest.of(BucketName.INPUTS, new ObjectKey("folder-" + nonce()));
+      ObjectRef empty = files.put(marker, InputStream.nullInputStream()).ref();
+      local.emptyUnder(word).forEach(path -> take(empty, head + path));
+    }
   }
 
   /// Stores a local file, unless it is stored already.

@@ -2,6 +2,7 @@ package dev.millrace.cli.jobs;
 
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.show.Printable;
+import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.Program;
@@ -26,6 +27,20 @@ final class RunNotices {
     if (isAuto(asked) && !isAuto(job.spec().program())) {
       session.remark(
           "the input is cut between lines, whatever it is, until 'millrace upgrade finish' has run: for other data add --split whole");
+    }
+  }
+
+  /// Warns of a result that is probably not the one that was meant.
+  static void ofFormat(JobRequest request, JobInfo job, Session session) {
+    if (request.program() instanceof Program.Instruction program
+        && program.name().equals("compress")
+        && !program.settings().each()
+        && (request.inputs().size() > 1
+            || (!request.prefixes().isEmpty()
+                && session.millrace().jobs().explain(job.id(), 1).inputCount() > 1))) {
+      session.remark(
+          "compress joins its inputs to one stream without their names: 'run archive' keeps the"
+              + " files apart, and --each compresses each by itself");
     }
   }
 

@@ -94,6 +94,7 @@ final class RunSubmission {
     session.stop().check();
     JobProgress begun = jobs.submit(request);
     RunNotices.atStart(request.program(), begun.job(), session);
+    RunNotices.ofFormat(request, begun.job(), session);
     if (request.program().settings().each()) {
       begun.notes().forEach(session::remark);
     }

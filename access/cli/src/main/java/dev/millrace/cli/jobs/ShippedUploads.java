@@ -61,7 +61,7 @@ final class ShippedUploads {
   /// The same files give the same archive, so that a repeated job has the same identity.
   private void pack(String word, Path archive) throws IOException {
     LocalInputs folder = new LocalInputs(session, KeyFilter.ALL);
-    folder.addFolder(word);
+    folder.addFolder(word, false);
     List<LocalTree.Found.File> files = folder.under(word);
     if (files.size() > Shipped.FOLDER_FILES
         || files.stream().mapToLong(one -> one.file().sizeBytes()).sum() > Shipped.FOLDER_BYTES) {

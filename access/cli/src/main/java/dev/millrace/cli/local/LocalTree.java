@@ -61,6 +61,9 @@ public final class LocalTree implements Iterator<LocalTree.Found> {
 
   private record Level(Folder folder, ExternalSort<Name> sort, Iterator<Name> names) {}
 
+  /// Why a folder without entries is [Found.Skipped].
+  public static final String EMPTY_FOLDER = "an empty folder";
+
   private static final Comparator<Name> ORDER =
       Comparator.comparing(Name::sortName, KeyOrder::compare);
 
@@ -171,7 +174,7 @@ public final class LocalTree implements Iterator<LocalTree.Found> {
     Iterator<Name> names = sort.sorted().iterator();
     levels.addLast(new Level(folder, sort, names));
     boolean empty = !names.hasNext() && filter.equals(KeyFilter.ALL);
-    return empty ? new Found.Skipped(folder.path(), "an empty folder") : null;
+    return empty ? new Found.Skipped(folder.path(), EMPTY_FOLDER) : null;
   }
 
   /// A file that has become a folder, or the reverse, would be out of order.

@@ -152,7 +152,8 @@ final class UserJobs implements Jobs {
         shown(from.computed()),
         from.inputCount(),
         from.inputs().stream().map(this::shown).toList(),
-        from.ancestors());
+        from.ancestors(),
+        from.inputFolder());
   }
 
   /// Without the right to read an input, the user is not told whether it still exists.

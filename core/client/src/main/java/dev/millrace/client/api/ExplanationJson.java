@@ -12,6 +12,7 @@ public final class ExplanationJson {
         .with("job", JobJson.of(explanation.job()))
         .with("computed", JobJson.of(explanation.computed()))
         .with("inputCount", explanation.inputCount())
+        .withOptional("inputFolder", explanation.inputFolder())
         .withObjects("inputs", explanation.inputs(), ExplanationJson::of)
         .withObjects("ancestors", explanation.ancestors(), ExplanationJson::of);
   }
@@ -22,7 +23,8 @@ public final class ExplanationJson {
         JobJson.job(json.object("computed")),
         json.integer("inputCount"),
         json.objects("inputs", ExplanationJson::input),
-        json.objects("ancestors", ExplanationJson::ancestor));
+        json.objects("ancestors", ExplanationJson::ancestor),
+        json.optionalText("inputFolder"));
   }
 
   private static JsonObject of(Explanation.Input input) {

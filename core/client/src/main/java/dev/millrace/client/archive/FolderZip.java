@@ -6,6 +6,7 @@ import dev.millrace.base.Text;
 import dev.millrace.client.Files;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
+import dev.millrace.model.EntryNames;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
@@ -18,8 +19,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
@@ -41,7 +44,7 @@ public final class FolderZip implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 64 << 10;
 
-  private record Member(ObjectKey key, VersionId version, long modifiedMillis) {}
+  private record Member(ObjectKey key, VersionId version, long modifiedMillis, boolean folder) {}
 
   private final Files files;
   private final BucketName bucket;
@@ -58,12 +61,19 @@ public final class FolderZip implements AutoCloseable {
   /// Lists the folder.
   ///
   /// @param prefix empty, or with a `/` at its end
-  /// @throws MillraceException NO_SUCH_KEY when it has no files, TOO_LARGE when it has too many,
+  /// @throws MillraceException NO_SUCH_KEY when it does not exist, TOO_LARGE when it has too many,
   ///   BUSY while other large archives are being written
   public static FolderZip of(Files files, BucketName bucket, String prefix) {
+    return of(files, bucket, prefix, List.of(), List.of(prefix));
+  }
+
+  /// Lists some of the files and folders under a prefix. It fails when one of them is missing.
+  public static FolderZip of(
+      Files files, BucketName bucket, String prefix, List<ObjectKey> keys, List<String> folders) {
     FolderZip zip = new FolderZip(files, bucket, prefix);
     try {
-      zip.list();
+      keys.forEach(zip::addFile);
+      folders.forEach(zip::addFolder);
       return zip;
     } catch (RuntimeException e) {
       zip.close();
@@ -71,24 +81,41 @@ public final class FolderZip implements AutoCloseable {
     }
   }
 
-  private void list() {
-    Optional<ListRequest> next = Optional.of(ListRequest.all(bucket, prefix));
+  private void addFile(ObjectKey key) {
+    add(
+        files.list(ListRequest.all(bucket, key.value()).limitedTo(1)).entries().stream()
+            .filter(listed -> listed.key().equals(key))
+            .findAny()
+            .orElseThrow(() -> Missing.object(bucket, key.value())));
+  }
+
+  private void addFolder(String folder) {
+    boolean found = false;
+    Optional<ListRequest> next = Optional.of(ListRequest.all(bucket, folder));
     while (next.isPresent()) {
       ListPage page = files.list(next.get());
-      for (Listed listed : page.entries()) {
-        // S3 tools mark a folder by an empty object.
-        if (listed.sizeBytes() > 0 || !listed.key().value().endsWith("/")) {
-          reserve(ENTRY_CHARS + listed.key().value().length());
-          long modified =
-              listed.file().modified().map(Instant::toEpochMilli).orElse(listed.createdMillis());
-          members.add(new Member(listed.key(), listed.version(), modified));
-        }
-      }
+      page.entries().forEach(this::add);
+      found |= !page.entries().isEmpty();
       next = page.next().map(next.get()::from);
     }
-    if (members.isEmpty()) {
-      throw Missing.prefix(Text.printable(bucket + "/" + prefix), bucket);
+    if (!found) {
+      throw Missing.prefix(Text.printable(bucket + "/" + folder), bucket);
     }
+  }
+
+  private void add(Listed listed) {
+    if (!(listed.folderMarker() && listed.key().value().equals(prefix))) {
+      reserve(ENTRY_CHARS + listed.key().value().length());
+      long modified =
+          listed.file().modified().map(Instant::toEpochMilli).orElse(listed.createdMillis());
+      members.add(new Member(listed.key(), listed.version(), modified, listed.folderMarker()));
+    }
+  }
+
+  private String path(Member member) {
+    String key = member.key().value();
+    String path = key.startsWith(prefix) ? key.substring(prefix.length()) : key;
+    return path.endsWith("/") && !member.folder() ? path + "_" : path;
   }
 
   private void reserve(int chars) {
@@ -109,13 +136,15 @@ public final class FolderZip implements AutoCloseable {
   ///
   /// @throws MillraceException as [Files#get]
   public void writeTo(OutputStream sink) {
-    List<String> names =
-        EntryNames.of(
-            members.stream().map(m -> m.key().value().substring(prefix.length())).toList());
+    List<String> names = EntryNames.PORTABLE.of(members.stream().map(this::path).toList());
     Archive zip = new Archive(new BufferedOutputStream(sink, BUFFER_BYTES));
     try {
+      Set<String> folders = new HashSet<>();
       for (int i = 0; i < members.size(); i++) {
         Member member = members.get(i);
+        if (member.folder() && !folders.add(names.get(i))) {
+          continue;
+        }
         ZipEntry entry = new ZipEntry(names.get(i));
         entry.setTime(member.modifiedMillis());
         zip.putNextEntry(entry);

@@ -6,6 +6,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.EachNames;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobSpec;
+import dev.millrace.model.KeyPaths;
 import dev.millrace.model.Program;
 
 /// The file name under which a browser saves the result of a job.
@@ -14,23 +15,45 @@ public final class ResultName {
 
   /// A result without a name of its own is named after its input and its program. NO_SUCH_JOB.
   public static String of(Jobs jobs, JobId id) {
-    Explanation from = jobs.explain(id, 1);
+    return of(jobs.explain(id, 1));
+  }
+
+  /// The same from an explanation that names the first input.
+  public static String of(Explanation from) {
     JobSpec spec = from.job().spec();
     if (!spec.outputBucket().equals(BucketName.RESULTS)) {
-      return lastPart(spec.outputKey().value());
+      return KeyPaths.name(spec.outputKey().value());
     }
-    String input = from.inputCount() == 1 ? lastPart(from.inputs().getFirst().label()) : "";
+    return of(spec.program(), input(from));
+  }
+
+  /// The name for the result of a program over a file or a folder, whose name may be empty.
+  public static String of(Program program, String input) {
     String stem = input.isEmpty() ? "result" : input;
-    if (!(spec.program() instanceof Program.Instruction program)) {
+    if (!(program instanceof Program.Instruction instruction)) {
       return stem + ".out";
     }
-    return switch (program.name()) {
-      case "compress", "decompress" -> EachNames.output(program, stem);
-      default -> stem + "." + program.name() + ".txt";
+    return switch (instruction.name()) {
+      case "archive", "compress", "decompress" -> EachNames.output(program, stem);
+      default -> stem + "." + instruction.name() + ".txt";
     };
   }
 
-  private static String lastPart(String path) {
-    return path.substring(path.lastIndexOf('/') + 1);
+  /// The name of the only input, or of the folder of all inputs.
+  private static String input(Explanation from) {
+    if (from.inputs().isEmpty()) {
+      return "";
+    }
+    Explanation.Input first = from.inputs().getFirst();
+    String folder = from.inputFolder().orElse("");
+    // In an archive of one folder, each label begins with that folder's name.
+    String path = first.ref().bucket() + "/" + first.ref().key();
+    String top = first.label().substring(0, first.label().indexOf('/') + 1);
+    if (!top.isEmpty()
+        && path.endsWith(first.label())
+        && folder.startsWith(top, path.length() - first.label().length())) {
+      return KeyPaths.name(top);
+    }
+    return KeyPaths.name(from.inputCount() == 1 ? first.label() : folder);
   }
 }

@@ -120,7 +120,7 @@ public final class JobAdmission {
       throw invalid("output", "its bucket or its key is missing", "give both, or neither");
     }
     FoundInputs found = new FoundInputs();
-    InputParts inputs = parts(request, found);
+    InputParts inputs = parts(request, call, found);
     BucketName bucket = request.outputBucket().orElse(BucketName.RESULTS);
     if (request.outputBucket().isPresent()) {
       // The outputs for a local folder wait among the copies of local files.
@@ -145,12 +145,12 @@ public final class JobAdmission {
         request.owner());
   }
 
-  private InputParts parts(JobRequest request, FoundInputs found) {
+  private InputParts parts(JobRequest request, Call call, FoundInputs found) {
     List<InputParts.Part> parts = new ArrayList<>();
     int from = 0;
     for (PrefixInput prefix : request.prefixes()) {
       parts.addAll(exact(request, from, prefix.before(), found));
-      parts.add(prefixes.list(prefix));
+      parts.add(prefixes.list(prefix, call.archives()));
       from = prefix.before();
     }
     parts.addAll(exact(request, from, request.inputs().size(), found));
@@ -174,7 +174,7 @@ public final class JobAdmission {
         new JobSpec(
             asked.program(),
             asked.inputs().refs(),
-            asked.inputs().labels(),
+            asked.call().archives() ? ArchiveLabels.of(asked.inputs()) : asked.inputs().labels(),
             asked.bucket(),
             asked.key(),
             asked.options(),

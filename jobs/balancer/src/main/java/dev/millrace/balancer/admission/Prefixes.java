@@ -31,10 +31,11 @@ final class Prefixes {
 
   /// What lies under a prefix now, each by name.
   ///
+  /// @param folders whether the markers of folders are inputs
   /// @throws MillraceException NO_SUCH_BUCKET; NO_SUCH_KEY when there is nothing; INVALID_ARGUMENT
   ///   when there is too much
-  Prefixed list(PrefixInput prefix) {
-    List<ObjectRef> refs = refs(prefix);
+  Prefixed list(PrefixInput prefix, boolean folders) {
+    List<ObjectRef> refs = refs(prefix, folders);
     return new Prefixed(
         prefix,
         ResultKey.prefix(
@@ -42,7 +43,7 @@ final class Prefixes {
         refs);
   }
 
-  private List<ObjectRef> refs(PrefixInput prefix) {
+  private List<ObjectRef> refs(PrefixInput prefix, boolean folders) {
     List<ObjectRef> refs = new ArrayList<>();
     Optional<ListRequest> next = Optional.of(ListRequest.all(prefix.bucket(), prefix.prefix()));
     while (next.isPresent()) {
@@ -52,7 +53,9 @@ final class Prefixes {
         if (prefix.only().isPresent() && !prefix.only().get().selects(listed.key().value())) {
           continue;
         }
-        refs.add(new ObjectRef(prefix.bucket(), listed.key(), Optional.of(listed.version())));
+        if (folders || !listed.folderMarker()) {
+          refs.add(listed.in(prefix.bucket()));
+        }
       }
       if (refs.size() > mostInputs) {
         throw new MillraceException(

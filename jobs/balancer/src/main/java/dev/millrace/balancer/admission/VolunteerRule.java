@@ -29,6 +29,9 @@ public final class VolunteerRule {
     if (!instruction.settings().equals(ProgramSettings.NONE)) {
       throw refusal("it does not work with " + String.join(" ", instruction.settings().words()));
     }
+    if (call.archives()) {
+      throw refusal("volunteers are not told the times of files, which an archive needs");
+    }
     if (call.combine() instanceof Combine.Stages) {
       throw refusal(
           "the pieces of '"

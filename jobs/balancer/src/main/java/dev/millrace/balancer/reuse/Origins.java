@@ -9,6 +9,7 @@ import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobSpec;
+import dev.millrace.model.KeyPaths;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Provenance;
 import dev.millrace.model.StoredVersion;
@@ -43,7 +44,18 @@ public final class Origins {
       inputs.add(new Explanation.Input(ref, spec.labels().get(i), sizeBytes(ref)));
     }
     return new Explanation(
-        JobInfo.of(job), JobInfo.of(computed), spec.inputs().size(), inputs, ancestors(job));
+        JobInfo.of(job),
+        JobInfo.of(computed),
+        spec.inputs().size(),
+        inputs,
+        ancestors(job),
+        folder(spec.inputs()));
+  }
+
+  private static Optional<String> folder(List<ObjectRef> inputs) {
+    return Optional.of(
+            KeyPaths.commonParent(inputs.stream().map(ref -> ref.bucket() + "/" + ref.key())))
+        .filter(folder -> !folder.isEmpty() && !inputs.getFirst().bucket().system());
   }
 
   /// The job that computed a job's answer: itself, or the one that it was answered from, unless

@@ -1,5 +1,6 @@
 package dev.millrace.worker.each;
 
+import dev.millrace.model.FileAttributes;
 import dev.millrace.program.PieceInput;
 import dev.millrace.program.Segment;
 import java.util.List;
@@ -34,5 +35,10 @@ final class OneInput implements PieceInput {
   @Override
   public int readInput(Segment segment, long position, byte[] target, int offset, int length) {
     return piece.readInput(real, position, target, offset, length);
+  }
+
+  @Override
+  public FileAttributes attributes(Segment segment) {
+    return piece.attributes(real);
   }
 }

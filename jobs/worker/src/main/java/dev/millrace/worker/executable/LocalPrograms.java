@@ -147,6 +147,9 @@ public final class LocalPrograms implements Programs {
     if (program instanceof Program.Instruction named && named.name().equals(UNPACKER)) {
       throw invalid("--unpack", "'decompress' does that itself");
     }
+    if (call.archives()) {
+      throw invalid("--unpack", "an archive holds its files as they are");
+    }
     return new UnpackingCall(call, (Unpacker) builtIn.find(UNPACKER));
   }
 

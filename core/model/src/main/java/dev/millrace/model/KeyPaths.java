@@ -1,0 +1,43 @@
+package dev.millrace.model;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Keys, read as paths. A folder is empty or ends with `/`.
+public final class KeyPaths {
+  private static final Pattern ENDING = Pattern.compile("(?<=[^/])\\.\\w{1,5}(?:\\.gz|\\.zst)?$");
+
+  private KeyPaths() {}
+
+  /// The folder in which a file or a folder lies.
+  public static String parent(String path) {
+    return path.substring(0, path.lastIndexOf('/', path.length() - 2) + 1);
+  }
+
+  /// The name of a file or a folder, without a `/`.
+  public static String name(String path) {
+    return path.substring(parent(path).length()).replace("/", "");
+  }
+
+  /// The deepest folder that holds all of these files and folders.
+  public static String commonParent(Stream<String> paths) {
+    return paths.map(KeyPaths::parent).reduce(KeyPaths::common).orElse("");
+  }
+
+  /// The path with a number before its ending, as in `notes (2).txt`. The first has none.
+  public static String numbered(String path, int number) {
+    Matcher ending = ENDING.matcher(path);
+    int at =
+        path.endsWith("/") ? path.length() - 1 : ending.find() ? ending.start() : path.length();
+    return number == 1 ? path : path.substring(0, at) + " (" + number + ")" + path.substring(at);
+  }
+
+  private static String common(String one, String other) {
+    String folder = one;
+    while (!other.startsWith(folder)) {
+      folder = parent(folder);
+    }
+    return folder;
+  }
+}

@@ -1,0 +1,50 @@
+package dev.millrace.balancer.admission;
+
+import dev.millrace.model.EntryNames;
+import dev.millrace.model.KeyPaths;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The names of a job's inputs in an archive. Pure.
+///
+/// A stored input is named from the folder that holds all the files and folders that were asked
+/// for, so `mr://lab/2026/ecg/` gives `ecg/…`. Any other keeps its label as a relative path. These
+/// names stay as they are when a job is run again with them.
+final class ArchiveLabels {
+  private static final String SCHEME = "mr://";
+
+  private ArchiveLabels() {}
+
+  static List<String> of(InputParts inputs) {
+    int baseLength =
+        KeyPaths.commonParent(
+                inputs.parts().stream()
+                    .flatMap(ArchiveLabels::named)
+                    .filter(name -> name.startsWith(SCHEME)))
+            .length();
+    return EntryNames.FAITHFUL.of(
+        inputs.labels().stream()
+            .map(label ->
+                label.startsWith(SCHEME)
+                    ? label.substring(Math.min(baseLength, label.length()))
+                    : relative(label))
+            .toList());
+  }
+
+  private static Stream<String> named(InputParts.Part part) {
+    return switch (part) {
+      case InputParts.Exact exact -> exact.labels().stream();
+      case InputParts.Prefixed all -> Stream.of(all.prefix().labelHead() + all.prefix().prefix());
+    };
+  }
+
+  /// Leaves out the root, `.`, and everything up to the last `..`, as `tar` does.
+  private static String relative(String path) {
+    List<String> parts = List.of(path.split("/", -1));
+    return parts.stream()
+        .skip(parts.lastIndexOf("..") + 1L)
+        .filter(part -> !part.isEmpty() && !part.equals("."))
+        .collect(Collectors.joining("/", "", path.endsWith("/") ? "/" : ""));
+  }
+}

@@ -1,0 +1,45 @@
+package dev.millrace.instructions;
+
+/// Computes the CRC of two joined byte sequences from their CRCs, without the bytes.
+///
+/// A CRC is a polynomial over GF(2) modulo a generator polynomial; each bit that follows multiplies
+/// it by x. Polynomials have the lowest power in the highest bit, like the CRC itself.
+public enum CrcCombination {
+  /// The CRC of ZIP and gzip (RFC 1952, section 8).
+  CRC32(0xEDB88320),
+  /// Castagnoli's (RFC 3720, appendix B.4).
+  CRC32C(0x82F63B78);
+
+  private static final int ONE = 1 << 31;
+
+  private final int polynomial;
+
+  CrcCombination(int polynomial) {
+    this.polynomial = polynomial;
+  }
+
+  /// The CRC of a sequence with the CRC `first`, followed by `secondBytes` bytes with the CRC
+  /// `second`.
+  public int combine(int first, int second, long secondBytes) {
+    int power = ONE;
+    int square = ONE >>> Byte.SIZE; // x^8, for one byte
+    for (long rest = secondBytes; rest != 0; rest >>>= 1, square = multiply(square, square)) {
+      if ((rest & 1) != 0) {
+        power = multiply(power, square);
+      }
+    }
+    return multiply(first, power) ^ second;
+  }
+
+  private int multiply(int a, int b) {
+    int product = 0;
+    int shifted = b;
+    for (int rest = a; rest != 0; rest <<= 1) {
+      if (rest < 0) {
+        product ^= shifted;
+      }
+      shifted = (shifted >>> 1) ^ ((shifted & 1) != 0 ? polynomial : 0);
+    }
+    return product;
+  }
+}

@@ -1,0 +1,48 @@
+package dev.millrace.instructions.archive;
+
+import dev.millrace.model.InstructionInfo;
+import dev.millrace.plugin.Option;
+import dev.millrace.plugin.Options;
+import dev.millrace.program.Call;
+import dev.millrace.program.Instruction;
+import java.util.List;
+
+/// Packs the inputs into one archive, each with its name, time and permissions.
+public final class ArchiveInstruction implements Instruction {
+  private static final int ZIP_DEFAULT = 6;
+  private static final int ZIP_MOST = 9;
+  private static final int ZSTD_DEFAULT = 3;
+  private static final int ZSTD_MOST = 19;
+
+  private static final InstructionInfo INFO =
+      new InstructionInfo(
+          "archive",
+          "Packs files into one compressed archive, with their names and times.",
+          "archive mr://lab/photos/ -o photos.zip",
+          Option.choice("format", List.of("zip", "tar.zst"), "The format of the archive")
+              .usual("zip"),
+          Option.number(
+              "level",
+              1,
+              ZSTD_MOST,
+              "A higher level is slower and gives a smaller file: 1 to 9 for zip (default: 6),"
+                  + " 1 to 19 for tar.zst (default: 3)"));
+
+  @Override
+  public InstructionInfo info() {
+    return INFO;
+  }
+
+  @Override
+  public Call call(Options options) {
+    if (options.text("format").equals("tar.zst")) {
+      return new TarCall(options.has("level") ? options.number("level") : ZSTD_DEFAULT);
+    }
+    int level = options.has("level") ? options.number("level") : ZIP_DEFAULT;
+    if (level > ZIP_MOST) {
+      throw INFO.invalid(
+          "--level " + level, "zip has levels 1 to 9 only; lower it or add --format tar.zst");
+    }
+    return new ZipCall(level);
+  }
+}

@@ -1,0 +1,123 @@
+package dev.millrace.instructions.archive;
+
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdCompressCtx;
+import dev.millrace.base.ByteUnits;
+import dev.millrace.program.PieceInput;
+import dev.millrace.program.Segment;
+import dev.millrace.program.TaskContext;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.zip.CRC32;
+import java.util.zip.Deflater;
+
+/// Deflates segments so that the outputs for one file can be joined to one stream of RFC 1951. Not
+/// thread-safe.
+///
+/// As in pigz, a file is deflated in blocks. Each ends on a whole byte, and has the bytes before it
+/// as its dictionary. A block belongs to the segment in which it begins, so the archive does not
+/// depend on how the input was cut.
+final class BlockDeflater implements AutoCloseable {
+  private static final int BLOCK_BYTES = (int) (512 * ByteUnits.KIB);
+  private static final int WINDOW_BYTES = (int) (32 * ByteUnits.KIB);
+
+  /// A smaller block is deflated sooner than it is probed.
+  private static final int LEAST_PROBED_BYTES = (int) (32 * ByteUnits.KIB);
+
+  private final PieceInput input;
+  private final OutputStream output;
+  private final TaskContext context;
+  private final Deflater compressing;
+  private final Deflater storing = new Deflater(Deflater.NO_COMPRESSION, true);
+  private final ZstdCompressCtx probe = new ZstdCompressCtx().setLevel(1);
+
+  /// The window, and then the block.
+  private final byte[] plain;
+
+  private final byte[] packed = new byte[(int) Zstd.compressBound(BLOCK_BYTES)];
+
+  BlockDeflater(int level, PieceInput input, OutputStream output, TaskContext context) {
+    this.input = input;
+    this.output = output;
+    this.context = context;
+    this.compressing = new Deflater(level, true);
+    this.plain = context.buffer();
+  }
+
+  Fragment deflate(Segment segment) throws IOException {
+    context.check();
+    Member member = Member.of(input, segment);
+    long begin = Math.ceilDiv(segment.offset(), BLOCK_BYTES) * BLOCK_BYTES;
+    long end = segment.offset() + segment.lengthBytes();
+    if (begin > 0 && begin < end) {
+      read(segment, begin - WINDOW_BYTES, 0, WINDOW_BYTES);
+    }
+    var crc = new CRC32();
+    long deflatedBytes = 0;
+    long at = begin;
+    while (at < end) {
+      int length = (int) Math.min(BLOCK_BYTES, member.sizeBytes() - at);
+      read(segment, at, WINDOW_BYTES, length);
+      crc.update(plain, WINDOW_BYTES, length);
+      deflatedBytes += deflateBlock(length, at == 0, at + length == member.sizeBytes());
+      System.arraycopy(plain, length, plain, 0, WINDOW_BYTES);
+      at += length;
+    }
+    return new Fragment(
+        member,
+        ZipRecords.dosTime(member.modifiedSeconds()),
+        segment.offset() == 0,
+        (int) crc.getValue(),
+        at - begin,
+        deflatedBytes);
+  }
+
+  private long deflateBlock(int length, boolean first, boolean last) throws IOException {
+    Deflater deflater = shrinks(length) ? compressing : storing;
+    deflater.reset();
+    if (!first) {
+      deflater.setDictionary(plain, 0, WINDOW_BYTES);
+    }
+    deflater.setInput(plain, WINDOW_BYTES, length);
+    if (last) {
+      deflater.finish();
+    }
+    int n;
+    do {
+      n = deflater.deflate(packed, 0, packed.length, Deflater.SYNC_FLUSH);
+      output.write(packed, 0, n);
+    } while (last ? !deflater.finished() : n == packed.length);
+    return deflater.getBytesWritten();
+  }
+
+  /// Deflating photos and videos is as slow as deflating text, and gains nothing. Zstandard finds
+  /// that out in a small part of the time. For most other data the block's beginning decides.
+  private boolean shrinks(int length) {
+    return length < LEAST_PROBED_BYTES
+        || gainsOnePercent(LEAST_PROBED_BYTES / 8)
+        || gainsOnePercent(length);
+  }
+
+  private boolean gainsOnePercent(int length) {
+    return probe.compressByteArray(packed, 0, packed.length, plain, WINDOW_BYTES, length)
+        < length - length / 100;
+  }
+
+  /// Only the bytes within the segment count as the task's progress.
+  private void read(Segment segment, long position, int offset, int length) {
+    for (int done = 0; done < length; ) {
+      long within = position + done - segment.offset();
+      done +=
+          within >= 0 && within < segment.lengthBytes()
+              ? input.read(segment, within, plain, offset + done, length - done)
+              : input.readInput(segment, position + done, plain, offset + done, length - done);
+    }
+  }
+
+  @Override
+  public void close() {
+    compressing.close();
+    storing.close();
+    probe.close();
+  }
+}

@@ -1,0 +1,44 @@
+package dev.millrace.instructions.archive;
+
+import dev.millrace.model.EntryNames;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.program.PieceInput;
+import dev.millrace.program.Segment;
+import java.time.Instant;
+
+/// A file, folder or symbolic link in an archive.
+///
+/// @param name ends with `/` for a folder
+/// @param mode the type and the permissions, as in `st_mode` of POSIX
+/// @param modifiedSeconds since 1970
+record Member(String name, int mode, long modifiedSeconds, long sizeBytes) {
+  private static final int TYPE_BITS = 0170000;
+  private static final int FILE = 0100000;
+  private static final int FOLDER = 0040000;
+  private static final int LINK = 0120000;
+
+  /// No system can make a link to a longer path, so such a link is packed as a file.
+  private static final int LINK_BYTES = 4096;
+
+  /// The input that a segment is a part of.
+  static Member of(PieceInput input, Segment segment) {
+    FileAttributes file = input.attributes(segment);
+    long sizeBytes = input.inputBytes(segment);
+    long seconds = file.modified().orElse(Instant.EPOCH).getEpochSecond();
+    String name = EntryNames.FAITHFUL.safe(segment.label());
+    if (name.endsWith("/") && sizeBytes == 0) {
+      return new Member(name, FOLDER | 0755, seconds, 0);
+    }
+    int mode =
+        file.link() && sizeBytes <= LINK_BYTES ? LINK | 0777 : FILE | file.mode().orElse(0644);
+    return new Member(name.endsWith("/") ? name + "_" : name, mode, seconds, sizeBytes);
+  }
+
+  boolean folder() {
+    return (mode & TYPE_BITS) == FOLDER;
+  }
+
+  boolean link() {
+    return (mode & TYPE_BITS) == LINK;
+  }
+}

@@ -1,0 +1,59 @@
+package dev.millrace.instructions.archive;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Bytes;
+import dev.millrace.plugin.Split;
+import dev.millrace.program.Call;
+import dev.millrace.program.Combine;
+import dev.millrace.program.PieceInput;
+import dev.millrace.program.Segment;
+import dev.millrace.program.TaskContext;
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The first stage of a ZIP archive: it deflates the inputs. [ZipAssembly] adds the headers, which
+/// need the checksums and sizes of whole files.
+///
+/// ```
+/// output of a piece   the deflated bytes of each segment … | how many (4) | a Fragment for each
+/// state               where the deflated bytes end (8)
+/// ```
+record ZipCall(int level) implements Call {
+  @Override
+  public Split split() {
+    return new Split.Bytes(ByteUnits.MIB);
+  }
+
+  @Override
+  public Combine combine() {
+    return new Combine.Stages((_, pieces) -> new ZipAssembly(pieces.size()));
+  }
+
+  @Override
+  public boolean archives() {
+    return true;
+  }
+
+  @Override
+  public Bytes run(PieceInput input, OutputStream output, TaskContext context) throws IOException {
+    List<Fragment> fragments = new ArrayList<>();
+    try (var deflater = new BlockDeflater(level, input, output, context)) {
+      for (Segment segment : input.segments()) {
+        fragments.add(deflater.deflate(segment));
+      }
+    }
+    var table = new DataOutputStream(new BufferedOutputStream(output));
+    table.writeInt(fragments.size());
+    for (Fragment fragment : fragments) {
+      fragment.writeTo(table);
+    }
+    table.flush();
+    long deflatedBytes = fragments.stream().mapToLong(Fragment::deflatedBytes).sum();
+    return Bytes.copyOf(ByteBuffer.allocate(Long.BYTES).putLong(deflatedBytes).array());
+  }
+}

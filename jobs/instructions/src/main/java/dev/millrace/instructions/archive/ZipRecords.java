@@ -1,0 +1,133 @@
+package dev.millrace.instructions.archive;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.Arrays;
+import java.util.zip.ZipEntry;
+
+/// The headers and the end of a ZIP archive, by sections 4.3 and 4.5.3 of PKWARE's APPNOTE. ZIP64
+/// is used only where a value needs it. Names are UTF-8, and Info-ZIP's extended timestamp gives
+/// each time in UTC.
+final class ZipRecords {
+  private static final int LOCAL_HEADER = 0x04034b50;
+  private static final int CENTRAL_HEADER = 0x02014b50;
+  private static final int END = 0x06054b50;
+  private static final int ZIP64_END = 0x06064b50;
+  private static final int ZIP64_LOCATOR = 0x07064b50;
+  private static final long ZIP64_END_REST_BYTES = 44;
+
+  private static final short ZIP64_FIELD = 0x0001;
+  private static final short TIMESTAMP_FIELD = 0x5455;
+  private static final byte HAS_MODIFICATION_TIME = 1;
+
+  private static final short DEFLATE_VERSION = 20;
+  private static final short ZIP64_VERSION = 45;
+  private static final short MADE_ON_UNIX = 3 << 8 | ZIP64_VERSION;
+  private static final short UTF8_NAME = 1 << 11;
+  private static final int DOS_FOLDER = 0x10;
+  private static final int DOS_FIRST_YEAR = 1980;
+
+  /// In a field of their width, these say that the value is in a ZIP64 record.
+  private static final long MOST_32 = 0xffffffffL;
+
+  private static final long MOST_16 = 0xffff;
+
+  /// More than any record has besides a name.
+  private static final int FIXED_BYTES = 128;
+
+  private ZipRecords() {}
+
+  static byte[] localHeader(Fragment file) {
+    byte[] name = file.member().name().getBytes(UTF_8);
+    boolean zip64 = isLarge(file);
+    byte[] extra = zip64 ? extra(file, file.plainBytes(), file.deflatedBytes()) : extra(file);
+    ByteBuffer header = buffer(name.length).putInt(LOCAL_HEADER);
+    putCommonFields(header, file, zip64);
+    return bytes(
+        header.putShort((short) name.length).putShort((short) extra.length).put(name).put(extra));
+  }
+
+  /// @param offset of the local header
+  static byte[] centralHeader(Fragment file, long offset) {
+    Member member = file.member();
+    byte[] name = member.name().getBytes(UTF_8);
+    boolean zip64 = isLarge(file) || offset >= MOST_32;
+    byte[] extra =
+        zip64 ? extra(file, file.plainBytes(), file.deflatedBytes(), offset) : extra(file);
+    ByteBuffer header = buffer(name.length).putInt(CENTRAL_HEADER).putShort(MADE_ON_UNIX);
+    putCommonFields(header, file, zip64);
+    header.putShort((short) name.length).putShort((short) extra.length);
+    header.put(new byte[3 * Short.BYTES]); // no comment, the first disk, no internal attributes
+    header.putInt(member.mode() << 16 | (member.folder() ? DOS_FOLDER : 0));
+    return bytes(header.putInt((int) (zip64 ? MOST_32 : offset)).put(name).put(extra));
+  }
+
+  /// What follows a central directory of `count` headers.
+  static byte[] end(long count, long offset, long sizeBytes) {
+    ByteBuffer end = buffer(0);
+    if (count >= MOST_16 || offset + sizeBytes >= MOST_32) {
+      end.putInt(ZIP64_END).putLong(ZIP64_END_REST_BYTES).putShort(MADE_ON_UNIX);
+      end.putShort(ZIP64_VERSION).putLong(0); // the numbers of two disks
+      end.putLong(count).putLong(count).putLong(sizeBytes).putLong(offset);
+      end.putInt(ZIP64_LOCATOR).putInt(0).putLong(offset + sizeBytes).putInt(1);
+    }
+    short entries = (short) Math.min(count, MOST_16);
+    end.putInt(END).putInt(0).putShort(entries).putShort(entries);
+    end.putInt((int) Math.min(sizeBytes, MOST_32)).putInt((int) Math.min(offset, MOST_32));
+    return bytes(end.putShort((short) 0));
+  }
+
+  /// A date and a time of MS-DOS. It has no zone, and Windows shows it as it is, so it is local.
+  static int dosTime(long seconds) {
+    ZonedDateTime time =
+        Instant.ofEpochSecond(Math.clamp(seconds, 0, MOST_32)).atZone(ZoneId.systemDefault());
+    if (time.getYear() < DOS_FIRST_YEAR) {
+      time = LocalDate.of(DOS_FIRST_YEAR, 1, 1).atStartOfDay(ZoneOffset.UTC);
+    }
+    int date =
+        (time.getYear() - DOS_FIRST_YEAR) << 9 | time.getMonthValue() << 5 | time.getDayOfMonth();
+    return date << 16 | time.getHour() << 11 | time.getMinute() << 5 | time.getSecond() / 2;
+  }
+
+  private static boolean isLarge(Fragment file) {
+    return Math.max(file.plainBytes(), file.deflatedBytes()) >= MOST_32;
+  }
+
+  private static void putCommonFields(ByteBuffer header, Fragment file, boolean zip64) {
+    header.putShort(zip64 ? ZIP64_VERSION : DEFLATE_VERSION).putShort(UTF8_NAME);
+    header.putShort((short) (file.plainBytes() == 0 ? ZipEntry.STORED : ZipEntry.DEFLATED));
+    header.putInt(file.dosTime()).putInt(file.crc());
+    header.putInt((int) (zip64 ? MOST_32 : file.deflatedBytes()));
+    header.putInt((int) (zip64 ? MOST_32 : file.plainBytes()));
+  }
+
+  private static byte[] extra(Fragment file, long... zip64Values) {
+    ByteBuffer extra = buffer(0);
+    if (zip64Values.length > 0) {
+      extra.putShort(ZIP64_FIELD).putShort((short) (zip64Values.length * Long.BYTES));
+      Arrays.stream(zip64Values).forEach(extra::putLong);
+    }
+    extra
+        .putShort(TIMESTAMP_FIELD)
+        .putShort((short) (1 + Integer.BYTES))
+        .put(HAS_MODIFICATION_TIME);
+    return bytes(extra.putInt((int) Math.clamp(file.member().modifiedSeconds(), 0, MOST_32)));
+  }
+
+  private static ByteBuffer buffer(int nameBytes) {
+    return ByteBuffer.allocate(FIXED_BYTES + nameBytes).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  private static byte[] bytes(ByteBuffer buffer) {
+    byte[] written = new byte[buffer.position()];
+    buffer.get(0, written);
+    return written;
+  }
+}
