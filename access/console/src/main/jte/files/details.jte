@@ -20,7 +20,7 @@
       <a class="button button--quiet button--icon" href="${back}" aria-label="Close the details">@template.frame.icon("close")</a>
     </div>
     @if(current != null)
-      @template.files.preview(file = current.file(), preview = current.preview())
+      @template.files.preview(file = current.file(), preview = current.preview(), small = true)
       <form class="row" method="post" data-toasts>
         <input type="hidden" name="file" value="${Url.encode(view.key().value())}">
         <a class="button" href="${Folder.urlOf(current.file().ref(), "/download")}" hx-boost="false">@template.frame.icon("download")Download</a>
@@ -36,14 +36,7 @@
   @if(current != null)
     <section aria-labelledby="kept">
       <h3 id="kept">How long it stays</h3>
-      <p class="kept">
-        @if(current.kept().keptUntilMillis().isEmpty())
-          Kept until it is deleted.
-        @else
-          <strong>Kept until ${formats.day(current.kept().keptUntilMillis().get())}.</strong>
-          It is ${current.kept().reason()}. So far it has had ${formats.count(current.kept().requests(), "request")}.
-        @endif
-      </p>
+      @template.files.kept(visit = visit, file = current.file(), kept = current.kept())
     </section>
     @if(current.copies().isPresent())
       @template.files.copies(current.copies().get())

@@ -37,7 +37,7 @@
     @endif
   </section>
   @if(view.details().isPresent())
-    @template.files.details(visit = visit, view = view.details().get(), back = view.url(view.after()))
+    @template.files.details(visit = visit, view = view.details().get(), back = view.url(view.query().position()))
   @else
     <div id="details" hidden></div>
   @endif

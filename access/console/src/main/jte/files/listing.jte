@@ -1,11 +1,16 @@
 @import dev.millrace.client.access.Right
 @import dev.millrace.console.analyses.ListPages
 @import dev.millrace.console.files.FileType
+@import dev.millrace.console.files.Listing
+@import dev.millrace.console.files.Order.Column
+@import dev.millrace.console.files.Position
 @import dev.millrace.console.frame.Url
 @param dev.millrace.console.frame.Visit visit
 @param dev.millrace.console.files.FolderPages.View view
 !{var folder = view.folder();}
 !{var listing = view.listing();}
+!{var order = view.query().order();}
+!{var position = view.query().position();}
 !{var formats = visit.formats();}
 !{var searches = !view.find().isEmpty();}
 !{var deletes = folder.allows(visit.caller(), Right.DELETE);}
@@ -40,7 +45,8 @@
       @if(view.deleted())
         <button class="button" formaction="${folder.url("/undelete")}" disabled="${!deletes}">@template.frame.icon("again")Restore</button>
       @else
-        <button class="button" formaction="${folder.url("/run")}">@template.frame.icon("run")Run</button>
+        <button class="button" type="button" data-download="${folder.url("/zip")}">@template.frame.icon("download")ZIP</button>
+          <button class="button" formaction="${folder.url("/run")}">@template.frame.icon("run")Run</button>
         @if(folder.allows(visit.caller(), Right.WRITE))
           <button class="button" formaction="${ListPages.url(folder, "/confirm")}">@template.frame.icon("signal")Analyse</button>
         @endif
@@ -56,29 +62,41 @@
       @endif
       <button class="button button--quiet button--icon" type="button" aria-label="Clear the selection" data-select-none>@template.frame.icon("close")</button>
     </div>
-    <table class="table">
+    @if(!listing.sorted() && !searches && !view.deleted())
+        <p class="small muted">This folder has more than ${formats.number(Listing.SORTED_ENTRIES)} entries, so it can’t be sorted. It is listed character by character: bed10 comes before bed2.</p>
+      @elseif(listing.sorted() && !view.query().sorts(listing, view.sizes()))
+        <p class="small muted">The folders here hold too much to be sorted in this way, so they are listed by name.</p>
+      @endif
+      <table class="table">
       <caption class="sr-only">Folders and files in ${formats.name(folder.name())}</caption>
       <thead>
         <tr>
           <th class="table__check" scope="col"><label><span class="sr-only">Select all on this page</span><input type="checkbox" data-select-all></label></th>
-          <th class="table__name" scope="col">Name</th>
-          <th class="num wide-only" scope="col">Size</th>
-          <th class="wide-only" scope="col">${view.deleted() ? "Deleted" : "Changed"}</th>
+          <th class="table__name" scope="col" aria-sort="${listing.sorted() ? order.of(Column.NAME) : null}">
+              @template.files.sort(view, Column.NAME, "Name")
+              @if(listing.sorted())
+                <span class="narrow-only table__sorts">@template.files.sort(view, Column.SIZE, "Size")@template.files.sort(view, Column.TIME, "Changed")</span>
+              @endif
+            </th>
+            <th class="num wide-only" scope="col" aria-sort="${listing.sorted() ? order.of(Column.SIZE) : null}">@template.files.sort(view, Column.SIZE, "Size")</th>
+            <th class="wide-only" scope="col" aria-sort="${listing.sorted() ? order.of(Column.TIME) : null}">@template.files.sort(view, Column.TIME, view.deleted() ? "Deleted" : "Changed")</th>
         </tr>
       </thead>
       <tbody>
-        @for(var inner : listing.folders())
-          !{var name = formats.name(inner.name());}
+        @for(var size : view.sizes())
+            !{var inner = size.folder();}
+            !{var name = formats.name(searches ? folder.relative(inner.prefix()) : inner.name());}
+            !{var sized = !view.deleted() && inner.allows(visit.caller(), Right.READ);}
           <tr>
             <td class="table__check"><label><input type="checkbox" name="subfolder" value="${Url.encode(inner.prefix())}" aria-label="Select ${name}"></label></td>
-            <th class="table__name" scope="row"><a class="file file--folder" href="${inner.url("", "deleted", view.deleted() ? "1" : "")}">@template.frame.icon("folder")<span>${name}</span></a></th>
-            <td class="wide-only"></td>
-            <td class="wide-only"></td>
-          </tr>
+            <th class="table__name" scope="row"><a class="file file--folder" href="${inner.url("", "deleted", view.deleted() ? "1" : "", "sort", order.parameter())}">@template.frame.icon("folder")<span>${name}@if(sized)<small>@template.files.size(visit, size)</small>@endif</span></a></th>
+              <td class="num wide-only">@if(sized)@template.files.size(visit, size)@endif</td>
+              <td class="wide-only">${sized && size.complete() && size.changedMillis() > 0 ? formats.time(size.changedMillis()) : ""}</td>
+            </tr>
         @endfor
         @for(var file : listing.files())
           !{var name = formats.name(folder.shownName(file.key()));}
-          !{var url = view.url(view.after(), "file", file.key());}
+          !{var url = view.url(position, "file", file.key());}
           !{var size = file.deleteMarker() ? "" : formats.size(file.sizeBytes());}
           !{var time = formats.time(file.createdMillis());}
           <tr aria-current="${view.details().filter(open -> open.key().equals(file.key())).isPresent() ? "true" : null}">
@@ -90,15 +108,15 @@
         @endfor
         @if(searches && listing.next().isPresent())
           <tr hx-get="${view.url(listing.next().get())}" hx-trigger="intersect once" hx-select="#listing tbody > tr" hx-swap="outerHTML" hx-params="none"><td colspan="4">Searching further …</td></tr>
-        @elseif(searches && !view.after().isEmpty())
+        @elseif(searches && !position.first())
           <tr><td colspan="4">All names are searched.</td></tr>
         @endif
       </tbody>
     </table>
     @if(!searches && !view.complete())
       <nav class="row" aria-label="Pages">
-        @if(!view.after().isEmpty())
-          <a class="button" href="${view.url("")}">@template.frame.icon("left")First page</a>
+        @if(!position.first())
+          <a class="button" href="${view.url(Position.FIRST)}">@template.frame.icon("left")First page</a>
         @endif
         @if(listing.next().isPresent())
           <a class="button push" href="${view.url(listing.next().get())}" rel="next">Next page@template.frame.icon("right")</a>

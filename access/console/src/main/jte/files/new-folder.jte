@@ -1,5 +1,5 @@
 @param dev.millrace.console.frame.Visit visit
 @param dev.millrace.console.files.Folder view
-@template.frame.dialog(title = "New folder", action = view.url("/new-folder"), submit = "Open the folder", content = @`
-  @template.frame.field(label = "Name", name = "name", hint = "The folder stays once it has a file.")
+@template.frame.dialog(title = "New folder", action = view.url("/new-folder"), submit = "Make the folder", content = @`
+  @template.frame.field(label = "Name", name = "name")
 `)

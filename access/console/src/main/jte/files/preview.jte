@@ -2,6 +2,7 @@
 @import dev.millrace.console.files.Preview
 @param dev.millrace.model.ObjectInfo file
 @param Preview preview
+@param boolean small = false
 @if(preview instanceof Preview.Lines lines)
   <div class="card scroll preview" tabindex="0" role="group" aria-label="Preview"><pre>${lines.text()}</pre></div>
 @elseif(preview instanceof Preview.Table table)
@@ -19,6 +20,15 @@
   </div>
 @elseif(preview instanceof Preview.Image)
   <div class="card preview"><img src="${Folder.urlOf(file.ref(), "/image")}" alt="Preview"></div>
+@elseif(preview instanceof Preview.Media media)
+  !{var url = Folder.urlOf(file.ref(), "/media");}
+  @if(media.type().startsWith("audio/"))
+    <audio class="player" src="${url}" controls preload="metadata" aria-label="Preview"></audio>
+  @elseif(media.type().startsWith("video/"))
+    <video class="player" src="${url}" controls preload="metadata" aria-label="Preview"></video>
+  @elseif(!small)
+    <iframe class="card document" src="${url}" title="Preview"></iframe>
+  @endif
 @elseif(preview instanceof Preview.Unreadable)
   <p class="problem">This version can’t be read at the moment. Try again, or tell your administrator.</p>
 @endif

@@ -4,6 +4,7 @@
   @for(var link : view.links())
     @template.frame.copy(label = view.links().size() == 1 ? "Link" : visit.formats().name(view.folder().relative(link.path())), value = link.url().orElseThrow(), id = "link-" + link.id())
   @endfor
+@template.share.localOnly(view.links().getFirst().url().orElseThrow())
   @if(view.problem().isPresent())
     <div class="problem" role="alert">
       <p>The other links were not made.</p>

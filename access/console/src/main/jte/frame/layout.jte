@@ -46,6 +46,7 @@
           <li aria-current="page"><h1>${title}</h1></li>
         </ol>
       </nav>
+      <p class="row page-header__note" id="uploaded" hidden><span class="badge badge--ok"></span><button class="button button--quiet button--icon" type="button" data-upload="stop" aria-label="Close">@template.frame.icon("close")</button></p>
       @if(actions != null)
         <div class="row">${actions}</div>
       @endif

@@ -7,7 +7,7 @@
 @template.frame.layout(visit = visit, title = view.summary().title(), above = java.util.List.of(new Crumb("Jobs", "/jobs")), content = @`
 <div class="page__body">
   <div class="stack">
-    @template.jobs.tabs(summary = view.summary(), current = "attempts")
+    @template.jobs.tabs(visit = visit, summary = view.summary(), current = "attempts")
     @if(view.attempts().isEmpty())
       <div class="empty"><h2>No attempts</h2><p>Each run of a piece on a machine appears here.</p></div>
     @else

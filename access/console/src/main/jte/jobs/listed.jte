@@ -9,7 +9,7 @@
   @else
     <ul class="card jobs">
       @for(var job : view.jobs())
-        @template.jobs.item(visit = visit, summary = new JobSummary(job))
+        @template.jobs.item(visit = visit, summary = new JobSummary(job), list = view)
       @endfor
     </ul>
   @endif

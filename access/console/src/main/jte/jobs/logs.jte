@@ -5,16 +5,16 @@
 @template.frame.layout(visit = visit, title = view.summary().title(), above = java.util.List.of(new Crumb("Jobs", "/jobs")), content = @`
 <div class="page__body">
   <div class="stack">
-    @template.jobs.tabs(summary = view.summary(), current = "log")
+    @template.jobs.tabs(visit = visit, summary = view.summary(), current = "log")
     @if(view.logs().isEmpty())
       <div class="empty">
         <h2>No log</h2>
-        <p>What a program writes to its standard error appears here when its piece has ended.</p>
+        <p>What a program writes to its standard error appears here when its part has ended.</p>
       </div>
     @endif
     @for(var log : view.logs())
       <section class="card card--padded stack">
-        <h2>Piece ${log.piece()}, attempt ${log.attempt()}</h2>
+        <h2>Part ${log.piece()}, run ${log.attempt()}</h2>
         @if(!log.whole())
           <p class="small muted">This is the end. <a href="${Folder.urlOf(log.file(), "/download")}" hx-boost="false">Download the log</a></p>
         @endif

@@ -2,7 +2,7 @@
 @import dev.millrace.plugin.Option
 @param Option option
 !{var name = dev.millrace.console.jobs.JobForm.field(option);}
-!{var required = option.use() == Option.Use.REQUIRED || (option.use() == Option.Use.WORD && option.usual().isEmpty());}
+!{var required = dev.millrace.console.jobs.JobForm.isRequired(option);}
 @if(option.value() instanceof Option.Value.Flag)
   <label class="check"><input type="checkbox" name="${name}" required="${required}"><span>${option.description()} <code class="muted">${option.name()}</code></span></label>
 @else

@@ -1,48 +1,40 @@
+@import dev.millrace.console.jobs.JobForm
 @param dev.millrace.console.frame.Visit visit
-@param dev.millrace.console.jobs.JobForm.View view
+@param JobForm.Choice view
 <div class="stack" id="options">
   @if(view.chosen().isPresent())
-    <p class="field__hint">${view.chosen().get().description()}${view.chosen().get().files() ? " It makes files, so it needs a folder for its result." : ""}</p>
+    <p class="field__hint">${view.chosen().get().description()}${view.chosen().get().files() ? " It makes files, so save its result to Files." : ""}</p>
+    @if(view.chosen().get().name().equals("compress"))
+      <p class="field__hint">It joins several files to one, without their names. The program archive keeps them apart.</p>
+    @endif
     @for(var option : view.chosen().get().options())
-      @template.jobs.option(option)
+      @if(JobForm.isRequired(option))
+        @template.jobs.option(option)
+      @endif
     @endfor
   @else
     <div class="field">
       <label for="command">Command</label>
       <textarea class="input" id="command" name="command" rows="3" required autocapitalize="none" spellcheck="false" aria-describedby="command-hint"></textarea>
-      <p class="field__hint" id="command-hint">It runs in a sandbox, once for each piece of the input. It reads whole lines or records from standard input, and writes to standard output.</p>
+      <p class="field__hint" id="command-hint">It runs in a sandbox, once for each part of the input. It reads whole lines or records from standard input, and writes to standard output.</p>
     </div>
-    <label class="check"><input type="checkbox" name="as-file">Run once for each file, with {} as its path</label>
-    <div class="field">
-      <label for="with">Further files that it can read</label>
-      <textarea class="input" id="with" name="with" rows="2" autocapitalize="none" spellcheck="false" aria-describedby="with-hint"></textarea>
-      <p class="field__hint" id="with-hint">One bucket/name or bucket/folder/ in each line. The command finds them at /with/bucket/name.</p>
-    </div>
-    @template.frame.field(label = "Command that combines the outputs", name = "reduce", required = false, hint = "It reads the output of all pieces, in order.")
-    <div class="field">
-      <label for="split">Cut the input</label>
-      <select class="input" id="split" name="split" autocomplete="off">
-        <option value="auto">Look at each file and decide</option>
-        <option value="lines">Between lines</option>
-        <option value="csv">Between the rows of CSV</option>
-        <option value="fasta">Between the sequences of FASTA</option>
-        <option value="fastq">Between the reads of FASTQ</option>
-        <option value="record-start">Between records that begin with a text</option>
-        <option value="record-end">Between records whose last line begins with a text</option>
-        <option value="record-lines">Between records of a number of lines</option>
-        <option value="bytes">Anywhere</option>
-        <option value="whole">Don’t cut files into pieces</option>
-      </select>
-    </div>
-    @template.frame.field(label = "Text or number of lines of a record", name = "record", required = false)
-    @template.frame.field(label = "Lines of the header", name = "header", required = false, hint = "Each piece begins with so many first lines of its file.")
-    <label class="check"><input type="checkbox" name="keep-header">Each run prints a header: keep only one</label>
-    <label class="check"><input type="checkbox" name="files">The result is the files in its output folder</label>
-    <div class="field">
-      <label for="environment">Variables</label>
-      <textarea class="input" id="environment" name="environment" rows="2" autocapitalize="none" spellcheck="false" aria-describedby="environment-hint"></textarea>
-      <p class="field__hint" id="environment-hint">NAME=VALUE, one in each line. They are shown with the job.</p>
-    </div>
-    @template.frame.field(label = "Exit statuses that mean success", name = "ok-status", required = false, hint = "For example 0,1 for grep, which ends with 1 when it finds nothing.")
   @endif
+  <details class="fold">
+    <summary>@template.frame.icon("right")More options</summary>
+    <div class="stack">
+      @if(view.chosen().isPresent())
+        @for(var option : view.chosen().get().options())
+          @if(!JobForm.isRequired(option))
+            @template.jobs.option(option)
+          @endif
+        @endfor
+      @else
+        @template.jobs.commandOptions()
+      @endif
+      <label class="check"><input type="checkbox" name="each">One result for each file; those that are up to date stay</label>
+      <label class="check"><input type="checkbox" name="unpack">Decompress gzip and zstd inputs first</label>
+      <label class="check"><input type="checkbox" name="fresh">Compute again, even if the result is known</label>
+      <label class="check"><input type="checkbox" name="volunteers">Let volunteers help, if the bucket allows it</label>
+    </div>
+  </details>
 </div>

@@ -18,20 +18,38 @@
     </div>
   @elseif(result.isPresent())
     !{var file = result.get().file();}
-    !{var kept = result.get().kept();}
-    <p>${formats.size(file.sizeBytes())}. It stays ${kept.keptUntilMillis().map(until -> "until " + formats.day(until)).orElse("until someone deletes it")}: ${kept.reason()}.</p>
-    @template.files.preview(file = file, preview = result.get().preview())
+    !{var folder = Folder.containing(file.bucket(), file.key().value());}
+    !{var unsaved = file.bucket().equals(BucketName.RESULTS);}
+    !{var current = result.get().current();}
+    <div class="job-text">
+      <p><b>${formats.name(result.get().name())}</b> <span class="muted">${formats.size(file.sizeBytes())}</span></p>
+      @if(current)
+        @template.files.kept(visit = visit, file = file, kept = result.get().kept())
+      @else
+        <p class="kept">It was deleted, moved or replaced in Files, and stays there as an earlier version.</p>
+      @endif
+    </div>
+    @template.files.preview(file = file, preview = result.get().preview(), small = true)
     @if(result.get().preview().isText() && !result.get().preview().whole())
       <p class="small muted">This is its beginning.</p>
     @endif
     <form class="row" method="post" data-toasts>
       <a class="button button--primary" href="${summary.url()}/result" hx-boost="false">@template.frame.icon("download")Download the result</a>
-      @if(file.bucket().equals(BucketName.RESULTS) || visit.caller().may(Right.SHARE, file.bucket(), file.key().value()))
-        <input type="hidden" name="file" value="${Url.encode(file.key().value())}">
-        <button class="button" formaction="${Folder.containing(file.bucket(), file.key().value()).url("/share-dialog")}">@template.frame.icon("link")Share</button>
+      <input type="hidden" name="file" value="${Url.encode(file.key().value())}">
+      @if(unsaved || (current && folder.allows(visit.caller(), Right.SHARE)))
+        <button class="button" formaction="${folder.url("/share-dialog")}">@template.frame.icon("link")Share</button>
+      @endif
+      @if(unsaved)
+        <button class="button" type="button" hx-get="${summary.url()}/save">@template.frame.icon("folder")Save to Files</button>
+        <button class="button" type="button" hx-get="${summary.url()}/delete">@template.frame.icon("delete")Delete</button>
+      @else
+        <a class="button" href="${Folder.urlOf(file.ref())}">@template.frame.icon("folder")Show in Files</a>
+        @if(current && folder.allows(visit.caller(), Right.DELETE))
+          <button class="button" formaction="${folder.url("/delete")}">@template.frame.icon("delete")Delete</button>
+        @endif
       @endif
     </form>
   @else
-    <p>The result is not here. Its time has ended, someone has destroyed it, or you may not read it. Run the job again to get a new one.</p>
+    <p>The result is not here. Its time has ended, someone has deleted it, or you may not read it. Run the job again to get a new one.</p>
   @endif
 </section>

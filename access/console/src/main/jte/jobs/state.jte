@@ -9,7 +9,7 @@
 !{var succeeded = job.state() == JobState.SUCCEEDED;}
 !{var open = Math.max(0, progress.piecesTotal() - progress.piecesDone() - progress.piecesFailed());}
 !{var running = Math.min(open, view.chart().running());}
-!{var slots = progress.spread().map(spread -> spread.slots()).orElse(0);}
+!{var administrator = visit.caller().administrator();}
 <div class="stack" id="job" data-live="${summary.ended() ? null : "/live" + summary.url()}" data-topics="jobs">
   <p class="sr-only" id="job-state" role="status">${summary.state()}</p>
   <div class="status status--${summary.tone()}" id="job-status">
@@ -23,10 +23,15 @@
       <p class="voice">The job was cancelled. <span>No result was stored.</span></p>
     @elseif(summary.ended())
       <p class="voice">The job has failed. <span>Your input is as it was.</span></p>
-      <p class="status__detail job-text">${formats.name(job.failure().orElse(""))}</p>
+      @if(job.failures().isEmpty())
+        <p class="status__detail job-text">${formats.name(job.failure().orElse(""))}</p>
+      @else
+        <details class="status__detail job-text"><summary>Details for your administrator</summary>${formats.name(job.failure().orElse(""))}</details>
+      @endif
     @elseif(summary.waiting().isPresent())
-      <p class="voice">The job waits, <span>because ${summary.waiting().get()}.</span></p>
+      <p class="voice">The job waits, <span>because no machine can work on it at the moment.</span></p>
       <p class="status__detail">It goes on by itself when that changes. You can close this page.</p>
+      <details class="status__detail"><summary>Details for your administrator</summary>It waits because ${summary.waiting().get()}.</details>
     @elseif(summary.remaining().isPresent())
       <p class="voice">${summary.timeLeft()}${summary.range().isPresent() ? "," : "."} <span>${summary.range().map(range -> "likely between " + range + ".").orElse("")}</span></p>
       <p class="status__detail">The job should end near ${formats.clock(visit.clock().currentMillis() + summary.remaining().get().millis())}. You can close this page: it goes on without you.</p>
@@ -41,7 +46,7 @@
   @if(!summary.ended())
     <div class="job-progress" id="job-progress">
       <p>
-        <span>${progress.stage() > 0 ? "Stage " + (progress.stage() + 1) + ": " : ""}<b class="num">${formats.number(progress.piecesDone())}</b> of ${formats.count(progress.piecesTotal(), "piece")} done</span>
+        <span>${progress.stage() > 0 ? "Stage " + (progress.stage() + 1) + ": " : ""}<b class="num">${formats.number(progress.piecesDone())}</b> of ${formats.count(progress.piecesTotal(), "part")} done</span>
         <span><b class="num">${formats.number(running)}</b> running</span>
         <span><b class="num">${formats.number(open - running)}</b> waiting</span>
         @if(progress.piecesFailed() > 0)<span><b class="num">${formats.number(progress.piecesFailed())}</b> failed</span>@endif
@@ -57,7 +62,7 @@
   @if(!succeeded || (view.result().isEmpty() && job.files().isEmpty()))
     <div class="row" id="job-actions">
       @if(summary.canRetryFailed())
-        <button class="button button--primary" id="retry" type="button" hx-post="${summary.url()}/retry">@template.frame.icon("again")Run the failed pieces again</button>
+        <button class="button button--primary" id="retry" type="button" hx-post="${summary.url()}/retry">@template.frame.icon("again")Run the failed parts again</button>
       @endif
       @if(summary.ended())
         <button class="button" id="again" type="button" hx-post="${summary.url()}/again">@template.frame.icon("run")Run the whole job again</button>
@@ -66,17 +71,17 @@
       @endif
     </div>
   @endif
-  @template.jobs.tabs(summary = summary, current = "progress")
+  @template.jobs.tabs(visit = visit, summary = summary, current = "progress")
   @if(!summary.ended() && summary.waiting().isEmpty() && (open > running || progress.stall().isPresent()))
     <section class="notice" id="job-waits" aria-labelledby="waits-title">
       <span class="notice__mark">@template.frame.icon("clock")</span>
       <div class="notice__text">
         @if(progress.stall().isPresent())
-          <h2 id="waits-title">A piece makes no progress</h2>
+          <h2 id="waits-title">A part makes no progress</h2>
           <p>${progress.stall().get()}</p>
         @else
-          <h2 id="waits-title">${formats.count(open - running, "piece")} ${open - running == 1 ? "waits" : "wait"} for a slot</h2>
-          <p>${slots > 0 ? "The job can count on " + formats.count(slots, "slot") + ". A machine that joins helps at once." : "Each slot computes one piece at a time, and all jobs share the slots."} There is nothing you need to do.</p>
+          <h2 id="waits-title">${formats.count(open - running, "part")} ${open - running == 1 ? "waits" : "wait"} for a free processor</h2>
+          <p>All jobs share the processors, and a machine that joins helps at once. There is nothing you need to do.</p>
         @endif
         @if(progress.spread().flatMap(spread -> spread.restriction()).isPresent())
           <p>Not every machine can run it: ${progress.spread().get().restriction().get()}.</p>
@@ -87,5 +92,7 @@
   @if(!job.failures().isEmpty())
     @template.jobs.failures(visit = visit, view = view)
   @endif
-  @template.jobs.chart(visit = visit, view = view)
+  @if(administrator)
+    @template.jobs.chart(visit = visit, view = view)
+  @endif
 </div>

@@ -26,7 +26,7 @@
       <dd>All copies on the machines that are on, without the smallest files</dd>
     </div>
     <div>
-      <dt>Damaged chunks</dt>
+      <dt>Damaged parts of files</dt>
       <dd class="figure">${formats.number(on.stream().mapToLong(machine -> machine.damagedChunks()).sum())}</dd>
       <dd>Found by reading or by a check, and not repaired</dd>
     </div>

@@ -39,7 +39,7 @@
       @else
         <ul class="card jobs">
           @for(var job : view.jobs().get().jobs().stream().limit(4).toList())
-            @template.jobs.item(visit = visit, summary = new JobSummary(job))
+            @template.jobs.item(visit = visit, summary = new JobSummary(job), list = view.jobs().get())
           @endfor
         </ul>
       @endif

@@ -256,7 +256,10 @@ final class ConsoleFilesTest {
     owner.get(Folder.urlOf(file.ref(), "/view"));
     owner.get(Folder.urlOf(file.ref(), "/download"));
     assertThat(owner.get(Folder.urlOf(file.ref())).one(".kept").text())
-        .matches("Kept until \\d+ .* 7 days for each request.* 1 request\\.");
+        .matches("Kept until \\d+ .*, by a rule of its bucket\\.");
+    owner.get(Folder.urlOf(file.ref(), "/download"));
+    assertThat(owner.get(Folder.urlOf(file.ref())).one(".kept").text())
+        .endsWith("because it was downloaded 2 times.");
   }
 
   @Test
@@ -315,7 +318,7 @@ final class ConsoleFilesTest {
     assertThat(guest.get("/files").html().select(".roots a").eachText())
         .containsExactly("guest", "ward/guests/");
     assertThat(guest.get(Folder.urlOf(open.ref())).html().select("main button").eachText())
-        .containsExactly("Run");
+        .containsExactly("ZIP", "Run");
     var details = guest.get(Folder.urlOf(secret.ref()));
     assertThat(details.status()).isEqualTo(404);
     assertThat(details.body()).contains("private/secret.png: no such object");

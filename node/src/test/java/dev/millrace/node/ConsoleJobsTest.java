@@ -104,9 +104,9 @@ class ConsoleJobsTest {
             assertThat(
                     ada.get("/jobs/new?program=" + instruction.name())
                         .html()
-                        .select("#options [name]")
+                        .select("#options [name^=option-]")
                         .eachAttr("name"))
-                .isEqualTo(
+                .containsExactlyInAnyOrderElementsOf(
                     instruction.options().stream().map(it -> "option-" + it.name()).toList()));
   }
 
@@ -119,7 +119,7 @@ class ConsoleJobsTest {
         new RetentionOperations.OfVersion(spec.outputBucket(), spec.outputKey(), Optional.empty());
 
     Answer shown = ada.get(page);
-    assertThat(shown.one("#result").text()).contains("It stays until");
+    assertThat(shown.one("#result").text()).contains("Kept until");
     assertThat(console.node().call(RetentionOperations.WHY, result).requests()).isZero();
     assertThat(ada.get(page + "/result").header("Content-Disposition"))
         .contains("counted.txt.count.txt");

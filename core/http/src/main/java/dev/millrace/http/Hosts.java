@@ -1,6 +1,7 @@
 package dev.millrace.http;
 
 import java.net.InetAddress;
+import java.net.URI;
 import java.util.Optional;
 
 /// What the text of a host says by itself. Never asks the DNS.
@@ -23,5 +24,11 @@ public final class Hosts {
   public static boolean isLoopback(String host) {
     return host.equalsIgnoreCase("localhost")
         || literal(host).filter(InetAddress::isLoopbackAddress).isPresent();
+  }
+
+  /// Whether a URL leads to this machine, on whichever machine it is opened.
+  public static boolean isLoopbackUrl(String url) {
+    String host = URI.create(url).getHost();
+    return host != null && isLoopback(host.replaceAll("[\\[\\]]", ""));
   }
 }

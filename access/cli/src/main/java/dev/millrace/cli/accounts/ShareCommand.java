@@ -22,6 +22,7 @@ import dev.millrace.client.operation.LinkOperations.LinkId;
 import dev.millrace.client.operation.LinkOperations.Links;
 import dev.millrace.client.operation.LinkOperations.ListLinks;
 import dev.millrace.client.operation.RecordJson;
+import dev.millrace.http.Hosts;
 import dev.millrace.model.ListRequest;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -109,6 +110,10 @@ public final class ShareCommand implements Command {
           : e;
     }
     session.answer(RecordJson.fields(link), link.url().orElseThrow());
+    if (Hosts.isLoopbackUrl(link.url().orElseThrow())) {
+      session.remark(
+          "this link works only on this machine: set api.host in millrace.toml to let others in");
+    }
     if (!session.millrace().remote()) {
       session.remark("no node is running: the link works while 'millrace up' runs at this address");
     } else if (session.terminal().surroundings().errIsTerminal()) {

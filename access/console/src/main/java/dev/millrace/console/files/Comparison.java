@@ -1,7 +1,5 @@
 package dev.millrace.console.files;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.algorithm.DiffAlgorithmListener;
@@ -46,11 +44,12 @@ public record Comparison(ObjectInfo older, ObjectInfo newer, List<String> lines)
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     files.get(version.ref(), new ByteRange.Between(0, MOST_BYTES), bytes);
-    String text = bytes.toString(UTF_8);
-    if (!Preview.readsAsText(text)) {
-      throw new MillraceException(
-          ErrorCode.BAD_INPUT, "comparison: this file is not a text: download both versions");
-    }
+    String text =
+        TextDecoder.decode(bytes.toByteArray())
+            .orElseThrow(() ->
+                new MillraceException(
+                    ErrorCode.BAD_INPUT,
+                    "comparison: this file is not a text: download both versions"));
     List<String> lines = text.lines().limit(MOST_LINES + 1).toList();
     if (lines.size() > MOST_LINES) {
       throw tooLarge("a version has more than " + MOST_LINES + " lines");

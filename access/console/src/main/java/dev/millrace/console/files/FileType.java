@@ -7,23 +7,34 @@ import java.util.Optional;
 /// What the end of a file's name says about it.
 ///
 /// @param icon a name in `icons.svg`
-/// @param imageType the media type of an image. SVG is not among them, because it can hold scripts
-public record FileType(String label, String icon, Optional<String> imageType) {
+/// @param mediaType of a file that browsers show or play. SVG is not among them, because it can
+///   hold scripts
+public record FileType(String label, String icon, Optional<String> mediaType) {
   static final FileType TABLE = new FileType("Table", "table", Optional.empty());
+
+  static final FileType WORKBOOK = new FileType("Workbook", "table", Optional.empty());
 
   public static FileType of(ObjectKey key) {
     String name = key.value().toLowerCase(Locale.ROOT);
     String ending = name.contains(".") ? name.substring(name.lastIndexOf('.') + 1) : "";
     return switch (ending) {
       case "csv", "tsv" -> TABLE;
-      case "png", "gif", "webp", "jpeg" -> image(ending);
-      case "jpg" -> image("jpeg");
+      case "png", "gif", "webp", "jpeg" -> media("Image", "image/" + ending);
+      case "jpg" -> media("Image", "image/jpeg");
+      case "xlsx" -> WORKBOOK;
+      case "pdf" -> media("PDF", "application/pdf");
+      case "wav", "flac", "aac" -> media("Audio", "audio/" + ending);
+      case "mp3" -> media("Audio", "audio/mpeg");
+      case "m4a" -> media("Audio", "audio/mp4");
+      case "ogg", "oga", "opus" -> media("Audio", "audio/ogg");
+      case "mp4", "m4v", "mov" -> media("Video", "video/mp4");
+      case "webm" -> media("Video", "video/webm");
       case "edf", "bdf" -> new FileType("Recording", "signal", Optional.empty());
       default -> new FileType("File", "file", Optional.empty());
     };
   }
 
-  private static FileType image(String subtype) {
-    return new FileType("Image", "file", Optional.of("image/" + subtype));
+  private static FileType media(String label, String type) {
+    return new FileType(label, "file", Optional.of(type));
   }
 }

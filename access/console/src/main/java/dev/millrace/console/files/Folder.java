@@ -1,5 +1,6 @@
 package dev.millrace.console.files;
 
+import dev.millrace.client.Files;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Right;
 import dev.millrace.console.frame.Crumb;
@@ -8,6 +9,7 @@ import dev.millrace.console.frame.Visit;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,6 +31,12 @@ public record Folder(BucketName bucket, String prefix) {
     return new Folder(new BucketName(visit.path("bucket")), visit.query().text("folder"));
   }
 
+  /// Reads what [#path] writes.
+  public static Folder parse(String path) {
+    String[] parts = path.split("/", 2);
+    return new Folder(new BucketName(parts[0]), parts.length == 2 ? parts[1] : "");
+  }
+
   /// The folder in which a key lies.
   public static Folder containing(BucketName bucket, String key) {
     return new Folder(bucket, key.substring(0, key.lastIndexOf('/') + 1));
@@ -48,6 +56,23 @@ public record Folder(BucketName bucket, String prefix) {
   /// The last part of a key.
   public static String nameOf(ObjectKey key) {
     return key.value().substring(key.value().lastIndexOf('/') + 1);
+  }
+
+  /// `bucket/prefix/`.
+  public String path() {
+    return bucket + "/" + prefix;
+  }
+
+  /// The key of something in this folder whose name a person has typed.
+  public String child(String typed) {
+    return prefix + FileChanges.checkedName(typed);
+  }
+
+  /// Stores the folder's marker, so that it exists without files.
+  void keep(Files files) {
+    if (!prefix.isEmpty() && Listing.newest(files, bucket, prefix, false).isEmpty()) {
+      files.put(Files.PutRequest.of(bucket, new ObjectKey(prefix)), InputStream.nullInputStream());
+    }
   }
 
   public String name() {

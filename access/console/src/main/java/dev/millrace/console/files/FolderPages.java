@@ -7,7 +7,6 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
 import dev.millrace.client.access.Right;
-import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.console.frame.Visit;
@@ -30,25 +29,38 @@ public final class FolderPages {
 
   /// The page of a folder.
   ///
-  /// @param find the text that is searched for, or empty
-  /// @param deleted whether the listing is of deleted files
-  /// @param after where this page of the listing begins, or empty
+  /// @param sizes of the listing's folders, in the order in which they are shown
   public record View(
       Folder folder,
+      ListQuery query,
       Listing listing,
-      String find,
-      boolean deleted,
-      String after,
+      List<FolderSize> sizes,
       Optional<Details> details) {
-    /// This page at another position, with further parameters.
-    public String url(String position, Object... parameters) {
-      String page = folder.url("", "find", find, "deleted", deleted ? "1" : "", "after", position);
-      return Url.of(page, parameters);
+    public String find() {
+      return query.find();
+    }
+
+    public boolean deleted() {
+      return query.deleted();
+    }
+
+    /// This page at a position, with further parameters.
+    public String url(Position position, Object... parameters) {
+      String page =
+          folder.url(
+              "",
+              "find",
+              find(),
+              "deleted",
+              deleted() ? "1" : "",
+              "sort",
+              query.order().parameter());
+      return Url.of(position.addTo(page), parameters);
     }
 
     /// Whether the listing is all that the folder has.
     public boolean complete() {
-      return after.isEmpty() && listing.next().isEmpty();
+      return query.position().first() && listing.next().isEmpty();
     }
   }
 
@@ -61,7 +73,8 @@ public final class FolderPages {
     routes.get("/files/{bucket}", FolderPages::folder);
     routes.get(
         "/files/{bucket}/new-folder", visit -> visit.dialog("files/new-folder", Folder.of(visit)));
-    routes.post("/files/{bucket}/new-folder", FolderPages::openNewFolder);
+    routes.post("/files/{bucket}/new-folder", FolderPages::newFolder);
+    routes.post("/files/{bucket}/empty-folder", FolderPages::emptyFolder);
     routes.post("/files/{bucket}/run", FolderPages::run);
     routes.post("/files/{bucket}/existing", FolderPages::existing);
   }
@@ -101,26 +114,28 @@ public final class FolderPages {
   private static void folder(Visit visit) {
     Folder folder = Folder.of(visit);
     Files files = visit.millrace().files();
-    Form query = visit.query();
-    String find = query.text("find").strip();
-    String after = query.text("after");
-    boolean deleted = find.isEmpty() && query.checked("deleted");
-    Listing listing =
-        deleted
-            ? Listing.deleted(files, folder, after)
-            : find.isEmpty()
-                ? Listing.of(files, folder, after)
-                : Listing.search(files, folder, find, after);
+    ListQuery query = ListQuery.of(visit.query());
+    Listing listing = query.read(files, folder);
     Optional<Details> details =
-        query.optional("file").map(key -> Details.of(visit, folder.bucket(), new ObjectKey(key)));
-    visit.page("files/folder", new View(folder, listing, find, deleted, after, details));
+        visit
+            .query()
+            .optional("file")
+            .map(key -> Details.of(visit, folder.bucket(), new ObjectKey(key)));
+    visit.page(
+        "files/folder", new View(folder, query, listing, query.sizes(files, listing), details));
   }
 
-  /// Nothing is stored: a folder exists as long as it has a file.
-  private static void openNewFolder(Visit visit) {
+  private static void newFolder(Visit visit) {
     Folder parent = Folder.of(visit);
-    String name = FileChanges.checkedName(visit.form().required("name"));
-    visit.redirect(new Folder(parent.bucket(), parent.prefix() + name).url());
+    var folder = new Folder(parent.bucket(), parent.child(visit.form().required("name")));
+    folder.keep(visit.millrace().files());
+    visit.redirect(folder.url());
+  }
+
+  /// Makes a folder that the script of the uploads has found empty.
+  private static void emptyFolder(Visit visit) {
+    Folder.of(visit).keep(visit.millrace().files());
+    visit.exchange().respond(new Response(204, Map.of(), new byte[0]));
   }
 
   private static void run(Visit visit) {

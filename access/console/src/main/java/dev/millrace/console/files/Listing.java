@@ -2,69 +2,133 @@ package dev.millrace.console.files;
 
 import dev.millrace.base.Limits;
 import dev.millrace.client.Files;
+import dev.millrace.console.frame.Form;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyPaths;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
-/// One page of a folder, or of a search in it. Its cost does not depend on the size of the folder.
+/// One page of a folder, or of a search in it. Its cost is bounded, whatever the size of the
+/// folder.
 ///
-/// @param next the key after which the next page begins
-public record Listing(List<Folder> folders, List<Listed> files, Optional<String> next) {
+/// @param sorted whether it is in the order that was asked for. Otherwise it is in that of the
+///   catalog
+/// @param next where the next page begins
+public record Listing(
+    List<Folder> folders, List<Listed> files, boolean sorted, Optional<Position> next) {
+  /// Sorting needs all entries of a folder, so a folder with more is not sorted.
+  public static final int SORTED_ENTRIES = 10 * Limits.PAGE_ENTRIES;
+
   static final int PAGE_ENTRIES = 100;
 
   /// A request of a search reads at most this many keys. The page then asks for more.
   static final int SEARCHED_KEYS = 5 * Limits.PAGE_ENTRIES;
 
-  /// What lies directly in a folder.
-  static Listing of(Files files, Folder folder, String after) {
-    ListPage page = files.list(request(folder, "/", false, after).limitedTo(PAGE_ENTRIES));
-    // Some tools store an empty file under the name of its folder.
-    List<Listed> entries =
-        page.entries().stream()
-            .filter(entry -> entry.sizeBytes() > 0 || !entry.key().value().equals(folder.prefix()))
-            .toList();
-    return new Listing(folders(folder, page), entries, next(page));
+  static Listing of(List<Folder> folders) {
+    return new Listing(folders, List.of(), true, Optional.empty());
+  }
+
+  /// What lies directly in a folder. Its folders come first, by name.
+  static Listing of(Files files, Folder folder, Order order, Position from) {
+    if (from.after().isEmpty()) {
+      List<Folder> folders = new ArrayList<>();
+      List<Listed> entries = new ArrayList<>();
+      String after = "";
+      while (folders.size() + entries.size() < SORTED_ENTRIES) {
+        ListPage page = files.list(request(folder, "/", false, after));
+        folders.addAll(folders(folder, page));
+        entries.addAll(filesOf(page));
+        if (page.next().isEmpty()) {
+          return sortedPage(folders, entries, order, from.skipped());
+        }
+        after = page.next().get().key();
+      }
+    }
+    ListPage page = files.list(request(folder, "/", false, from.after()).limitedTo(PAGE_ENTRIES));
+    return new Listing(folders(folder, page), filesOf(page), false, next(page));
+  }
+
+  private static Listing sortedPage(
+      List<Folder> folders, List<Listed> files, Order order, long skipped) {
+    long end = skipped + PAGE_ENTRIES;
+    return new Listing(
+        slice(order.sort(folders, it -> new Order.Key(it.name(), 0, 0)), skipped, end),
+        slice(
+            order.sort(
+                files,
+                it -> new Order.Key(Folder.nameOf(it.key()), it.sizeBytes(), it.createdMillis())),
+            skipped - folders.size(),
+            end - folders.size()),
+        true,
+        Optional.of(new Position("", end)).filter(_ -> end < folders.size() + files.size()));
+  }
+
+  private static <T> List<T> slice(List<T> all, long from, long to) {
+    return all.subList(Math.clamp(from, 0, all.size()), Math.clamp(to, 0, all.size()));
   }
 
   /// The deleted files directly in a folder, and all folders in it that have any version.
   static Listing deleted(Files files, Folder folder, String after) {
     ListPage page = files.list(request(folder, "/", true, after));
     List<Listed> markers =
-        page.entries().stream().filter(entry -> entry.current() && entry.deleteMarker()).toList();
-    return new Listing(folders(folder, page), markers, next(page));
+        filesOf(page).stream().filter(entry -> entry.current() && entry.deleteMarker()).toList();
+    return new Listing(folders(folder, page), markers, false, next(page));
   }
 
-  /// The files at any depth whose paths within the folder contain `text`, in any case.
+  /// The files and marked folders at any depth whose paths within the folder contain `text`.
   static Listing search(Files files, Folder folder, String text, String after) {
-    String wanted = text.toLowerCase(Locale.ROOT);
+    String wanted = Names.searchKey(text);
     List<Listed> found = new ArrayList<>();
-    Optional<String> next = Optional.of(after);
-    for (int read = 0; read < SEARCHED_KEYS && next.isPresent(); read += Limits.PAGE_ENTRIES) {
-      ListPage page = files.list(request(folder, "", false, next.get()));
-      for (Listed entry : page.entries()) {
-        if (folder.relative(entry.key().value()).toLowerCase(Locale.ROOT).contains(wanted)) {
-          if (found.size() == PAGE_ENTRIES) {
-            return new Listing(List.of(), found, Optional.of(found.getLast().key().value()));
-          }
-          found.add(entry);
-        }
-      }
+    Optional<Position> next = Optional.of(Position.afterKey(after));
+    for (int read = 0;
+        read < SEARCHED_KEYS && next.isPresent() && found.size() <= PAGE_ENTRIES;
+        read += Limits.PAGE_ENTRIES) {
+      ListPage page = files.list(request(folder, "", false, next.get().after()));
+      page.entries().stream()
+          .filter(entry -> Names.searchKey(folder.relative(entry.key().value())).contains(wanted))
+          .forEach(found::add);
       next = next(page);
     }
-    return new Listing(List.of(), found, next);
+    List<Listed> shown = slice(found, 0, PAGE_ENTRIES);
+    return new Listing(
+        shown.stream()
+            .filter(Listed::folderMarker)
+            .map(entry -> new Folder(folder.bucket(), entry.key().value()))
+            .toList(),
+        shown.stream().filter(entry -> !entry.folderMarker()).toList(),
+        false,
+        found.size() > PAGE_ENTRIES
+            ? Optional.of(Position.afterKey(shown.getLast().key().value()))
+            : next);
   }
 
   /// The newest version of one key. A delete marker counts only if `deletedToo`.
-  static Optional<Listed> newest(Files files, BucketName bucket, String key, boolean deletedToo) {
+  public static Optional<Listed> newest(
+      Files files, BucketName bucket, String key, boolean deletedToo) {
     var first = new ListRequest(bucket, key, "", deletedToo, Optional.empty(), 1);
     return files.list(first).entries().stream()
         .filter(entry -> entry.key().value().equals(key))
         .findAny();
+  }
+
+  /// Whether there is a file with this key, or a folder if it ends with `/`.
+  public static boolean exists(Files files, BucketName bucket, String path) {
+    return files.list(ListRequest.all(bucket, path).limitedTo(1)).entries().stream()
+        .anyMatch(entry -> path.endsWith("/") || entry.key().value().equals(path));
+  }
+
+  /// The path itself, or with the first number that makes it one that does not exist.
+  public static String freePath(Files files, BucketName bucket, String path) {
+    return IntStream.rangeClosed(1, PAGE_ENTRIES)
+        .mapToObj(number -> KeyPaths.numbered(path, number))
+        .filter(free -> !exists(files, bucket, free))
+        .findFirst()
+        .orElseThrow(() -> Form.invalid("name: too many have it already: choose another folder"));
   }
 
   public boolean empty() {
@@ -89,7 +153,11 @@ public record Listing(List<Folder> folders, List<Listed> files, Optional<String>
     return page.commonPrefixes().stream().map(inner -> new Folder(folder.bucket(), inner)).toList();
   }
 
-  private static Optional<String> next(ListPage page) {
-    return page.next().map(ListRequest.Cursor::key);
+  private static List<Listed> filesOf(ListPage page) {
+    return page.entries().stream().filter(entry -> !entry.folderMarker()).toList();
+  }
+
+  private static Optional<Position> next(ListPage page) {
+    return page.next().map(cursor -> Position.afterKey(cursor.key()));
   }
 }

@@ -1,7 +1,5 @@
 package dev.millrace.console.files;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import dev.millrace.base.ByteUnits;
@@ -35,6 +33,9 @@ public sealed interface Preview {
 
   record Image() implements Preview {}
 
+  /// A PDF, a sound or a video, which the browser shows or plays itself.
+  record Media(String type) implements Preview {}
+
   /// An empty or binary file, or a large image.
   record None() implements Preview {}
 
@@ -47,13 +48,17 @@ public sealed interface Preview {
     if (file.sizeBytes() == 0) {
       return new None();
     }
-    if (type.imageType().isPresent()) {
+    if (type.mediaType().isPresent()) {
+      String media = type.mediaType().get();
+      if (!media.startsWith("image/")) {
+        return new Media(media);
+      }
       return file.sizeBytes() <= IMAGE_BYTES ? new Image() : new None();
     }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     files.get(file.ref(), new ByteRange.Between(0, mostBytes - 1L), bytes);
-    String text = bytes.toString(UTF_8).replaceFirst("^\uFEFF", "");
-    if (!readsAsText(text)) {
+    String text = TextDecoder.decode(bytes.toByteArray()).orElse("");
+    if (text.isEmpty()) {
       return new None();
     }
     boolean whole = file.sizeBytes() <= mostBytes;
@@ -63,12 +68,6 @@ public sealed interface Preview {
     return type.equals(FileType.TABLE)
         ? table(text, whole, mostLines)
         : lines(text, whole, mostLines);
-  }
-
-  /// Text in an older encoding has a few bytes that are not UTF-8, and binary data has many.
-  static boolean readsAsText(String text) {
-    return text.indexOf('\0') < 0
-        && text.chars().filter(c -> c == '\uFFFD').count() <= text.length() / 10;
   }
 
   private static Preview lines(String text, boolean whole, int mostLines) {

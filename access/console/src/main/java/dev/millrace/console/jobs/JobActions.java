@@ -3,19 +3,16 @@ package dev.millrace.console.jobs;
 import dev.millrace.client.Explanation;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
-import dev.millrace.client.serve.ResultName;
-import dev.millrace.client.serve.VersionResponse;
 import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Visit;
 import dev.millrace.model.BucketName;
-import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.JobState;
 import java.util.List;
 import java.util.Optional;
 
-/// What a person does with a job: cancels it, runs it again, and downloads its result.
+/// What a person does with a job: cancels it, and runs it again.
 public final class JobActions {
   private JobActions() {}
 
@@ -27,9 +24,8 @@ public final class JobActions {
         "/jobs/{id}/retry",
         visit -> {
           var job = new JobSummary(visit.millrace().jobs().retryFailed(JobPages.id(visit)));
-          visit.done("The failed pieces run again.", job.url());
+          visit.done("The failed parts run again.", job.url());
         });
-    routes.get("/jobs/{id}/result", JobActions::download);
   }
 
   private static void askToCancel(Visit visit) {
@@ -67,14 +63,5 @@ public final class JobActions {
             JobRequest.Reuse.FRESH,
             List.of());
     visit.done("Started the job again.", JobPages.url(jobs.submit(request).job().id()));
-  }
-
-  /// Reads the result as a file, because only that counts as a request and prolongs its life.
-  private static void download(Visit visit) {
-    Jobs jobs = visit.millrace().jobs();
-    JobInfo job = jobs.progress(JobPages.id(visit)).job();
-    new VersionResponse(visit.exchange())
-        .named(ResultName.of(jobs, job.id()))
-        .send(visit.millrace().files(), JobResult.ref(job));
   }
 }

@@ -4,13 +4,15 @@ import dev.millrace.base.Text;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Jobs.PrefixInput;
+import dev.millrace.console.files.Folder;
+import dev.millrace.console.files.Picker;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Visit;
 import dev.millrace.model.EachNames;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobOptions;
-import dev.millrace.model.ListRequest;
+import dev.millrace.model.KeyPaths;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
@@ -29,21 +31,21 @@ public final class JobForm {
   /// The choice of a shell command. No instruction can have this name.
   public static final String COMMAND = "--exec";
 
-  private static final String FIRST_CHOICE = "compress";
-
-  /// The form.
+  /// The choice of a program.
   ///
   /// @param chosen absent for a shell command
-  public record View(
-      List<InstructionInfo> instructions,
-      Optional<InstructionInfo> chosen,
-      List<Location> inputs) {}
+  public record Choice(List<InstructionInfo> instructions, Optional<InstructionInfo> chosen) {}
+
+  /// The form.
+  public record View(Choice program, Picker inputs, Picker output) {}
 
   private JobForm() {}
 
   public static void addTo(Routes routes) {
     routes.get("/jobs/new", visit -> visit.page("jobs/new", view(visit)));
-    routes.get("/jobs/new/options", visit -> visit.fragment("jobs/options", view(visit)));
+    routes.get(
+        "/jobs/new/options",
+        visit -> visit.fragment("jobs/options", choice(visit, visit.query().required("program"))));
     routes.post("/jobs", JobForm::submit);
   }
 
@@ -52,13 +54,31 @@ public final class JobForm {
     return "option-" + option.name();
   }
 
+  /// Whether a field is shown without unfolding the options.
+  public static boolean isRequired(Option option) {
+    return option.use() == Option.Use.REQUIRED
+        || (option.use() == Option.Use.WORD && option.usual().isEmpty());
+  }
+
   private static View view(Visit visit) {
-    Jobs jobs = visit.millrace().jobs();
-    String name = visit.query().optional("program").orElse(FIRST_CHOICE);
+    List<Location> inputs = visit.query().all("input").stream().map(Location::parse).toList();
+    List<String> paths = inputs.stream().map(Location::toString).toList();
+    String usual = inputs.size() == 1 && !inputs.getFirst().isFolder() ? "compress" : "archive";
+    Optional<Folder> near =
+        Optional.of(KeyPaths.commonParent(paths.stream()))
+            .filter(it -> !it.isEmpty())
+            .map(Folder::parse);
     return new View(
+        choice(visit, visit.query().optional("program").orElse(usual)),
+        Picker.ofInputs(visit, paths),
+        Picker.ofFolder(visit, near));
+  }
+
+  private static Choice choice(Visit visit, String name) {
+    Jobs jobs = visit.millrace().jobs();
+    return new Choice(
         jobs.instructions(),
-        name.equals(COMMAND) ? Optional.empty() : Optional.of(jobs.instruction(name)),
-        visit.query().all("input").stream().map(Location::parse).toList());
+        name.equals(COMMAND) ? Optional.empty() : Optional.of(jobs.instruction(name)));
   }
 
   private static void submit(Visit visit) {
@@ -183,7 +203,7 @@ public final class JobForm {
             .map(Location::parse)
             .toList();
     if (inputs.isEmpty()) {
-      throw Form.invalid("input: none given: name a file or a folder");
+      throw Form.invalid("input: none given: select a file or a folder");
     }
     List<ObjectRef> files = new ArrayList<>();
     List<String> labels = new ArrayList<>();
@@ -200,10 +220,8 @@ public final class JobForm {
                 : Location.SCHEME + input);
       }
     }
-    Optional<Location> output = output(form, inputs, makesFiles);
-    if (output.isPresent() && !form.checked("replace")) {
-      refuseExisting(visit, output.get(), makesFiles);
-    }
+
+    Optional<Location> output = JobOutput.of(visit, program, inputs, makesFiles);
     return new JobRequest(
         program,
         files,
@@ -213,37 +231,5 @@ public final class JobForm {
         JobOptions.USUAL.with(form.checked("volunteers") ? VolunteerUse.SAMPLE : VolunteerUse.NONE),
         form.checked("fresh") ? JobRequest.Reuse.FRESH : JobRequest.Reuse.ALLOWED,
         folders);
-  }
-
-  private static void refuseExisting(Visit visit, Location output, boolean makesFiles) {
-    String prefix = makesFiles && !output.isFolder() ? output.path() + "/" : output.path();
-    ListRequest first = ListRequest.all(output.bucket(), prefix).limitedTo(1);
-    if (visit.millrace().files().list(first).entries().stream()
-        .anyMatch(entry -> makesFiles || entry.key().value().equals(prefix))) {
-      throw Form.invalid(
-          "result '"
-              + Text.printable(output.toString())
-              + "': it exists already: choose another name, or check 'Replace what has this name'");
-    }
-  }
-
-  private static Optional<Location> output(Form form, List<Location> inputs, boolean makesFiles) {
-    Optional<Location> output = form.optional("output").map(Location::parse);
-    if (makesFiles && output.filter(it -> !it.path().isEmpty()).isEmpty()) {
-      throw Form.invalid("result: it consists of files: name a folder for them, as bucket/folder/");
-    }
-    output.ifPresent(it -> {
-      String what = "result '" + Text.printable(it.toString()) + "'";
-      if (!makesFiles && it.path().isEmpty()) {
-        throw Form.invalid(what + ": that is only a bucket: write bucket/name");
-      }
-      if (!makesFiles && it.isFolder()) {
-        throw Form.invalid(what + ": that is a folder, and the result is one file: add a name");
-      }
-      if (inputs.contains(it)) {
-        throw Form.invalid(what + ": that is also the input: choose another name");
-      }
-    });
-    return output;
   }
 }

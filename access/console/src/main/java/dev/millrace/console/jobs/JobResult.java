@@ -5,6 +5,8 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.client.operation.RetentionOperations.OfVersion;
 import dev.millrace.client.operation.RetentionOperations.Why;
+import dev.millrace.client.serve.ResultName;
+import dev.millrace.console.files.Listing;
 import dev.millrace.console.files.Preview;
 import dev.millrace.console.frame.Visit;
 import dev.millrace.http.ErrorStatus;
@@ -14,7 +16,10 @@ import dev.millrace.model.ObjectRef;
 import java.util.Optional;
 
 /// The result of a job, when it is one file.
-public record JobResult(ObjectInfo file, Why kept, Preview preview) {
+///
+/// @param name under which it is downloaded
+/// @param current false when its file was replaced, moved or deleted since
+public record JobResult(ObjectInfo file, String name, boolean current, Why kept, Preview preview) {
   private static final int PREVIEW_BYTES = 4096;
   private static final int PREVIEW_LINES = 12;
 
@@ -28,6 +33,10 @@ public record JobResult(ObjectInfo file, Why kept, Preview preview) {
       return Optional.of(
           new JobResult(
               file,
+              ResultName.of(visit.millrace().jobs(), job.id()),
+              Listing.newest(visit.millrace().files(), file.bucket(), file.key().value(), false)
+                  .filter(newest -> newest.version().equals(file.id()))
+                  .isPresent(),
               visit.call(
                   RetentionOperations.WHY, new OfVersion(file.bucket(), file.key(), job.output())),
               Preview.of(visit.millrace().files(), file, PREVIEW_BYTES, PREVIEW_LINES)));

@@ -16,9 +16,11 @@ import java.util.Optional;
 /// The jobs of a viewer at one moment.
 ///
 /// @param jobs those that have not ended, and then the others, each newest first. At most [#MOST]
+/// @param inputs the files of each job, in words
 /// @param total all jobs, also those that are left out
 /// @param listAgainNanos when all jobs are listed the next time
-public record JobList(List<JobProgress> jobs, long total, long listAgainNanos) {
+public record JobList(
+    List<JobProgress> jobs, Map<JobId, String> inputs, long total, long listAgainNanos) {
   public static final int MOST = 100;
 
   /// Until the catalog has its index of jobs, a list costs time in proportion to all jobs. So it is
@@ -34,7 +36,7 @@ public record JobList(List<JobProgress> jobs, long total, long listAgainNanos) {
       JobList old = previous.get();
       List<JobProgress> jobs =
           old.jobs.stream().map(it -> ended(it) ? it : source.progress(it.job().id())).toList();
-      return new JobList(shown(source, jobs), old.total, old.listAgainNanos);
+      return new JobList(shown(source, jobs), old.inputs, old.total, old.listAgainNanos);
     }
     Map<JobId, JobProgress> newest = new LinkedHashMap<>();
     for (JobFilter filter : List.of(JobFilter.UNFINISHED, JobFilter.ALL)) {
@@ -46,7 +48,10 @@ public record JobList(List<JobProgress> jobs, long total, long listAgainNanos) {
     long total = source.count(Optional.empty()).total();
     long pauseNanos =
         Math.min(PAUSE_FACTOR * (clock.nanoTime() - begunNanos), LONGEST_PAUSE.toNanos());
-    return new JobList(shown(source, List.copyOf(newest.values())), total, begunNanos + pauseNanos);
+    List<JobProgress> jobs = shown(source, List.copyOf(newest.values()));
+    Map<JobId, String> inputs =
+        InputNames.of(source, jobs, previous.map(JobList::inputs).orElse(Map.of()));
+    return new JobList(jobs, inputs, total, begunNanos + pauseNanos);
   }
 
   public List<JobProgress> unfinished() {

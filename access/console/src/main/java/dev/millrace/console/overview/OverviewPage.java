@@ -48,6 +48,7 @@ public final class OverviewPage {
 
   public static void addTo(Routes routes, LiveData live) {
     routes.get("/", visit -> visit.page("overview/overview", view(visit, live)));
+    routes.get("/network", visit -> visit.page("overview/network", ""));
     routes.get("/live/overview", visit -> visit.fragment("overview/state", view(visit, live)));
   }
 

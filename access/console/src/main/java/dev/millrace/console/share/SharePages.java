@@ -31,7 +31,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The address of a share link. A request that accepts HTML gets the page, unless its query has
-/// `download`. Any other gets the bytes. The parameter `path` names something in a shared folder.
+/// `download`. So does the preview of a chat program. Any other gets the bytes. The parameter
+/// `path` names something in a shared folder.
 public final class SharePages {
   private static final String BASIC = "Basic ";
 
@@ -84,7 +85,8 @@ public final class SharePages {
           new Shared(url(), link.about(), path, Optional.empty(), Optional.empty()).name();
       sendPlan(
           folder ? LinkPlan.relayed(name + ".zip", 0, "") : link.plan(path, name, planFrom.get()));
-    } else if (acceptsHtml() && !visit.query().checked("download")) {
+    } else if (LinkPreviews.sent(exchange)
+        || (acceptsHtml() && !visit.query().checked("download"))) {
       link.requireDownloadsLeft();
       visit.page(
           "share/link",

@@ -104,6 +104,8 @@ onHtmx("afterSwap", ({ target }) => {
     target.showModal();
   } else if (target instanceof HTMLDialogElement) {
     target.querySelector("input")?.select();
+  } else if (target?.matches(".picker")) {
+    document.getElementById(target.id)?.focus();
   } else if (target?.id === "app") {
     find(document, "#main", HTMLElement).focus({ preventScroll: true });
   } else if (target?.id === "toasts") {

@@ -1,6 +1,7 @@
 // The page of a folder: the selection, and files that are dropped or chosen.
 
 import { find, load, on, showProblem } from "./page.js";
+import { persist, request } from "./requests.js";
 import { formatSize, upload } from "./uploads.js";
 
 /** @typedef {import("./uploads.js").Chosen} Chosen */
@@ -37,6 +38,15 @@ function select(wanted) {
 on("change", "#listing tbody input", showSelection);
 on("change", "[data-select-all]", (master) => select(() => master.matches(":checked")));
 on("click", "[data-select-none]", () => select(() => false));
+
+// htmx would take the answer for a page. The browser's own submit() passes it by.
+on("click", "[data-download]", (button) => {
+  const form = /** @type {HTMLFormElement} */ (button.closest("form"));
+  form.action = button.dataset.download ?? "";
+  // A download starts like the loading of another page, which would end the uploads.
+  form.target = document.querySelector("#tray[hidden]") ? "" : "_blank";
+  form.submit();
+});
 
 let opening = false;
 
@@ -80,19 +90,25 @@ function destination() {
 /**
  * The files in what was dropped, one by one.
  * @param {FileSystemEntry[]} entries
+ * @param {(path: string) => Promise<unknown>} makeEmpty stores an empty folder
  * @returns {AsyncGenerator<Chosen>}
  */
-async function* walk(entries) {
+async function* walk(entries, makeEmpty) {
   yield* await Promise.all(entries.filter((entry) => entry.isFile).map(open));
   for (const folder of entries.filter((entry) => entry.isDirectory)) {
     const reader = /** @type {FileSystemDirectoryEntry} */ (folder).createReader();
     try {
       /** @type {FileSystemEntry[]} */
       let some;
+      let count = 0;
       do {
         some = await new Promise((resolve, reject) => reader.readEntries(resolve, reject));
-        yield* walk(some);
+        count += some.length;
+        yield* walk(some, makeEmpty);
       } while (some.length > 0);
+      if (count === 0) {
+        await makeEmpty(folder.fullPath.slice(1));
+      }
     } catch {
       yield { path: folder.fullPath.slice(1), file: null };
     }
@@ -107,6 +123,17 @@ function open(entry) {
   const path = entry.fullPath.slice(1);
   const source = /** @type {FileSystemFileEntry} */ (entry);
   return new Promise((resolve) => source.file((file) => resolve({ path, file }), () => resolve({ path, file: null })));
+}
+
+/**
+ * @param {{bucket: string, folder: string}} place
+ * @param {string} path
+ */
+async function makeFolder({ bucket, folder }, path) {
+  const url = `/files/${bucket}/empty-folder?folder=${encodeURIComponent(folder + path)}`;
+  const { signal } = new AbortController();
+  await persist(signal, () => request({ method: "POST", url, headers: { "HX-Request": "true" } }, signal));
+  void refresh();
 }
 
 on("click", "[data-choose]", (button) => find(document, `#${button.dataset.choose}`, HTMLInputElement).click());
@@ -148,6 +175,6 @@ document.addEventListener("drop", (event) => {
   } else {
     // Files that lie on no disk, such as the attachments of a mail, have no entries.
     const found = entries.filter((entry) => entry !== null);
-    void upload(place.bucket, place.folder, found.length > 0 ? walk(found) : files);
+    void upload(place.bucket, place.folder, found.length > 0 ? walk(found, (path) => makeFolder(place, path)) : files);
   }
 });

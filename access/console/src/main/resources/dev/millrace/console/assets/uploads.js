@@ -202,6 +202,10 @@ function drawSoon() {
   }
 }
 
+function settled() {
+  return !queue.busy && queue.existing.length === 0 && queue.failed.length === 0;
+}
+
 function draw() {
   drawing = false;
   const tray = find(document, "#tray", HTMLElement);
@@ -211,7 +215,11 @@ function draw() {
   const finished = stored === count ? `Uploaded ${all} ${count === 1 ? "file" : "files"}` : `Uploaded ${part}`;
   const title = busy ? `${paused ? "Paused at" : "Uploading:"} ${part}` : finished;
   const trouble = [...queue.active.keys()].find((item) => item.transfer.trouble)?.transfer.trouble;
-  tray.hidden = count === 0;
+  // When nothing is left to do, a note in the page's header takes the place of the tray.
+  tray.hidden = count === 0 || settled();
+  const note = find(document, "#uploaded", HTMLElement);
+  note.hidden = count === 0 || !settled();
+  find(note, "span", HTMLElement).textContent = title;
   find(tray, "summary b", HTMLElement).textContent = title;
   find(document, "#tray-status", HTMLElement).textContent = busy || count === 0 ? "" : title;
   find(tray, ".tray__left", HTMLElement).textContent = [
@@ -286,7 +294,7 @@ on("click", "[data-upload]", (button) => {
 
 // The report of a complete success stays until the next page.
 on("htmx:afterSwap", "#app", (app, event) => {
-  if (event.target === app && !queue.busy && queue.stored === queue.count) {
+  if (event.target === app && settled()) {
     queue = new Queue();
     drawSoon();
   }

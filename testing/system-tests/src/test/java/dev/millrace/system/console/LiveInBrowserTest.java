@@ -116,6 +116,7 @@ final class LiveInBrowserTest extends AbstractConsoleTest {
     window.seePage("New job");
     window.check("job-form");
     window.find(AriaRole.COMBOBOX, "Program").selectOption("sort");
+    window.page().locator("details:has([name=option-reverse]) summary").click();
     window.page().locator("[name=option-reverse]").waitFor();
     window.check("job-options");
     window.find(AriaRole.COMBOBOX, "Program").selectOption("A shell command");

@@ -2,15 +2,14 @@ package dev.millrace.system.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.github.luben.zstd.ZstdInputStream;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.options.AriaRole;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.zip.ZipFile;
 
 /// The steps by which a new user's recordings reach a stranger. Each page is checked.
 final class Story {
@@ -18,15 +17,14 @@ final class Story {
   static final String PASSWORD = "another long password";
 
   private final Path recordings;
-  private final ByteArrayOutputStream content = new ByteArrayOutputStream();
 
   /// Writes a folder with a small file, and with one that needs more than one request.
   Story(Path work) throws IOException {
     recordings = Files.createDirectories(work.resolve("Recordings"));
     byte[] large = new byte[9 << 20];
     new SplittableRandom(22).nextBytes(large);
-    content.write(Files.readAllBytes(Files.write(recordings.resolve("holter.edf"), large)));
-    content.write(Files.readAllBytes(Files.writeString(recordings.resolve("notes.txt"), "calm\n")));
+    Files.write(recordings.resolve("holter.edf"), large);
+    Files.writeString(recordings.resolve("notes.txt"), "calm\n");
   }
 
   Path recordings() {
@@ -57,6 +55,7 @@ final class Story {
     user.check("new-job");
     user.press("Start the job");
     user.see("Download the result");
+    user.see("Recordings.zip");
     user.check("job");
     assertCompressed(user.download(user.find(AriaRole.LINK, "Download the result")));
   }
@@ -90,8 +89,12 @@ final class Story {
   }
 
   private void assertCompressed(Path download) {
-    try (InputStream plain = new ZstdInputStream(Files.newInputStream(download))) {
-      assertThat(plain.readAllBytes()).isEqualTo(content.toByteArray());
+    try (var zip = new ZipFile(download.toFile())) {
+      assertThat(zip.size()).isEqualTo(2);
+      for (String name : List.of("holter.edf", "notes.txt")) {
+        assertThat(zip.getInputStream(zip.getEntry("Recordings/" + name)).readAllBytes())
+            .isEqualTo(Files.readAllBytes(recordings.resolve(name)));
+      }
     } catch (IOException e) {
       throw new AssertionError(e);
     }

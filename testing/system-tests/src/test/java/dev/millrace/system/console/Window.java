@@ -179,6 +179,22 @@ final class Window implements AutoCloseable {
     assertThat(violations).as("axe-core at " + name).isEmpty();
   }
 
+  /// As [#check], and again on a phone, where no button or link may lie beside the screen.
+  void checkBothWidths(String name) {
+    check(name);
+    var wide = page.viewportSize();
+    page.setViewportSize(390, 844);
+    check(name + "-phone");
+    Object beside =
+        scope()
+            .locator("a, button, input, select")
+            .filter(visible())
+            .evaluateAll(
+                "all => all.filter(it => it.getBoundingClientRect().right > 391).map(it => it.outerHTML)");
+    assertThat((List<?>) beside).as("beside the screen at " + name).isEmpty();
+    page.setViewportSize(wide.width, wide.height);
+  }
+
   private Locator scope() {
     return page.locator("dialog[open], body:not(:has(dialog[open]))").last();
   }

@@ -1,0 +1,29 @@
+package dev.millrace.console.files;
+
+import java.text.Normalizer;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/// Compares names as people read them.
+final class Names {
+  private static final Pattern ACCENTS = Pattern.compile("\\p{Mn}+");
+  private static final Pattern NUMBER = Pattern.compile("0*([0-9]+)");
+
+  private Names() {}
+
+  /// The same for names that differ only in case, or in how Unicode composes their letters. macOS
+  /// writes `ü` as two characters, and keyboards as one.
+  static String searchKey(String name) {
+    return Normalizer.normalize(name, Normalizer.Form.NFKC).toUpperCase(Locale.ROOT);
+  }
+
+  /// Orders without regard to case and accents, and numbers by their values: `bed2`, `bed10`.
+  static String sortKey(String name) {
+    String letters =
+        ACCENTS.matcher(Normalizer.normalize(name, Normalizer.Form.NFKD)).replaceAll("");
+    // Each number gets its length before it.
+    return NUMBER
+        .matcher(letters.toLowerCase(Locale.ROOT))
+        .replaceAll(number -> "0" + (char) ('a' + number.group(1).length()) + number.group(1));
+  }
+}

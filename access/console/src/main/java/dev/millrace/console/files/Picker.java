@@ -1,0 +1,100 @@
+package dev.millrace.console.files;
+
+import dev.millrace.client.access.Right;
+import dev.millrace.console.frame.Form;
+import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Url;
+import dev.millrace.console.frame.Visit;
+import dev.millrace.model.KeyPaths;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// A part of a form in which a person walks through folders. It picks either one folder, which it
+/// sends as `target`, or files and folders, which it sends as `input`. Both are paths that begin
+/// with their bucket.
+///
+/// @param inputs whether it picks files and folders
+/// @param open the folder that it shows; absent for the list of buckets
+/// @param chosen the inputs that are picked so far
+public record Picker(boolean inputs, Optional<Folder> open, Listing listing, List<String> chosen) {
+  public static void addTo(Routes routes) {
+    // A POST, because the inputs that are picked may not fit into an address.
+    routes.post("/picker", Picker::walk);
+  }
+
+  /// Begins at `near` if the person may store files there.
+  public static Picker ofFolder(Visit visit, Optional<Folder> near) {
+    Optional<Folder> open = near.filter(it -> it.allows(visit.caller(), Right.WRITE));
+    return of(visit, false, open.or(() -> onlyRoot(visit)), List.of());
+  }
+
+  /// Lists nothing but the chosen inputs, if there are any.
+  public static Picker ofInputs(Visit visit, List<String> chosen) {
+    return chosen.isEmpty()
+        ? of(visit, true, onlyRoot(visit), chosen)
+        : new Picker(true, Optional.empty(), Listing.of(List.of()), chosen);
+  }
+
+  /// The folder that a form has picked.
+  public static Folder target(Visit visit) {
+    return visit.form().decoded("target").stream()
+        .findFirst()
+        .map(Folder::parse)
+        .orElseThrow(() -> Form.invalid("folder: none is open: choose one from the list"));
+  }
+
+  private static void walk(Visit visit) {
+    boolean inputs = visit.query().checked("inputs");
+    Optional<Folder> open = visit.query().optional("open").map(Folder::parse);
+    visit.fragment(
+        "files/picker",
+        of(visit, inputs, open, inputs ? visit.form().decoded("input") : List.of()));
+  }
+
+  private static Picker of(
+      Visit visit, boolean inputs, Optional<Folder> open, List<String> chosen) {
+    Listing listing =
+        open.map(folder ->
+                Listing.of(
+                    visit.millrace().files(), folder, Order.BY_NAME, Position.of(visit.query())))
+            .orElseGet(() -> Listing.of(FolderPages.rootsOf(visit)));
+    return new Picker(inputs, open, listing, chosen);
+  }
+
+  private static Optional<Folder> onlyRoot(Visit visit) {
+    return Optional.of(FolderPages.rootsOf(visit)).filter(it -> it.size() == 1).map(List::getFirst);
+  }
+
+  /// The address that shows another folder, or the buckets for an empty path.
+  public String url(String path) {
+    return Url.of("/picker", "inputs", inputs ? "1" : "", "open", path);
+  }
+
+  /// The address of the next page, if that can have something to pick.
+  public Optional<String> moreUrl() {
+    return listing
+        .next()
+        .filter(_ -> inputs || !listing.sorted() || listing.files().isEmpty())
+        .map(next -> next.addTo(url(open.orElseThrow().path())));
+  }
+
+  /// The paths to show: those of the listing, after the chosen ones that it lacks.
+  public List<String> paths() {
+    List<String> listed =
+        Stream.concat(
+                listing.folders().stream().map(Folder::path),
+                listing.files().stream()
+                    .filter(_ -> inputs)
+                    .map(file -> open.orElseThrow().bucket() + "/" + file.key()))
+            .toList();
+    return Stream.concat(chosen.stream().filter(it -> !listed.contains(it)), listed.stream())
+        .toList();
+  }
+
+  /// What lies directly in the open folder is shown without its path.
+  public String label(String path) {
+    boolean direct = KeyPaths.parent(path).equals(open.map(Folder::path).orElse(""));
+    return direct && !KeyPaths.name(path).isEmpty() ? KeyPaths.name(path) : path;
+  }
+}

@@ -1,0 +1,28 @@
+package dev.millrace.console.files;
+
+import dev.millrace.console.frame.Form;
+import dev.millrace.console.frame.Url;
+
+/// Where a page of a listing begins.
+///
+/// @param after a key, in a listing that follows the order of the catalog; otherwise empty
+/// @param skipped the entries before the page, in a listing that is sorted; otherwise 0
+public record Position(String after, long skipped) {
+  public static final Position FIRST = new Position("", 0);
+
+  static Position of(Form query) {
+    return new Position(query.text("after"), query.number("skip").orElse(0L));
+  }
+
+  static Position afterKey(String key) {
+    return new Position(key, 0);
+  }
+
+  public boolean first() {
+    return equals(FIRST);
+  }
+
+  String addTo(String url) {
+    return Url.of(url, "after", after, "skip", skipped == 0 ? "" : skipped);
+  }
+}

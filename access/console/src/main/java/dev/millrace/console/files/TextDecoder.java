@@ -1,0 +1,44 @@
+package dev.millrace.console.files;
+
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.charset.Charset;
+import java.util.List;
+import java.util.Optional;
+
+/// Reads the beginning of a file as UTF-8, UTF-16 or Windows-1252.
+final class TextDecoder {
+  private static final char UNKNOWN = '\uFFFD';
+
+  private TextDecoder() {}
+
+  /// Absent for bytes that are no text.
+  static Optional<String> decode(byte[] bytes) {
+    String text = new String(bytes, charset(bytes)).replaceFirst("^\uFEFF", "");
+    long strange = text.chars().filter(TextDecoder::isStrange).count();
+    return Optional.of(text).filter(_ -> text.indexOf('\0') < 0 && strange <= text.length() / 20);
+  }
+
+  private static boolean isStrange(int c) {
+    return c == UNKNOWN || (c < ' ' && "\t\n\f\r\033".indexOf(c) < 0);
+  }
+
+  private static Charset charset(byte[] bytes) {
+    for (Charset wide : List.of(UTF_16LE, UTF_16BE)) {
+      // Without a byte order mark, UTF-16 is known by its characters from ASCII.
+      String text = new String(bytes, wide);
+      if (text.startsWith("\uFEFF")
+          || text.chars().filter(c -> c > 0 && c < 0x80).count() > text.length() / 2) {
+        return wide;
+      }
+    }
+    // UTF-8 may have a damaged or cut character. Windows-1252 hardly ever forms a valid one.
+    String text = new String(bytes, UTF_8);
+    long invalid = text.chars().filter(c -> c == UNKNOWN).count();
+    return 2 * invalid <= text.chars().filter(c -> c >= 0x80).count()
+        ? UTF_8
+        : Charset.forName("windows-1252");
+  }
+}

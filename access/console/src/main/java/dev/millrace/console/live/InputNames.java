@@ -1,0 +1,50 @@
+package dev.millrace.console.live;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Explanation;
+import dev.millrace.client.Jobs;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobProgress;
+import dev.millrace.model.KeyPaths;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/// Names the files of jobs for the rows of a list.
+final class InputNames {
+  private static final int NAMED_INPUTS = 2;
+
+  private InputNames() {}
+
+  /// @param known an earlier answer. The inputs of a job are read only once
+  static Map<JobId, String> of(Jobs source, List<JobProgress> jobs, Map<JobId, String> known) {
+    Map<JobId, String> names = new HashMap<>();
+    for (JobProgress progress : jobs) {
+      JobId id = progress.job().id();
+      try {
+        names.put(
+            id,
+            Objects.requireNonNullElseGet(
+                known.get(id), () -> describe(source.explain(id, NAMED_INPUTS))));
+      } catch (MillraceException e) {
+        if (e.code() != ErrorCode.NO_SUCH_JOB) {
+          throw e;
+        }
+      }
+    }
+    return names;
+  }
+
+  /// Such as `bed1.csv, bed2.csv and 7 more in Recordings`.
+  private static String describe(Explanation from) {
+    int more = from.inputCount() - from.inputs().size();
+    return from.inputs().stream()
+            .map(input -> KeyPaths.name(input.label()))
+            .collect(Collectors.joining(", "))
+        + (more > 0 ? " and " + more + " more" : "")
+        + from.inputFolder().map(folder -> " in " + KeyPaths.name(folder)).orElse("");
+  }
+}
