@@ -53,11 +53,26 @@ public interface ObjectStore {
   /// @param md5 DIGEST_MISMATCH when they have another
   /// @param checksum called after the last byte and before the commit. Nothing is stored when it
   ///   throws
+  /// @param source the version that the bytes are read from, for a copy
   record Body(
       InputStream bytes,
       Optional<Long> lengthBytes,
       Optional<Bytes> md5,
-      Supplier<Optional<Checksum>> checksum) {}
+      Supplier<Optional<Checksum>> checksum,
+      Optional<ObjectInfo> source) {
+    /// Bytes from outside the store.
+    public Body(
+        InputStream bytes,
+        Optional<Long> lengthBytes,
+        Optional<Bytes> md5,
+        Supplier<Optional<Checksum>> checksum) {
+      this(bytes, lengthBytes, md5, checksum, Optional.empty());
+    }
+
+    public Body copiedFrom(ObjectInfo version) {
+      return new Body(bytes, lengthBytes, md5, checksum, Optional.of(version));
+    }
+  }
 
   /// Stores a version in one commit. Fails as [ObjectCommand.Put] and [Files#put] do.
   ObjectInfo put(NewObject object, Body body, ObjectCondition condition);

@@ -122,6 +122,18 @@ public record Job(
     return with(end, atMillis, Optional.of(why), setAside);
   }
 
+  /// The job after one of its inputs was erased: ended, and without the messages of its failures.
+  public Job redacted(long atMillis) {
+    return state == JobState.SUCCEEDED
+        ? this
+        : stopped(
+                state.ended() ? state : JobState.CANCELLED,
+                state.ended() ? endedMillis : atMillis,
+                "job " + id + ": one of its inputs was erased: run it again over the others",
+                List.of())
+            .withoutSessionKey();
+  }
+
   /// The job with an answer that is one object.
   public Job succeeded(long atMillis, VersionId answer, List<NodeId> nodes) {
     return succeeded(atMillis, Optional.of(answer), Optional.empty(), nodes);

@@ -33,7 +33,7 @@ public final class FeatureFormat {
   public static final int RECORDS = 8;
 
   /// From this format on the catalog counts jobs, and has an index of them by owner and of those
-  /// that have not ended.
+  /// that have not ended. It also keeps the sources of each job, and can redact a job.
   public static final int INDEXES = 9;
 
   private FeatureFormat() {}

@@ -11,6 +11,7 @@ import dev.millrace.client.ObjectStore;
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.SparseFiles;
 import dev.millrace.content.ContentWriter.Written;
+import dev.millrace.content.erased.ErasedList;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
@@ -272,7 +273,12 @@ public final class LocalFiles implements Files {
       if (!destroyed) {
         throw e;
       }
-      return new LocatedVersion(content.retained(ref).orElseThrow(() -> e), List.of());
+      return new LocatedVersion(
+          content
+              .retained(ref)
+              .filter(it -> !ErasedList.hasVersion(catalog, it.id()))
+              .orElseThrow(() -> e),
+          List.of());
     }
   }
 

@@ -97,9 +97,11 @@ record LocalObjects(
             empty,
             body,
             object.customerKey(),
-            stored ->
-                new ObjectCommand.Put(
-                    object.bucket(), object.key(), id, stored, condition, Optional.empty())));
+            stored -> {
+              CopySources.note(catalog, id, stored, CopySources.of(body));
+              return new ObjectCommand.Put(
+                  object.bucket(), object.key(), id, stored, condition, Optional.empty());
+            }));
   }
 
   VersionId newId() {
@@ -167,7 +169,7 @@ record LocalObjects(
     before.encryption().require(Optional.empty());
     Check.that(object.customerKey().isEmpty(), "a copy by reference with a customer's key");
     VersionId id = newId();
-    Stored shared = copies.share(from.stored(), object.bucket(), object.key(), id);
+    Stored shared = copies.share(from, object.bucket(), object.key(), id);
     var stored =
         new Stored(
             shared.sizeBytes(),

@@ -16,7 +16,6 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.Stored;
 import dev.millrace.model.StoredVersion;
-import dev.millrace.model.UploadPart;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.ObjectCommand;
@@ -53,7 +52,13 @@ record OpenMultipart(
     VersionId id = objects.newId();
     Stored head = upload.head();
     var empty =
-        new Stored(0, "", head.content(), head.key(), UploadPart.metadata(bucket), Optional.empty())
+        new Stored(
+                0,
+                "",
+                head.content(),
+                head.key(),
+                CopySources.partMetadata(bucket, body),
+                Optional.empty())
             .with(ObjectDetails.NONE.with(details().encryption()));
     var order = new WriteOrder(bucket, recoveryName(number), id, head.key(), 0, false, true);
     try {
@@ -121,6 +126,11 @@ record OpenMultipart(
             Optional.empty(),
             FileAttributes.NONE,
             details().withContent(whole.checksum(), sizes));
+    CopySources.note(
+        objects.catalog(),
+        id(),
+        stored,
+        found.stream().flatMap(part -> CopySources.ofPart(part).stream()).toList());
     var put =
         new ObjectCommand.Put(bucket, upload.key(), id(), stored, condition, Optional.empty());
     return ObjectInfo.of(rows.end(upload.bucketId(), upload.key(), id(), put));

@@ -19,10 +19,12 @@ import dev.millrace.model.WriteOrder;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.VolumeLeases;
 import java.io.BufferedInputStream;
 import java.io.InputStream;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -71,7 +73,8 @@ final class VersionCopies {
       if (shortfall.isPresent() && !accepts(target, shortfall.get())) {
         WriteOrder order = new WriteOrder(bucket, key, id, content.newDataKey(), 0, false, false);
         ContentReader reader = new FollowingReader(catalog, content, source, content.open(stored));
-        Stored again = writeAgain(stored.with(file.orElse(stored.file())), reader, order);
+        Stored again =
+            writeAgain(source.with(stored.with(file.orElse(stored.file()))), reader, order);
         var commit =
             new CatalogCommand.CommitVersion(bucket, key, id, again, new Precondition.None());
         return ConditionalVersions.add(catalog, bucket, key, current, commit);
@@ -84,9 +87,10 @@ final class VersionCopies {
     return copy;
   }
 
-  /// The bytes of `source` for a version that the caller commits, on the condition that the source
+  /// The bytes of `from` for a version that the caller commits, on the condition that the source
   /// still exists.
-  Stored share(Stored source, BucketName bucket, ObjectKey key, VersionId id) {
+  Stored share(StoredVersion from, BucketName bucket, ObjectKey key, VersionId id) {
+    Stored source = from.stored();
     if (!(source.content() instanceof Content.Chunked(Manifest manifest))) {
       return source;
     }
@@ -94,7 +98,7 @@ final class VersionCopies {
     Optional<Shortfall> shortfall = leases.shortfall(target.policy(), manifest.volumes());
     if (shortfall.isPresent() && !accepts(target, shortfall.get())) {
       return writeAgain(
-          source,
+          from,
           content.open(source),
           new WriteOrder(bucket, key, id, content.newDataKey(), 0, false, false));
     }
@@ -144,7 +148,9 @@ final class VersionCopies {
   }
 
   /// The chunks of a commit that fails are swept later.
-  private Stored writeAgain(Stored source, ContentReader reader, WriteOrder order) {
+  private Stored writeAgain(StoredVersion from, ContentReader reader, WriteOrder order) {
+    Stored source = from.stored();
+    CopySources.note(catalog, order.version(), source, List.of(SourceRecords.Source.of(from)));
     LOG.info(
         "event=copy-writes-bytes bucket={} version={} bytes={}",
         order.bucket(),

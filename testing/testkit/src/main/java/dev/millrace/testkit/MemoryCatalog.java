@@ -48,13 +48,13 @@ public final class MemoryCatalog implements Catalog {
   private final MemoryObjects objects = new MemoryObjects(counts);
 
   @GuardedBy("this")
-  private final MemoryJobs jobs = new MemoryJobs(objects, counts);
+  private final MemoryRecords records = new MemoryRecords();
+
+  @GuardedBy("this")
+  private final MemoryJobs jobs = new MemoryJobs(objects, counts, records);
 
   @GuardedBy("this")
   private final TreeMap<VolumeId, Volume> volumes = new TreeMap<>();
-
-  @GuardedBy("this")
-  private final MemoryRecords records = new MemoryRecords();
 
   @GuardedBy("this")
   private final Deque<ErrorCode> refusals = new ArrayDeque<>();
@@ -237,6 +237,7 @@ public final class MemoryCatalog implements Catalog {
       case CatalogCommand.PublishFiles c -> jobs.publish(c, now);
       case CatalogCommand.EndJob c -> jobs.end(c, now);
       case CatalogCommand.ForgetJob c -> jobs.forget(c.id());
+      case CatalogCommand.RedactJob c -> jobs.redact(c.id(), now);
       case CatalogCommand.RetryJob c -> jobs.retry(c.id());
       case CatalogCommand.ReuseResult c -> jobs.reuse(c, now);
       case CatalogCommand.Touch _, CatalogCommand.IndexJobs _ -> Done.DONE;

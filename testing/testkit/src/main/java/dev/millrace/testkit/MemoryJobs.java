@@ -29,6 +29,8 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.wire.catalog.ProvenanceCodec;
@@ -43,6 +45,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The jobs of [MemoryCatalog], with their task results.
 final class MemoryJobs {
@@ -55,6 +58,8 @@ final class MemoryJobs {
 
   private final MemoryObjects objects;
   private final MemoryChunkCounts counts;
+  private final MemoryRecords records;
+  private final Map<JobId, List<SourceRecords.Source>> sources = new HashMap<>();
   private final Map<JobId, Row> rows = new HashMap<>();
   private final Map<Sha256, Result> results = new HashMap<>();
   private final Map<JobId, AnswerParts> parts = new HashMap<>();
@@ -65,7 +70,8 @@ final class MemoryJobs {
   /// @param prefix of their keys, when the answer consists of files
   private record Result(JobId job, List<ObjectRef> answers, Optional<ObjectKey> prefix) {}
 
-  MemoryJobs(MemoryObjects objects, MemoryChunkCounts counts) {
+  MemoryJobs(MemoryObjects objects, MemoryChunkCounts counts, MemoryRecords records) {
+    this.records = records;
     this.objects = objects;
     this.counts = counts;
   }
@@ -83,6 +89,15 @@ final class MemoryJobs {
       }
     }
     inputs.forEach(counts::add);
+    List<SourceRecords.Source> read =
+        Stream.concat(
+                command.spec().inputs().stream(),
+                SourceRecords.furtherFiles(command.spec().program()).stream().filter(objects::has))
+            .map(objects::source)
+            .map(SourceRecords.Source::of)
+            .toList();
+    sources.put(command.id(), read);
+    records.change(SourceRecords.ofJob(command.id(), read));
     Optional<CatalogCommand.TakeOver> taken =
         command.takeOver().filter(takeOver -> objects.has(takeOver.answer()));
     Job job =
@@ -304,6 +319,7 @@ final class MemoryJobs {
       }
     }
     rows.values().forEach(row -> row.job().reusedFrom().ifPresent(used::add));
+    sources.values().forEach(read -> read.forEach(it -> it.producer().ifPresent(used::add)));
     used.retainAll(ids);
     return Set.copyOf(used);
   }
@@ -391,9 +407,24 @@ final class MemoryJobs {
     }
     release(row(id));
     rows.remove(id);
+    for (RecordChange kept : SourceRecords.ofJob(id, sources.getOrDefault(id, List.of()))) {
+      records.change(List.of(RecordChange.delete(kept.kind(), kept.key())));
+    }
+    sources.remove(id);
     histories.remove(id);
     parts.remove(id);
     results.values().removeIf(result -> result.job().equals(id));
+    return Done.DONE;
+  }
+
+  Done redact(JobId id, long now) {
+    Row row = rows.get(id);
+    if (row != null) {
+      release(row);
+      histories.remove(id);
+      parts.remove(id);
+      rows.put(id, row.with(row.job().redacted(now)));
+    }
     return Done.DONE;
   }
 

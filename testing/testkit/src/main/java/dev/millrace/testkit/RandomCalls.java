@@ -168,7 +168,8 @@ public final class RandomCalls {
         new CatalogCommand.WithRecords<>(List.of(change()), ifCurrent()),
         ifCurrent(),
         replaceChunks(),
-        new CatalogCommand.IndexJobs());
+        new CatalogCommand.IndexJobs(),
+        new CatalogCommand.RedactJob(nouns.jobId()));
   }
 
   /// Has values of its own, so that those of the calls after it stay as they were released.
@@ -320,7 +321,7 @@ public final class RandomCalls {
           case CatalogCommand.PublishFiles _ -> jobs.job();
           case CatalogCommand.EndJob _ -> jobs.job();
           case CatalogCommand.RetryJob _ -> jobs.job();
-          case CatalogCommand.ForgetJob _ -> Done.DONE;
+          case CatalogCommand.ForgetJob _, CatalogCommand.RedactJob _ -> Done.DONE;
           case CatalogCommand.ImportVersion _ -> nouns.storedVersion();
           case CatalogCommand.Touch _, CatalogCommand.IndexJobs _ -> Done.DONE;
         };

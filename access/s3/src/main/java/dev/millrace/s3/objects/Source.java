@@ -47,7 +47,8 @@ record Source(ObjectStore.Found found, ObjectInfo info, Optional<Bytes> key) {
       ByteRange range, Optional<ChecksumAlgorithm> checksum, Function<ObjectStore.Body, T> writer) {
     try (InputStream bytes = found.stream(range, key)) {
       return writer.apply(
-          Checksums.body(bytes, range.resolve(info.sizeBytes()).length(), checksum));
+          Checksums.body(bytes, range.resolve(info.sizeBytes()).length(), checksum)
+              .copiedFrom(info));
     } catch (IOException e) {
       throw new MillraceException(
           ErrorCode.IO_ERROR, "copy: its source could not be closed: try again", e);

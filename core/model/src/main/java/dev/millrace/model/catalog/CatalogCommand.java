@@ -73,6 +73,7 @@ public sealed interface CatalogCommand<R>
         CatalogCommand.EndJob,
         CatalogCommand.RetryJob,
         CatalogCommand.ForgetJob,
+        CatalogCommand.RedactJob,
         CatalogCommand.IndexJobs,
         CatalogCommand.ImportVersion,
         CatalogCommand.Touch,
@@ -513,6 +514,11 @@ public sealed interface CatalogCommand<R>
   /// PRECONDITION_FAILED when the job has not ended, or when a version or another job still refers
   /// to it ([CatalogQuery.JobsInUse]).
   record ForgetJob(JobId id) implements CatalogCommand<Done> {}
+
+  /// Ends a job, and removes all from its record that can hold bytes of its inputs: its tasks, its
+  /// history, the parts that later jobs could reuse, and the messages of its failures. Does nothing
+  /// when there is no such job.
+  record RedactJob(JobId id) implements CatalogCommand<Done> {}
 
   /// Adds further jobs from before format 9 to the index of jobs. Repeat it until
   /// [CatalogQuery.CountJobs] has an answer.

@@ -26,6 +26,8 @@ import dev.millrace.model.task.JobHistory;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// A query to the catalog. When the answer is a [Page], the query names the entry after which the
 /// page begins. This is absent for the first page.
@@ -159,7 +161,7 @@ public sealed interface CatalogQuery<R> {
   record Kin(Job job, StoredVersion answer, AnswerParts parts) {}
 
   /// Selects the jobs whose records can't be deleted, because a version that they made exists (or a
-  /// copy of it), or a job that reused their answer. At most 1,000.
+  /// copy of it), or a job that reused or read their answer. At most 1,000.
   record JobsInUse(List<JobId> jobs) implements CatalogQuery<Set<JobId>> {
     public JobsInUse {
       jobs = List.copyOf(jobs);
@@ -212,6 +214,14 @@ public sealed interface CatalogQuery<R> {
       RecordChange.checkName(kind, prefix);
       RecordChange.checkName(kind, after.orElse(""));
       checkPage(limit);
+    }
+
+    /// The records of all pages.
+    public static Stream<StoredRecord> all(
+        Function<ListRecords, Page<StoredRecord>> catalog, String kind, String prefix) {
+      return Page.stream(last ->
+          catalog.apply(
+              new ListRecords(kind, prefix, last.map(StoredRecord::key), Limits.PAGE_ENTRIES)));
     }
   }
 

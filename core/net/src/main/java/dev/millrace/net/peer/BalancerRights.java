@@ -66,6 +66,7 @@ final class BalancerRights {
           ObjectCommand<?> _,
           CatalogCommand.RewrapKeys _,
           CatalogCommand.ForgetJob _,
+          CatalogCommand.RedactJob _,
           CatalogCommand.IndexJobs _,
           CatalogCommand.SetLease _,
           CatalogCommand.SetRegistry _,

@@ -83,6 +83,7 @@ public final class AnswerCodec {
               CatalogCommand.SetLease _,
               CatalogCommand.ChangeRecords _,
               CatalogCommand.ForgetJob _,
+              CatalogCommand.RedactJob _,
               CatalogCommand.IndexJobs _,
               CatalogCommand.Touch _ ->
               AnswerForm.DONE;

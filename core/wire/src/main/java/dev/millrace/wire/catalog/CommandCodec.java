@@ -153,9 +153,8 @@ public final class CommandCodec {
       case CatalogCommand.RetryJob retry ->
           message.setRetryJob(
               Command.RetryJob.newBuilder().setId(NounCodec.write(retry.id().value())));
-      case CatalogCommand.ForgetJob forget ->
-          message.setForgetJob(
-              Command.ForgetJob.newBuilder().setId(NounCodec.write(forget.id().value())));
+      case CatalogCommand.ForgetJob forget -> message.setForgetJob(message(forget));
+      case CatalogCommand.RedactJob redact -> message.setRedactJob(message(redact));
       case CatalogCommand.IndexJobs _ ->
           message.setIndexJobs(Command.IndexJobs.getDefaultInstance());
       case CatalogCommand.Touch touch -> message.setTouch(message(touch));
@@ -386,6 +385,8 @@ public final class CommandCodec {
           new CatalogCommand.RetryJob(new JobId(NounCodec.read(message.getRetryJob().getId())));
       case FORGET_JOB ->
           new CatalogCommand.ForgetJob(new JobId(NounCodec.read(message.getForgetJob().getId())));
+      case REDACT_JOB ->
+          new CatalogCommand.RedactJob(new JobId(NounCodec.read(message.getRedactJob().getId())));
       case INDEX_JOBS -> new CatalogCommand.IndexJobs();
       case TOUCH ->
           new CatalogCommand.Touch(
@@ -505,5 +506,13 @@ public final class CommandCodec {
         new VersionId(NounCodec.read(version.getId())),
         version.getCreatedMillis(),
         NounCodec.read(version.getStored()));
+  }
+
+  private static Command.ForgetJob.Builder message(CatalogCommand.ForgetJob forget) {
+    return Command.ForgetJob.newBuilder().setId(NounCodec.write(forget.id().value()));
+  }
+
+  private static Command.RedactJob.Builder message(CatalogCommand.RedactJob redact) {
+    return Command.RedactJob.newBuilder().setId(NounCodec.write(redact.id().value()));
   }
 }

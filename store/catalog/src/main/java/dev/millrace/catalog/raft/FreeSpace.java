@@ -259,6 +259,7 @@ final class FreeSpace {
       case CatalogCommand.ChangeRecords c -> small(c.changes());
       case CatalogCommand.WithRecords<?> c -> small(c.changes()) && freeing(c.command());
       case CatalogCommand.ForgetJob c -> true;
+      case CatalogCommand.RedactJob c -> true;
       case CatalogCommand.IndexJobs c -> false;
       case ObjectCommand.Put c -> false;
       case ObjectCommand.MakeBucket c -> false;

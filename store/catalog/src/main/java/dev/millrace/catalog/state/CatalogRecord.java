@@ -12,6 +12,7 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.Volume;
 import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.catalog.StoredRegistry;
 import dev.millrace.model.cluster.Lease;
 import dev.millrace.model.task.JobHistory;
@@ -63,6 +64,12 @@ sealed interface CatalogRecord {
 
   /// An ended job is removed, with the rows that lead to it.
   record JobForgotten(Job job) implements CatalogRecord {}
+
+  /// A new job has read these versions. That keeps the records of the jobs that made them.
+  record SourcesRead(JobId id, List<SourceRecords.Source> sources) implements CatalogRecord {}
+
+  /// A job loses its history, and the parts that later jobs could reuse.
+  record JobRedacted(JobId id) implements CatalogRecord {}
 
   /// The index of jobs covers the next older ones, too.
   record JobsIndexed() implements CatalogRecord {}

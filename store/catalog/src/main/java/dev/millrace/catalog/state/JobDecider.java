@@ -23,6 +23,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.wire.FeatureFormat;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ final class JobDecider {
   private final boolean recordFiles;
   private final boolean keepHistories;
   private final boolean dissolveKeys;
+  private final boolean keepSources;
 
   /// @param format of the log entry
   JobDecider(
@@ -47,6 +49,7 @@ final class JobDecider {
     this.recordFiles = format >= FeatureFormat.FILES;
     this.keepHistories = format >= FeatureFormat.JOBS;
     this.dissolveKeys = format >= FeatureFormat.JOBS;
+    this.keepSources = format >= FeatureFormat.INDEXES;
     this.versions = versions;
     this.rows = rows;
     this.timeMillis = timeMillis;
@@ -75,13 +78,20 @@ final class JobDecider {
         records.add(new CatalogRecord.TaskRecorded(job.id(), result));
       }
     }
-    int input = 0;
+    List<SourceRecords.Source> sources = new ArrayList<>();
     for (ObjectRef ref : accept.spec().inputs()) {
-      List<ChunkId> chunks = Replay.chunks(input(ref));
+      StoredVersion input = input(ref);
+      List<ChunkId> chunks = Replay.chunks(input);
       if (!chunks.isEmpty()) {
-        records.add(new CatalogRecord.InputHeld(job.id(), input, chunks));
+        records.add(new CatalogRecord.InputHeld(job.id(), sources.size(), chunks));
       }
-      input++;
+      sources.add(SourceRecords.Source.of(input));
+    }
+    if (keepSources) {
+      for (ObjectRef ref : SourceRecords.furtherFiles(accept.spec().program())) {
+        rows.stored(ref).map(SourceRecords.Source::of).ifPresent(sources::add);
+      }
+      records.add(new CatalogRecord.SourcesRead(job.id(), sources));
     }
     return job;
   }
@@ -389,6 +399,16 @@ final class JobDecider {
     // What a failed job kept; nothing for any other.
     records.add(new CatalogRecord.JobReleased(job.id()));
     records.add(new CatalogRecord.JobForgotten(job));
+    return Done.DONE;
+  }
+
+  Done redact(CatalogCommand.RedactJob redact) {
+    rows.job(redact.id())
+        .ifPresent(job -> {
+          records.add(new CatalogRecord.JobReleased(job.id()));
+          records.add(new CatalogRecord.JobRedacted(job.id()));
+          records.add(new CatalogRecord.JobSet(job.redacted(timeMillis)));
+        });
     return Done.DONE;
   }
 }

@@ -18,6 +18,10 @@ import dev.millrace.model.Provenance;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.catalog.SourceRecords;
+import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.model.task.JobHistory;
 import dev.millrace.wire.FeatureFormat;
 import dev.millrace.wire.catalog.ListingRow;
@@ -91,6 +95,14 @@ final class Replay {
         set.job().reusedFrom().ifPresent(origin -> descend(origin, set.job().id().value()));
       }
       case CatalogRecord.JobForgotten forgotten -> forget(forgotten.job());
+      case CatalogRecord.SourcesRead read -> {
+        RecordRows.write(tables, SourceRecords.ofJob(read.id(), read.sources()));
+        producers(read.sources()).forEach(job -> descend(job, read.id().value()));
+      }
+      case CatalogRecord.JobRedacted(JobId id) -> {
+        dropParts(id);
+        HistoryRows.remove(tables, id);
+      }
       case CatalogRecord.JobsIndexed _ -> JobIndex.extend(tables);
       case CatalogRecord.PartsKept kept -> {
         tables.put(Table.PARTS, Keys.job(kept.id()), ProvenanceCodec.write(kept.parts()));
@@ -174,7 +186,22 @@ final class Replay {
         });
   }
 
+  private static List<JobId> producers(List<SourceRecords.Source> sources) {
+    return sources.stream().flatMap(source -> source.producer().stream()).distinct().toList();
+  }
+
+  private void forgetSources(JobId id) {
+    for (StoredRecord record :
+        CatalogQuery.ListRecords.all(
+                list -> RecordRows.page(tables, list), SourceRecords.OF_JOB, id + "/")
+            .toList()) {
+      producers(SourceRecords.decode(record.value())).forEach(job -> undescend(job, id.value()));
+      RecordRows.write(tables, List.of(RecordChange.delete(record.kind(), record.key())));
+    }
+  }
+
   private void forget(Job job) {
+    forgetSources(job.id());
     JobIndex.forget(tables, job);
     dropParts(job.id());
     HistoryRows.remove(tables, job.id());

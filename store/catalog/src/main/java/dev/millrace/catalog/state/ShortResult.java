@@ -103,6 +103,7 @@ record ShortResult(long number, long millis) {
           CatalogCommand.ChangeRecords _,
           CatalogCommand.IndexJobs _,
           CatalogCommand.ForgetJob _,
+          CatalogCommand.RedactJob _,
           CatalogCommand.Touch _ ->
           Done.DONE;
     };

@@ -37,8 +37,8 @@ public enum Table {
   /// Key of a result (SHA-256) → the answer that the same job again is given. Its job is in
   /// [#JOBS].
   RESULTS("results"),
-  /// Complemented job id, id of a version that it made or of a job that was given its answer →
-  /// empty. What is said here keeps the job's record.
+  /// Complemented job id, id of a version that it made or of a job that was given or has read its
+  /// answer → empty. What is said here keeps the job's record.
   DESCENDANTS("descendants"),
   /// Complemented job id → which parts of its answer belong to which inputs.
   PARTS("parts"),

@@ -2,6 +2,7 @@ package dev.millrace.catalog.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.Id128;
 import dev.millrace.base.Text;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
@@ -17,6 +18,7 @@ import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.SourceRecords;
 import dev.millrace.wire.catalog.ListingRow;
 import dev.millrace.wire.catalog.ProvenanceCodec;
 import dev.millrace.wire.catalog.RowCodec;
@@ -135,6 +137,14 @@ public final class Invariants {
             });
       }
     }
+    CatalogQuery.ListRecords.all(list -> RecordRows.page(view, list), SourceRecords.OF_JOB, "")
+        .forEach(record -> {
+          JobId reader =
+              rows.requireJob(JobId.parse(record.key().substring(0, Id128.TEXT_LENGTH))).id();
+          SourceRecords.decode(record.value()).stream()
+              .flatMap(source -> source.producer().stream())
+              .forEach(job -> descendants.add(Keys.descendant(job, reader.value())));
+        });
     TreeSet<byte[]> noted = new TreeSet<>(Arrays::compareUnsigned);
     try (CatalogView.RowCursor cursor = view.rows(Table.DESCENDANTS)) {
       for (cursor.seek(new byte[0]); cursor.valid(); cursor.next()) {

@@ -54,6 +54,9 @@ final class GoldenRecordsTest {
           "RestoredAccess",
           // It writes the kind `changed-key`.
           "ChangeFeed",
+          // Their values are not JSON. ErasedListTest pins them.
+          "SourceRecords",
+          "ErasedList",
           // Its value is a protobuf message. OldHomesTest finishes such an upload.
           "MultipartRows",
           // Its value is lines of text, without names of fields.

@@ -1,0 +1,51 @@
+package dev.millrace.model;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/// One key, or all keys of a folder. INVALID_KEY for a path that no key could have.
+///
+/// @param path a key; for a folder it is empty or ends with `/`
+public record KeyScope(BucketName bucket, String path) {
+  public KeyScope {
+    if (!path.isEmpty()) {
+      var _ = new ObjectKey(path);
+    }
+  }
+
+  public static KeyScope of(BucketName bucket, ObjectKey key) {
+    return new KeyScope(bucket, key.value());
+  }
+
+  public boolean folder() {
+    return path.isEmpty() || path.endsWith("/");
+  }
+
+  /// Whether the other is this one, or lies in this folder at any depth.
+  public boolean covers(KeyScope other) {
+    return bucket.equals(other.bucket)
+        && (folder() ? other.path.startsWith(path) : other.path.equals(path));
+  }
+
+  /// Where this is after `from` was renamed to `to`.
+  public KeyScope moved(KeyScope from, KeyScope to) {
+    return from.covers(this)
+        ? new KeyScope(to.bucket, to.path + path.substring(from.path.length()))
+        : this;
+  }
+
+  /// All scopes that cover this one: itself first, and the whole bucket last.
+  public List<KeyScope> withAncestors() {
+    List<KeyScope> all = new ArrayList<>(List.of(this));
+    for (String rest = path; !rest.isEmpty(); ) {
+      rest = rest.substring(0, rest.lastIndexOf('/', rest.length() - 2) + 1);
+      all.add(new KeyScope(bucket, rest));
+    }
+    return all;
+  }
+
+  @Override
+  public String toString() {
+    return bucket + "/" + path;
+  }
+}

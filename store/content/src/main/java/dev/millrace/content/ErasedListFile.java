@@ -1,0 +1,102 @@
+package dev.millrace.content;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.content.erased.ErasedList;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Stored;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.WriteOrder;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.catalog.StoredRecord;
+import dev.millrace.net.Catalog;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The copy of the [ErasedList] in the volumes, beside the copies of the catalog. A restore finds
+/// it without any catalog. Thread-safe, also among processes.
+public record ErasedListFile(Catalog catalog, ContentStore content, IdSource ids) {
+  /// In [BucketName#CATALOG].
+  public static final ObjectKey KEY = new ObjectKey("erased");
+
+  /// The versions of the file, newest first.
+  public List<Listed> versions() {
+    var request =
+        new ListRequest(
+            BucketName.CATALOG, KEY.value(), "", true, Optional.empty(), Limits.PAGE_ENTRIES);
+    return catalog.query(new CatalogQuery.ListObjects(request)).entries();
+  }
+
+  /// Writes the file again if the catalog has marks that it lacks.
+  public void update() {
+    Optional<StoredRecord> due = catalog.query(new CatalogQuery.GetRecord(ErasedList.UNCOPIED, ""));
+    if (due.isEmpty()) {
+      return;
+    }
+    // Only a version that exists before the list is read has nothing that the new one lacks.
+    List<Listed> replaced = versions();
+    write(ErasedList.read(catalog));
+    replaced.forEach(old ->
+        unlessOvertaken(
+            new CatalogCommand.DestroyVersion(BucketName.CATALOG, old.key(), old.version())));
+    unlessOvertaken(
+        new CatalogCommand.ChangeRecords(
+            List.of(RecordChange.delete(ErasedList.UNCOPIED, "").expecting(due.get().revision()))));
+  }
+
+  private void write(ErasedList list) {
+    var order =
+        new WriteOrder(
+            BucketName.CATALOG,
+            KEY,
+            new VersionId(ids.timeOrdered()),
+            content.newDataKey(),
+            0,
+            false,
+            true);
+    ContentWriter writer = content.write(order);
+    try {
+      var bytes = new ByteArrayOutputStream();
+      list.writeTo(bytes);
+      writer.write(bytes.toByteArray(), 0, bytes.size());
+      ContentWriter.Written written = writer.finish(true);
+      var stored =
+          new Stored(
+              written.sizeBytes(),
+              written.md5().orElseThrow(),
+              written.content(),
+              order.dataKey(),
+              Map.of(),
+              Optional.empty());
+      catalog.execute(
+          new CatalogCommand.CommitVersion(
+              BucketName.CATALOG, KEY, order.version(), stored, new Precondition.None()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      writer.abort();
+    }
+  }
+
+  private void unlessOvertaken(CatalogCommand<?> command) {
+    try {
+      catalog.execute(command);
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_VERSION && e.code() != ErrorCode.PRECONDITION_FAILED) {
+        throw e;
+      }
+    }
+  }
+}

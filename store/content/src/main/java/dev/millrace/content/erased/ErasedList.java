@@ -1,0 +1,182 @@
+package dev.millrace.content.erased;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Content;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Manifest;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.wire.seal.MasterKeys;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+
+/// What was erased, as [Marks] with the time of their erasure. Immutable.
+///
+/// In the catalog each mark is a general record, whose value is its time in decimal. As bytes the
+/// list has this layout, with big-endian numbers:
+///
+/// ```
+/// | version 1 (1) | count (4) | count times: mark (16), milliseconds since 1970 (8) |
+/// ```
+public final class ErasedList {
+  public static final ErasedList EMPTY = new ErasedList(Map.of());
+
+  private static final String KIND = "erased";
+  private static final int VERSION = 1;
+
+  /// Has one record while the catalog knows marks that the copy in the volumes lacks.
+  public static final String UNCOPIED = "erased-uncopied";
+
+  private final Map<Id128, Long> marks;
+
+  public ErasedList(Map<Id128, Long> marks) {
+    this.marks = Map.copyOf(marks);
+  }
+
+  public static ErasedList read(Catalog catalog) {
+    return new ErasedList(
+        CatalogQuery.ListRecords.all(catalog::query, KIND, "")
+            .collect(
+                Collectors.toMap(
+                    row -> Id128.parse(row.key()),
+                    row -> Long.parseLong(new String(row.value().toArray(), UTF_8)))));
+  }
+
+  /// Whether an erasure has destroyed this very version. It takes one query.
+  public static boolean hasVersion(Catalog catalog, VersionId id) {
+    return catalog
+        .query(new CatalogQuery.GetRecord(KIND, Marks.version(id).toString()))
+        .isPresent();
+  }
+
+  /// Adds the marks to those of a catalog.
+  public void addTo(Catalog catalog) {
+    marks.entrySet().stream()
+        .map(mark ->
+            RecordChange.put(
+                KIND,
+                mark.getKey().toString(),
+                Bytes.copyOf(mark.getValue().toString().getBytes(UTF_8))))
+        .gather(Gatherers.windowFixed(RecordChange.COMMAND_CHANGES - 1))
+        .forEach(some -> {
+          List<RecordChange> changes = new ArrayList<>(some);
+          changes.add(RecordChange.put(UNCOPIED, "", Bytes.EMPTY));
+          catalog.execute(new CatalogCommand.ChangeRecords(changes));
+        });
+  }
+
+  /// Reads what [#writeTo] wrote. HOME_VERSION when a newer release wrote it.
+  public static ErasedList readFrom(InputStream bytes) throws IOException {
+    var in = new DataInputStream(new BufferedInputStream(bytes));
+    if (in.readUnsignedByte() != VERSION) {
+      throw new MillraceException(
+          ErrorCode.HOME_VERSION,
+          "list of erased files: a newer release wrote it: use that release");
+    }
+    Map<Id128, Long> marks = new HashMap<>();
+    for (int left = in.readInt(); left > 0; left--) {
+      marks.put(new Id128(in.readLong(), in.readLong()), in.readLong());
+    }
+    return new ErasedList(marks);
+  }
+
+  /// Writes the list, and leaves `sink` open.
+  public void writeTo(OutputStream sink) throws IOException {
+    var out = new DataOutputStream(new BufferedOutputStream(sink));
+    out.writeByte(VERSION);
+    out.writeInt(marks.size());
+    for (Map.Entry<Id128, Long> mark : marks.entrySet()) {
+      out.writeLong(mark.getKey().high());
+      out.writeLong(mark.getKey().low());
+      out.writeLong(mark.getValue());
+    }
+    out.flush();
+  }
+
+  public boolean isEmpty() {
+    return marks.isEmpty();
+  }
+
+  public ErasedList plus(ErasedList other) {
+    Map<Id128, Long> both = new HashMap<>(marks);
+    other.marks.forEach((mark, millis) -> both.merge(mark, millis, Math::max));
+    return new ErasedList(both);
+  }
+
+  /// The erasures that an older list lacks. Apply only these to the catalog of that list: then no
+  /// wrong clock can make a name's mark cover a file that was stored after the erasure.
+  public ErasedList since(ErasedList older) {
+    Map<Id128, Long> later = new HashMap<>(marks);
+    later.entrySet().removeIf(mark -> older.has(mark.getKey(), mark.getValue()));
+    return new ErasedList(later);
+  }
+
+  /// Whether a version of an earlier state was erased, or would have been had it still existed.
+  public boolean covers(StoredVersion version, MasterKeys keys) {
+    if (isEmpty() || version.bucket().equals(BucketName.CATALOG) || spares(version)) {
+      return false;
+    }
+    boolean isPart =
+        version.bucket().equals(BucketName.UPLOADS) || version.key().value().contains(".parts/");
+    return marks.containsKey(Marks.version(version.id()))
+        || version.stored().producer().map(Marks::job).filter(marks::containsKey).isPresent()
+        || coversName(KeyScope.of(version.bucket(), version.key()), version.createdMillis())
+        || (version.bucket().equals(BucketName.INPUTS)
+            && has(Marks.localInput(ContentTag.of(version)), version.createdMillis()))
+        || marks.containsKey(Marks.storage(version, keys))
+        || (isPart && marks.containsKey(Marks.parts(version, keys)))
+        || isRebuiltResult(version);
+  }
+
+  /// A rebuilt catalog does not know which job made a version.
+  private boolean isRebuiltResult(StoredVersion version) {
+    return marks.containsKey(Marks.family(version.id()))
+        || (version.stored().content() instanceof Content.Chunked(Manifest manifest)
+            && manifest.chunks().stream().limit(1).map(Marks::chunk).anyMatch(marks::containsKey));
+  }
+
+  /// Whether what had this name at this time was erased by its name.
+  public boolean coversName(KeyScope file, long millis) {
+    return file.withAncestors().stream().anyMatch(scope -> has(Marks.name(scope), millis))
+        && !sparesName(file, millis);
+  }
+
+  /// Whether an erasure has left this version in place, and none has destroyed it.
+  public boolean spares(StoredVersion version) {
+    Id128 own = Marks.version(version.id());
+    return !marks.containsKey(own)
+        && (marks.containsKey(Marks.spared(own))
+            || sparesName(KeyScope.of(version.bucket(), version.key()), version.createdMillis()));
+  }
+
+  private boolean sparesName(KeyScope file, long millis) {
+    return file.withAncestors().stream()
+        .anyMatch(scope -> has(Marks.spared(Marks.name(scope)), millis));
+  }
+
+  private boolean has(Id128 mark, long millis) {
+    return marks.getOrDefault(mark, Long.MIN_VALUE) >= millis;
+  }
+}

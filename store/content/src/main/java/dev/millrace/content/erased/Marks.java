@@ -1,0 +1,87 @@
+package dev.millrace.content.erased;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Id128;
+import dev.millrace.base.Text;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Content;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.Stored;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.wire.seal.MasterKeys;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/// The entries of an [ErasedList]: 128 bits of a SHA-256 each, so that the list holds no names.
+/// They are stored, so the hashed texts never change.
+public final class Marks {
+  private Marks() {}
+
+  public static Id128 version(VersionId id) {
+    return hash("version " + id);
+  }
+
+  /// All that a job wrote.
+  public static Id128 job(JobId id) {
+    return family(JobVersions.answer(id));
+  }
+
+  static Id128 family(VersionId id) {
+    return hash("job " + JobVersions.family(id));
+  }
+
+  /// The versions of a key or a folder, up to the time of the mark.
+  public static Id128 name(KeyScope scope) {
+    return hash("name " + scope);
+  }
+
+  /// The copies that `run` made of a local file, up to the time of the mark.
+  public static Id128 localInput(ContentTag content) {
+    return hash("input " + content);
+  }
+
+  /// Is equal for a version and its copies by reference, also after a rotation of the master key.
+  /// Two uploads of the same bytes have different marks.
+  public static Id128 storage(StoredVersion version, MasterKeys keys) {
+    Stored stored = version.stored();
+    if (stored.producer().isEmpty() || ContentTag.of(version).opaque()) {
+      return hash(
+          "key " + Text.hex(keys.unwrap(stored.key()).reveal().toArray()) + " " + stored.etag());
+    }
+    // All files of a job share one data key, and two of them can be equal by chance.
+    List<ChunkId> chunks =
+        switch (stored.content()) {
+          case Content.Inline inline -> List.of(inline.sealedAs());
+          case Content.Chunked chunked -> chunked.manifest().chunks();
+        };
+    return chunks.isEmpty() ? version(version.id()) : chunk(chunks.getFirst());
+  }
+
+  static Id128 chunk(ChunkId first) {
+    return hash("chunk " + first.volumeNumber() + " " + first.local());
+  }
+
+  /// The parts of the multipart upload that made a version, which `catalog rebuild` brings back as
+  /// files of their own.
+  public static Id128 parts(StoredVersion version, MasterKeys keys) {
+    return hash("parts " + Text.hex(keys.unwrap(version.stored().key()).reveal().toArray()));
+  }
+
+  /// An exception: the version or the name of `mark` was left in place.
+  public static Id128 spared(Id128 mark) {
+    return hash("spared " + mark);
+  }
+
+  private static Id128 hash(String text) {
+    ByteBuffer digest =
+        ByteBuffer.wrap(
+            Sha256.of(("millrace erased v1 " + text).getBytes(UTF_8)).value().toArray());
+    return new Id128(digest.getLong(), digest.getLong());
+  }
+}
