@@ -27,8 +27,8 @@
             @for(var link : view.page().links())
               !{var place = formats.name(link.bucket() + "/" + link.path());}
               <tr>
-                <th scope="row">${place}<br><span class="muted small">${link.folder() ? "The folder" : link.version().isPresent() ? "One version" : "The newest version"}${link.hasPassword() ? ", with a password" : ""}${view.all() ? ", by " + link.user() : ""}</span></th>
-                <td><span class="badge ${link.state() == State.ACTIVE ? "badge--ok" : "badge--warn"}">${switch (link.state()) { case ACTIVE -> "Works"; case EXPIRED -> "Expired"; case USED_UP -> "Used up"; case SUSPENDED -> "No right to share"; }}</span></td>
+                <th scope="row">${place}<br><span class="muted small">${link.folder() ? "The folder" : link.version().isPresent() ? "One version" : "The newest version"}${link.hasPassword() ? ", with a password" : ""}${view.all() ? ", by " + link.user() : ""}</span>@template.share.fileEnd(visit, link)</th>
+                <td><span class="badge ${link.state() == State.ACTIVE ? "badge--ok" : "badge--warn"}">${switch (link.state()) { case ACTIVE -> "Works"; case EXPIRED -> "Expired"; case USED_UP -> "Used up"; case SUSPENDED -> !link.deleted() ? "No right to share" : link.folder() ? "Folder deleted" : "File deleted"; }}</span></td>
                 <td>${link.expiresMillis().map(formats::time).orElse("Never")}</td>
                 <td>${formats.number(link.downloads())}${link.limit().map(limit -> " of " + formats.number(limit)).orElse("")}</td>
                 <td class="num">

@@ -25,6 +25,7 @@ import dev.millrace.home.HomeTime;
 import dev.millrace.home.config.ConfigReader;
 import dev.millrace.home.config.NodeConfig;
 import dev.millrace.home.log.LogSetup;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Registration;
@@ -32,6 +33,7 @@ import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.recovery.CatalogCopier;
 import dev.millrace.service.Service;
+import dev.millrace.service.files.FileUses;
 import dev.millrace.storage.LocalStorageNodes;
 import dev.millrace.storage.StorageNode;
 import dev.millrace.storage.upkeep.SoleWriter;
@@ -111,6 +113,7 @@ public final class EmbeddedNode implements Millrace {
                 catalog,
                 raft,
                 content,
+                keys,
                 new CatalogCopier(
                     new CatalogCopier.Places(raft, raft, content, ids),
                     clock,
@@ -228,6 +231,11 @@ public final class EmbeddedNode implements Millrace {
   @Override
   public <Q extends Record, A extends Record> A call(Operation<Q, A> operation, Q request) {
     return service().as(Caller.HOME).call(operation, request);
+  }
+
+  @Override
+  public boolean mayHaveUses(KeyScope scope) {
+    return FileUses.mayExist(records, scope);
   }
 
   /// Begins to serve volunteers. The caller closes the desk before this node.

@@ -5,6 +5,7 @@ import dev.millrace.client.api.BearerToken;
 import dev.millrace.cluster.KeyRegister;
 import dev.millrace.content.LocalFiles;
 import dev.millrace.content.SealedContentStore;
+import dev.millrace.content.erased.ErasedList;
 import dev.millrace.content.keys.KeyDesk;
 import dev.millrace.home.Home;
 import dev.millrace.home.HomeFiles;
@@ -24,6 +25,7 @@ import dev.millrace.node.cluster.ClusterKeys;
 import dev.millrace.recovery.AnyNodeChunks;
 import dev.millrace.recovery.DiskCatalog;
 import dev.millrace.recovery.LostFiles;
+import dev.millrace.service.erase.EraseParts;
 import dev.millrace.wire.seal.MasterKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,6 +129,9 @@ final class KeyHolder {
 
   /// Stores a version of a catalog that was set aside in a bucket of the present one.
   void storeAgain(StoredVersion version, BucketName bucket) {
+    if (ErasedList.hasVersion(catalog, version.id())) {
+      return; // The catalog has not lost it.
+    }
     AnyNodeChunks chunks = new AnyNodeChunks(network.membership(), network.peers());
     Catalog volumes = new DiskCatalog(chunks.node(), storage.disks());
     try (var lost =
@@ -141,6 +146,11 @@ final class KeyHolder {
       new LostFiles(lost, new LocalFiles(catalog, content, leases, basis.ids()))
           .store(version, bucket);
     }
+  }
+
+  /// For the leading master, over the catalog of its term.
+  EraseParts eraseParts(Catalog own) {
+    return new EraseParts(own, content, keys, basis.ids(), basis.clock());
   }
 
   RemoteCatalog catalog() {

@@ -135,6 +135,7 @@ final class MasterRole implements AutoCloseable {
       doubts = results;
       LeaderAdmin admin = keepCluster(term, copier, results, duties);
       duties.add(NodeUpkeep.keepCatalog(term.catalog(), copier, time, basis.config(), basis.ids()));
+      duties.add(NodeUpkeep.finishErasures(holder.eraseParts(term.catalog())));
 
       duties.add(
           AlertDuty.start(

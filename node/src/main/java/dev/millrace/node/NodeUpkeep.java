@@ -13,6 +13,8 @@ import dev.millrace.net.Periodic;
 import dev.millrace.net.Registration;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.recovery.CatalogCopier;
+import dev.millrace.service.erase.EraseParts;
+import dev.millrace.service.erase.PendingErasures;
 import dev.millrace.service.retention.Expiry;
 import dev.millrace.service.retention.LifecycleExpiry;
 import dev.millrace.service.uploads.UploadExpiry;
@@ -23,6 +25,7 @@ import dev.millrace.storage.upkeep.Scrubber;
 import dev.millrace.storage.upkeep.SoleWriter;
 import dev.millrace.storage.upkeep.Upkeep;
 import dev.millrace.volumes.Disks;
+import dev.millrace.wire.seal.MasterKeys;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -38,6 +41,7 @@ final class NodeUpkeep {
   private static final Duration RETENTION_PAUSE = Duration.ofHours(1);
   private static final Duration EXPIRY_PAUSE = Duration.ofMinutes(1);
   private static final Duration INDEX_PAUSE = Duration.ofSeconds(5);
+  private static final Duration ERASURE_PAUSE = Duration.ofSeconds(5);
   private static final Duration COPY_LOOK = Duration.ofSeconds(1);
 
   /// The day of lifecycle rules. Only tests set the property.
@@ -58,6 +62,7 @@ final class NodeUpkeep {
       CountedCatalog catalog,
       Catalog own,
       SealedContentStore content,
+      MasterKeys keys,
       CatalogCopier copier) {}
 
   private final Parts parts;
@@ -98,7 +103,17 @@ final class NodeUpkeep {
             scrubber,
             parts.disks()));
     threads.add(keepCatalog(parts.catalog(), parts.copier(), parts.time(), config, ids));
+    threads.add(finishErasures(eraseParts(parts.catalog())));
     return threads;
+  }
+
+  private EraseParts eraseParts(Catalog catalog) {
+    return new EraseParts(catalog, parts.content(), parts.keys(), ids, clock);
+  }
+
+  /// Finishes interrupted erasures. In a cluster the leading master does this.
+  static Registration finishErasures(EraseParts parts) {
+    return new Periodic("erasures", ERASURE_PAUSE, new PendingErasures(parts)::step);
   }
 
   /// Copies the catalog and deletes what has expired. In a cluster the leading master does this.
@@ -136,6 +151,7 @@ final class NodeUpkeep {
   /// commit any more. So garbage can be freed at once, and no version will ever name a chunk that
   /// the catalog does not know.
   void lastRound(SoleWriter proof) {
+    finishErasuresOnce();
     parts.catalog().shut();
     boolean changed = parts.catalog().changes() > 0;
     try {
@@ -152,6 +168,14 @@ final class NodeUpkeep {
     } catch (MillraceException e) {
       // The next round does the remaining work.
       LOG.warn("event=last-round-failed reason=\"{}\"", e.getMessage());
+    }
+  }
+
+  private void finishErasuresOnce() {
+    try {
+      new PendingErasures(eraseParts(parts.catalog())).step();
+    } catch (MillraceException e) {
+      LOG.warn("event=erasure-not-finished reason=\"{}\"", e.getMessage());
     }
   }
 }

@@ -20,6 +20,7 @@ import dev.millrace.recovery.CatalogReturn;
 import dev.millrace.recovery.RecoveryParts;
 import dev.millrace.service.StoredKinds;
 import dev.millrace.service.accounts.RestoredAccess;
+import dev.millrace.service.erase.RestoredErasures;
 import dev.millrace.storage.LocalStorageNodes;
 import dev.millrace.storage.StorageNode;
 import dev.millrace.storage.StorageVolumes;
@@ -79,7 +80,8 @@ final class RecoverySession implements AutoCloseable {
                 new SealedContentStore(
                     catalog, nodes, new OpenVolumes(catalog, List.of(volumes), random), keys, ids)),
         CatalogConfig.embedded(home.catalog(), home.node(), clock, ids),
-        RecoverySession::keepRevocations);
+        RecoverySession::keepRevocations,
+        (catalog, erased) -> RestoredErasures.apply(catalog, erased, keys, ids, clock));
   }
 
   private static Optional<String> keepRevocations(Catalog next, Optional<Catalog> newest) {

@@ -75,7 +75,7 @@ final class ConsoleAnalysesTest {
     console.put("ben", "ward/bad.csv", "no table");
     console.put("ben", "ward/notes.md", "no recording");
     assertThat(ben.get("/analyses/ben").html().select(".badge").eachText())
-        .containsExactly("Uploaded", "Uploaded", "Uploaded", "Uploaded");
+        .containsExactly("Not analysed", "Not analysed", "Not analysed", "Not analysed");
 
     Answer confirm = ben.post("/analyses/ben/start", "subfolder", "ward/");
     assertThat(confirm.text()).contains("4 recordings", "1 question is open", "1 file will fail");
@@ -173,7 +173,8 @@ final class ConsoleAnalysesTest {
     emil.post("/analyses/emil/start", "file", "a.csv");
     assertThat(finished(emil, "emil").text()).contains("1 of 1 recording analysed");
     console.put("emil", "a.csv", TABLE + "3,63,98\n");
-    assertThat(emil.get("/analyses/emil").text()).contains("The file has changed since.");
+    assertThat(emil.get("/analyses/emil").text())
+        .contains("Not analysed", "The file has changed since");
   }
 
   private static Answer open(ConsoleUser user, Answer list, String file) {

@@ -1,23 +1,16 @@
 package dev.millrace.node;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Clock;
-import dev.millrace.cli.CommandLine;
-import dev.millrace.cli.command.Terminal;
 import dev.millrace.client.ObjectStore;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.BucketSettings.Versioning;
 import dev.millrace.testkit.SettableClock;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,15 +98,6 @@ final class RetentionCommandsTest {
   }
 
   private String run(String line, int status) {
-    var out = new ByteArrayOutputStream();
-    Map<String, String> environment = Map.of("MILLRACE_HOME", temp.resolve("home").toString());
-    var surroundings =
-        new Terminal.Surroundings(environment, temp, () -> ZoneOffset.UTC, false, () -> false);
-    var in = new ByteArrayInputStream("text\n".getBytes(UTF_8));
-    var terminal = new Terminal(in, out, out, surroundings, _ -> () -> {});
-    assertThat(CommandLine.run(line.split(" ", -1), new HomeAccess(), terminal))
-        .as("%s: %s", line, out)
-        .isEqualTo(status);
-    return out.toString(UTF_8);
+    return HomeCommands.run(temp, line, status);
   }
 }

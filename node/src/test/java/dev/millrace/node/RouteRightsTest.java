@@ -82,6 +82,7 @@ final class RouteRightsTest {
           "GET /uploads");
 
   private static final String REF = "{'bucket':'{bucket}','key':'{key}'}";
+  private static final String SCOPE = "{'bucket':'{bucket}','path':'{key}'}";
   private static final String MINE = "{'bucket':'bert','key':'mine'}";
   private static final String COUNT = "{'program':{'instruction':'count','arguments':[]},";
 
@@ -148,6 +149,20 @@ final class RouteRightsTest {
           "POST /links/{link} {'limit':1}",
           "DELETE /links/{link}",
           "GET /why/{bucket}?key={key}",
+          "POST /kept-versions/{bucket} {'key':'{key}','untilMillis':1}",
+          "GET /uses/{bucket}?path={key}",
+          "POST /uses/{bucket}/shared {'paths':['{key}']}",
+          "POST /uses/{bucket}/analyses {'keys':['{key}']}",
+          "POST /moves/{bucket} {'path':'{key}','toBucket':'bert','toPath':'stolen'}",
+          "POST /renames {'from':" + SCOPE + ",'to':{'bucket':'bert','path':'mine'}}",
+          "POST /renames {'to':" + SCOPE + ",'from':{'bucket':'bert','path':'mine'}}",
+          "POST /copy-sources {'copy':" + REF + ",'candidates':[" + MINE + "]}",
+          "POST /copy-sources {'copy':" + MINE + ",'candidates':[" + REF + "]}",
+          "POST /trash/{bucket}/suspend-links {'paths':['{key}']}",
+          "POST /trash/{bucket}/resume-links {'paths':['{key}']}",
+          "POST /deletions {'folders':{'bucket':'{bucket}','paths':['']},'period':{}}",
+          "GET /deletions/{bucket}?path={key}",
+          "POST /purges {'scope':" + SCOPE + "}",
           "GET /keep/{user}",
           "POST /keep/{bucket} {'byRequests':true}",
           "DELETE /old-versions/{bucket}?key={key}&version={version}&current={version}",
@@ -338,7 +353,9 @@ final class RouteRightsTest {
         String answer = send(lab.token("bert"), request, real);
         assertThat(answer)
             .as(request)
-            .matches("(?s)(40[34]|501) .*|200 \\{\"(entries|versions)\": ?\\[].*");
+            .matches(
+                "(?s)(40[34]|501) .*|200 \\{\"(entries|versions)\": ?\\[].*"
+                    + "|200 .*(\"paths\":\\[]|\"byKey\":\\{})}");
         for (String value :
             real.values().stream()
                 .sorted(Comparator.comparingInt(String::length).reversed())

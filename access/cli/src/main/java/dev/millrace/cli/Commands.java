@@ -34,6 +34,7 @@ import dev.millrace.cli.command.Command;
 import dev.millrace.cli.files.CatCommand;
 import dev.millrace.cli.files.CopyCommand;
 import dev.millrace.cli.files.DiskUseCommand;
+import dev.millrace.cli.files.EraseCommand;
 import dev.millrace.cli.files.GetCommand;
 import dev.millrace.cli.files.ListCommand;
 import dev.millrace.cli.files.MountCommand;
@@ -93,6 +94,7 @@ final class Commands {
                   new Summary("versions", "BUCKET/KEY", "List all versions of one object"),
                   new Summary(
                       "restore", "BUCKET/KEY", "Bring back an earlier version, or a whole folder"),
+                  new Summary("erase", "BUCKET/KEY", "Destroy a file with its copies and results"),
                   new Summary("sync", "SOURCE TARGET", "Copy the differences between two folders"),
                   new Summary(
                       "import",
@@ -237,6 +239,7 @@ final class Commands {
       case "rm" -> new RemoveCommand();
       case "versions" -> new VersionsCommand();
       case "restore" -> new RestoreCommand();
+      case "erase" -> new EraseCommand();
       case "du" -> new DiskUseCommand();
       case "cp" -> new CopyCommand(false);
       case "mv" -> new CopyCommand(true);

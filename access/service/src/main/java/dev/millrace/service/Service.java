@@ -22,10 +22,17 @@ import dev.millrace.service.accounts.Passwords;
 import dev.millrace.service.accounts.RightCheck;
 import dev.millrace.service.accounts.Throttle;
 import dev.millrace.service.analyses.AnalysisRecords;
+import dev.millrace.service.analyses.FileAnalyses;
 import dev.millrace.service.analyses.TemplateRecords;
 import dev.millrace.service.audit.Audit;
 import dev.millrace.service.audit.AuditReader;
 import dev.millrace.service.copies.FileCopies;
+import dev.millrace.service.copies.NotedCopies;
+import dev.millrace.service.erase.EraseParts;
+import dev.millrace.service.erase.Erasures;
+import dev.millrace.service.files.FileMoves;
+import dev.millrace.service.files.FileUses;
+import dev.millrace.service.files.Trash;
 import dev.millrace.service.guard.Guard;
 import dev.millrace.service.links.LinkVisits;
 import dev.millrace.service.links.Links;
@@ -92,6 +99,7 @@ public final class Service implements Access, AutoCloseable {
   private final ResumableUploads uploads;
   private final Accounts accounts;
   private final Guard guard;
+  private final Erasures erasures;
   private final StoredBucketRules bucketRules;
   private final PublicLinks publicLinks;
   private final VolunteerAdmin volunteers;
@@ -158,7 +166,20 @@ public final class Service implements Access, AutoCloseable {
     links.addTo(handlers, exports);
     this.publicLinks = new LinkVisits(links, throttle, parts.requests()::count, shared);
     new KeepRules(parts.catalog(), rights, audit, parts.requests(), parts.clock()).addTo(handlers);
-    new AnalysisRecords(records, guard, engine).addTo(handlers);
+    var analyses = new AnalysisRecords(records, new FileAnalyses(parts.catalog()), guard, engine);
+    analyses.addTo(handlers);
+    new FileUses(parts.catalog(), rights, links, analyses).addTo(handlers);
+    new FileMoves(parts.catalog(), guard, links, audit).addTo(handlers);
+    new Trash(parts.catalog(), rights, links, audit).addTo(handlers);
+    new NotedCopies(parts.catalog(), parts.content(), rights).addTo(handlers);
+    this.erasures =
+        new Erasures(
+            new EraseParts(
+                parts.catalog(), parts.content(), parts.keys(), parts.ids(), parts.clock()),
+            audit,
+            engine::jobs,
+            shared);
+    erasures.addTo(handlers);
     new TemplateRecords(records, audit).addTo(handlers);
     this.volunteers =
         new VolunteerAdmin(
@@ -208,6 +229,7 @@ public final class Service implements Access, AutoCloseable {
   /// Writes the rest of the audit log.
   @Override
   public void close() {
+    erasures.close();
     audit.close();
   }
 

@@ -4,6 +4,8 @@ import dev.millrace.service.accounts.Accounts;
 import dev.millrace.service.analyses.AnalysisRecords;
 import dev.millrace.service.analyses.TemplateRecords;
 import dev.millrace.service.audit.Audit;
+import dev.millrace.service.erase.Erasures;
+import dev.millrace.service.files.FolderDeletions;
 import dev.millrace.service.links.Links;
 import dev.millrace.service.records.Kind;
 import dev.millrace.service.retention.KeepRules;
@@ -25,7 +27,9 @@ public final class StoredKinds {
             AnalysisRecords.kinds(),
             TemplateRecords.kinds(),
             Audit.kinds(),
+            Erasures.kinds(),
             Links.kinds(),
+            FolderDeletions.kinds(),
             KeepRules.kinds(),
             StoredBucketRules.kinds(),
             AccessRules.kinds(),

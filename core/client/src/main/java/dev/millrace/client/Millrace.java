@@ -2,7 +2,9 @@ package dev.millrace.client;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.EraseOperations;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.model.KeyScope;
 
 /// Everything a person or a program can ask of Millrace: the same whether the node runs in this
 /// process or is reached over its API. Thread-safe. All failures are `MillraceException`.
@@ -18,6 +20,24 @@ public interface Millrace extends AutoCloseable {
     throw new MillraceException(
         ErrorCode.UNSUPPORTED,
         operation.name() + ": this node does not offer it: upgrade the node");
+  }
+
+  /// Calls [EraseOperations#ERASE] until the erasure has ended.
+  ///
+  /// @param meanwhile runs every few seconds. It can end the wait by throwing, but not the erasure
+  default EraseOperations.Erasure erase(EraseOperations.Erase request, Runnable meanwhile) {
+    EraseOperations.Answer answer = call(EraseOperations.ERASE, request);
+    while (answer.erasure().isEmpty()) {
+      meanwhile.run();
+      answer = call(EraseOperations.ERASE, request.withTicket(answer.ticket()));
+    }
+    return answer.erasure().get();
+  }
+
+  /// False when no link and no analysis hangs on a file or a folder, or the node can't tell. Unlike
+  /// [#call], it adds nothing to the time that a command takes to start.
+  default boolean mayHaveUses(KeyScope scope) {
+    return false;
   }
 
   /// Resumable uploads. UNSUPPORTED where the API is the way to them, as for a remote node.

@@ -13,6 +13,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Limits;
 import dev.millrace.client.Files;
+import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.mount.StoredFolder.Found;
@@ -54,10 +55,17 @@ public final class BucketTree implements FileTree, AutoCloseable {
   /// @param prefix empty, or it ends with `/`
   /// @param silence how long a call to the store may be without progress
   /// @param scratch a local folder for files that are being written
+  /// @param copies is told each written file that may be a copy of one that was read
   public BucketTree(
-      Files files, BucketName bucket, String prefix, Duration silence, Path scratch, Clock clock) {
+      Files files,
+      BucketName bucket,
+      String prefix,
+      Duration silence,
+      Path scratch,
+      Clock clock,
+      Consumer<MoveOperations.Copied> copies) {
     this.deadline = new Deadline(silence, clock);
-    this.store = new StoredFolder(files, bucket, prefix, deadline);
+    this.store = new StoredFolder(files, bucket, prefix, deadline, copies);
     this.tools = new OpenFile.Tools(store, new BlockCache(CACHE_BYTES), scratch, clock);
     this.lookups = new Lookups(clock);
     this.folder =
@@ -162,6 +170,7 @@ public final class BucketTree implements FileTree, AutoCloseable {
         .acquire(path)
         .orElseGet(() -> {
           Found.File current = file(path);
+          store.opened(current);
           return local.acquire(path, () -> OpenFile.of(tools, path, current));
         });
   }

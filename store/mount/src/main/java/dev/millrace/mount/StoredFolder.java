@@ -13,6 +13,7 @@ import dev.millrace.base.Text;
 import dev.millrace.client.Files;
 import dev.millrace.client.Files.PutRequest;
 import dev.millrace.client.OpenObject;
+import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.FileAttributes;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -62,9 +64,17 @@ final class StoredFolder {
   private final BucketName bucket;
   private final String prefix;
   private final Deadline deadline;
+  private final Consumer<MoveOperations.Copied> copies;
+  private final RecentReads reads = new RecentReads();
 
   /// @param prefix empty, or it ends with `/`
-  StoredFolder(Files files, BucketName bucket, String prefix, Deadline deadline) {
+  StoredFolder(
+      Files files,
+      BucketName bucket,
+      String prefix,
+      Deadline deadline,
+      Consumer<MoveOperations.Copied> copies) {
+    this.copies = copies;
     this.files = files;
     this.bucket = bucket;
     this.prefix = prefix;
@@ -146,13 +156,37 @@ final class StoredFolder {
     PutRequest request = put(path, sizeBytes, Optional.empty()).with(attributes);
     for (int attempt = 1; ; attempt++) {
       try {
-        return written(call(path, progress -> files.put(request, watched(body.get(), progress))));
+        Found.File file =
+            written(call(path, progress -> files.put(request, watched(body.get(), progress))));
+        noteSource(file);
+        return file;
       } catch (MillraceException e) {
         boolean lost = e.code() == ErrorCode.UNAVAILABLE || e.code() == ErrorCode.CHUNK_GONE;
         if (!lost || attempt == PUT_ATTEMPTS) {
           throw e;
         }
       }
+    }
+  }
+
+  void opened(Found.File file) {
+    reads.add(file.ref(), file.sizeBytes());
+  }
+
+  private void noteSource(Found.File file) {
+    var copied = new MoveOperations.Copied(file.ref(), reads.ofSize(file.sizeBytes()));
+    if (copied.candidates().isEmpty()) {
+      return;
+    }
+    try {
+      call(
+          path(file),
+          _ -> {
+            copies.accept(copied);
+            return copied;
+          });
+    } catch (MillraceException _) {
+      // The file is stored. Without the note, an erasure lists it as one with the same bytes.
     }
   }
 

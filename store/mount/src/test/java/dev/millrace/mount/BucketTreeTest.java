@@ -116,7 +116,7 @@ final class BucketTreeTest {
   }
 
   private BucketTree mount() {
-    return new BucketTree(store, LAB, "top/", Duration.ofMinutes(1), scratch, clock);
+    return new BucketTree(store, LAB, "top/", Duration.ofMinutes(1), scratch, clock, _ -> {});
   }
 
   private void step(BucketTree tree) {

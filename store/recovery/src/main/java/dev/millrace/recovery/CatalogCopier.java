@@ -5,10 +5,12 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.FolderTree;
 import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogBackup;
 import dev.millrace.content.ContentStore;
 import dev.millrace.content.ContentWriter;
+import dev.millrace.content.ErasedListFile;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.CatalogTag;
 import dev.millrace.model.Content;
@@ -35,6 +37,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -157,12 +160,14 @@ public final class CatalogCopier {
       if (content.losses().possible()) {
         findLastCopy();
       }
+      checkpointDue |= holdsErased();
     }
     if (now == changesCopied && !checkpointDue) {
       return;
     }
     if (copiedIndex < 0) {
       findLastCopy();
+      checkpointDue |= holdsErased();
     }
     if (checkpointDue
         || logCopies >= LOG_COPIES
@@ -209,6 +214,27 @@ public final class CatalogCopier {
     }
     checkpointDue = due;
     copiedIndex = end;
+  }
+
+  /// Whether a checkpoint is due because copies from before an erasure are kept. Only a checkpoint
+  /// lets them go, so there is one each day until they are gone.
+  private boolean holdsErased() {
+    List<Listed> lists = new ErasedListFile(catalog, content, ids).versions();
+    if (lists.isEmpty()) {
+      return false;
+    }
+    var lives =
+        new ListRequest(
+            BucketName.CATALOG, "life/", "/", false, Optional.empty(), Limits.PAGE_ENTRIES);
+    LongSummaryStatistics made =
+        catalog.query(new CatalogQuery.ListObjects(lives)).commonPrefixes().stream()
+            .flatMap(life -> copies(ListRequest.all(BucketName.CATALOG, life + "checkpoint/")))
+            .mapToLong(copy -> ((CopyName.Checkpoint) copy.name()).madeMillis())
+            .summaryStatistics();
+    // The list is written before the files are destroyed.
+    long endedMillis = lists.getFirst().createdMillis() + Duration.ofHours(1).toMillis();
+    return made.getMin() <= endedMillis
+        && clock.currentMillis() - made.getMax() >= Duration.ofDays(1).toMillis();
   }
 
   private boolean isTagged(Copy copy) {

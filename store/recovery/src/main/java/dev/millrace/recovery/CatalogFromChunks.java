@@ -7,6 +7,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.catalog.Lineage;
 import dev.millrace.catalog.raft.CatalogRebuild;
+import dev.millrace.catalog.raft.RaftCatalog;
 import dev.millrace.catalog.state.Holdings;
 import dev.millrace.content.ContentStore;
 import dev.millrace.model.BucketName;
@@ -76,6 +77,7 @@ public final class CatalogFromChunks {
       found.versions -= rebuild.finish(life).size();
     }
     try {
+      repeatErasures(target, found);
       place.take(target, life);
     } catch (IOException e) {
       throw CatalogPlace.failed(e);
@@ -90,6 +92,17 @@ public final class CatalogFromChunks {
         present instanceof PresentCatalog.Whole whole
             ? Optional.of(whole.holdings())
             : Optional.empty());
+  }
+
+  /// The chunks of erased files may not have been freed yet.
+  private void repeatErasures(Path rebuilt, Progress found) {
+    ErasedCopies erased = ErasedCopies.find(parts);
+    found.unreadable += erased.damaged() ? 1 : 0;
+    if (!erased.list().isEmpty()) {
+      try (RaftCatalog catalog = RaftCatalog.open(parts.config(rebuilt))) {
+        found.versions -= parts.erasures().applyAsLong(catalog, erased.list());
+      }
+    }
   }
 
   /// What a rebuild has found so far.

@@ -7,6 +7,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.raft.RaftCatalog;
 import dev.millrace.content.ContentStore;
+import dev.millrace.content.erased.ErasedList;
 import dev.millrace.model.Content;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.Stored;
@@ -15,22 +16,27 @@ import dev.millrace.recovery.Salvage.Salvaged;
 import dev.millrace.volumes.Disks;
 import dev.millrace.wire.seal.RecoveryCodec;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.ToLongBiFunction;
 
 /// The parts of a home without its catalog, which are needed to restore the catalog.
 ///
 /// @param codec opens the recovery headers of chunks
 /// @param contents returns the content that a catalog names
 /// @param inUse the home's catalog; its folder may be missing
+/// @param erasures repeats erasures in a catalog, and returns how many versions it has destroyed
 public record RecoveryParts(
     Disks disks,
     RecoveryCodec codec,
     Function<Catalog, ContentStore> contents,
     CatalogConfig inUse,
-    Revocations revocations) {
+    Revocations revocations,
+    ToLongBiFunction<Catalog, ErasedList> erasures) {
   NodeId node() {
     return inUse.self();
   }
@@ -64,17 +70,33 @@ public record RecoveryParts(
     return CatalogConfig.embedded(folder, node(), clock(), ids());
   }
 
-  /// Keeps a catalog that is about to replace the one in use from reviving revoked access.
+  /// Keeps a catalog that is about to replace the one in use from reviving erased files and revoked
+  /// access.
   ///
   /// @param inUseIsNewest false when the catalog in use may lack changes that were acknowledged
   /// @return what a person has to know
   Optional<String> keepRevocations(Catalog next, boolean inUseIsNewest) {
     if (!inUseIsNewest || !(PresentCatalog.look(inUse) instanceof PresentCatalog.Whole)) {
-      return revocations.keep(next, Optional.empty());
+      return keep(next, Optional.empty());
     }
     try (RaftCatalog newest = RaftCatalog.open(inUse)) {
-      return revocations.keep(next, Optional.of(newest));
+      return keep(next, Optional.of(newest));
     }
+  }
+
+  private Optional<String> keep(Catalog next, Optional<Catalog> newest) {
+    ErasedCopies found = ErasedCopies.find(this);
+    long erased =
+        erasures.applyAsLong(
+            next, found.list().plus(newest.map(ErasedList::read).orElse(ErasedList.EMPTY)));
+    List<String> notes = new ArrayList<>(revocations.keep(next, newest).stream().toList());
+    if (erased > 0) {
+      notes.add("versions that were erased since stay erased: " + erased);
+    }
+    if (found.damaged() && newest.isEmpty()) {
+      notes.add(ErasedCopies.DAMAGED);
+    }
+    return notes.stream().reduce((first, second) -> first + "; " + second);
   }
 
   /// The content of chunks, while no catalog names them.

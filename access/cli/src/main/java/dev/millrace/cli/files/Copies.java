@@ -23,6 +23,7 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,10 @@ final class Copies implements AutoCloseable {
     if (!listing.hasNext()) {
       throw selected.nothing(files);
     }
+    Optional<AffectedUses> uses =
+        move
+            ? Optional.of(new AffectedUses(session, source, options.recursive()))
+            : Optional.empty();
     try (Parallel parallel = new Parallel(session.stop())) {
       while (listing.hasNext()) {
         Listed listed = listing.next();
@@ -89,6 +94,8 @@ final class Copies implements AutoCloseable {
       }
       parallel.finish();
     }
+    uses.ifPresent(AffectedUses::nameLinks);
+    uses.ifPresent(it -> it.movedTo(selection, target));
   }
 
   // Copying a folder into itself would never end. Copying a name to itself does nothing.

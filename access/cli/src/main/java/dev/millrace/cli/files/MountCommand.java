@@ -14,6 +14,7 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.local.PathNames;
 import dev.millrace.cli.show.Printable;
+import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.mount.BucketTree;
 import dev.millrace.mount.Mount;
 import dev.millrace.mount.MountPoint;
@@ -60,7 +61,13 @@ public final class MountCommand implements Command {
     Path scratch = scratch(session, point, writes);
     BucketTree tree =
         new BucketTree(
-            session.millrace().files(), name.bucket(), prefix, timeout, scratch, Clock.system());
+            session.millrace().files(),
+            name.bucket(),
+            prefix,
+            timeout,
+            scratch,
+            Clock.system(),
+            copied -> session.millrace().call(MoveOperations.NOTE_COPY, copied));
     if (tree.isEmpty() && !prefix.isEmpty() && !writes) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_KEY,

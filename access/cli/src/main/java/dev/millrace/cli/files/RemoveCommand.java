@@ -12,11 +12,15 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
 import dev.millrace.client.Files;
+import dev.millrace.client.operation.TrashOperations;
+import dev.millrace.client.operation.UseOperations;
 import dev.millrace.model.KeyPattern;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 
 /// Removes objects as the versioning of their bucket says, or versions for good.
@@ -66,6 +70,7 @@ public final class RemoveCommand implements Command {
       session.each(
           ObjectName.parseAll(arguments.words()),
           name -> {
+            var uses = new AffectedUses(session, name, options.recursive());
             if (version.isPresent()) {
               removals.destroy(name.ref(version));
             } else if (old) {
@@ -74,6 +79,7 @@ public final class RemoveCommand implements Command {
             } else {
               removals.remove(name);
             }
+            uses.nameLinks();
           });
       report.summarise();
     }
@@ -129,6 +135,25 @@ public final class RemoveCommand implements Command {
           }
         }
         parallel.finish();
+      }
+      if (options.recursive()) {
+        report.takePeriod().ifPresent(period -> noteDeletion(name, period));
+      }
+    }
+
+    /// Tells the console which files a restore of the folder brings back.
+    private void noteDeletion(ObjectName name, TrashOperations.Period period) {
+      KeyScope folder = AffectedUses.scopes(name, true).getLast();
+      try {
+        var _ =
+            session
+                .millrace()
+                .call(
+                    TrashOperations.NOTE_DELETION,
+                    new TrashOperations.Deletion(
+                        new UseOperations.Paths(folder.bucket(), List.of(folder.path())), period));
+      } catch (MillraceException _) {
+        // The files are deleted. Without the note, the times of their markers tell the same.
       }
     }
 

@@ -6,11 +6,14 @@ import dev.millrace.cli.command.Session;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Shapes;
+import dev.millrace.client.operation.TrashOperations;
 import dev.millrace.model.DeleteMarker;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import java.util.LinkedHashMap;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Reports what an `rm` did, or would do. Thread-safe.
@@ -22,6 +25,9 @@ final class RemoveReport implements AutoCloseable {
 
   @GuardedBy("this")
   private long count;
+
+  @GuardedBy("this")
+  private LongSummaryStatistics times = new LongSummaryStatistics();
 
   /// @param versions whether versions are destroyed, and not objects removed
   RemoveReport(Session session, boolean versions, boolean dryRun) {
@@ -35,7 +41,17 @@ final class RemoveReport implements AutoCloseable {
     return dryRun;
   }
 
+  /// The times of the delete markers since the last call, if there are any.
+  synchronized Optional<TrashOperations.Period> takePeriod() {
+    LongSummaryStatistics taken = times;
+    times = new LongSummaryStatistics();
+    return taken.getCount() == 0
+        ? Optional.empty()
+        : Optional.of(new TrashOperations.Period(taken.getMin(), taken.getMax()));
+  }
+
   synchronized void removed(DeleteMarker marker) {
+    times.accept(marker.createdMillis());
     count++;
     if (json != null) {
       json.element(Shapes.version(marker));

@@ -61,12 +61,16 @@ public final class RestoreCommand implements Command {
     }
     new FolderRestore(session, at, arguments.flag("--delete"), arguments.flag("--dry-run"))
         .run(Selected.of(session.millrace().files(), name, options, true));
+    if (!arguments.flag("--dry-run")) {
+      new AffectedUses(session, name, options.recursive()).restored();
+    }
   }
 
   private static void one(ObjectName name, VersionId version, Session session) {
     ObjectInfo made =
         session.millrace().files().copy(name.ref(Optional.of(version)), name.bucket(), name.key());
     session.announce(made);
+    new AffectedUses(session, name, false).restored();
     session.answer(
         Shapes.version(made), "restored " + name + " from " + version + " as " + made.id());
   }

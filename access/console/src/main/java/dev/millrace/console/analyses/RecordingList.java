@@ -12,12 +12,14 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.AnalysisOperations.Analysis;
 import dev.millrace.client.operation.AnalysisOperations.Input;
 import dev.millrace.client.operation.AnalysisOperations.State;
+import dev.millrace.client.operation.UseOperations;
 import dev.millrace.console.files.Folder;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.Page;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,9 +43,54 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
       Comparator.comparing(key -> key.getBytes(UTF_8), Arrays::compareUnsigned);
 
   static RecordingList of(Millrace millrace, Folder folder, String after) {
-    Map<String, VersionId> versions = new HashMap<>();
-    Optional<String> end = readKeys(millrace.files(), folder, after, versions);
+    Set<String> stored = new HashSet<>();
+    Optional<String> end = readKeys(millrace.files(), folder, after, stored);
     Map<String, Analysis> analyses = newestByKey(millrace, folder);
+    Page<String> keys = rowKeys(folder, after, end, stored, analyses);
+    Map<String, Analysis> byContent = byContent(millrace, folder, keys);
+    if (!analyses.values().containsAll(byContent.values())) {
+      // The search by content may have noticed a rename.
+      analyses = newestByKey(millrace, folder);
+      keys = rowKeys(folder, after, end, stored, analyses);
+      byContent = byContent(millrace, folder, keys);
+    }
+    List<RecordingRow> rows = new ArrayList<>();
+    for (String key : keys.entries()) {
+      boolean exists = stored.contains(key);
+      Optional<Analysis> analysis = Optional.ofNullable((exists ? byContent : analyses).get(key));
+      boolean outdated =
+          !byContent.containsKey(key)
+              && Stream.ofNullable(analyses.get(key))
+                  .anyMatch(one -> one.inputs().getFirst().key().value().equals(key));
+      String note =
+          exists ? "The file has changed since its last analysis." : "The data is deleted.";
+      rows.add(
+          new RecordingRow(
+              ObjectRef.current(folder.bucket(), new ObjectKey(key)),
+              analysis,
+              analysis.flatMap(one -> report(millrace.files(), one)),
+              outdated ? note : ""));
+    }
+    return new RecordingList(rows, keys.last() ? end : Optional.of(keys.entries().getLast()));
+  }
+
+  /// A file has only the analysis of its present content.
+  private static Map<String, Analysis> byContent(
+      Millrace millrace, Folder folder, Page<String> keys) {
+    return millrace
+        .call(
+            UseOperations.FIND_ANALYSES,
+            new UseOperations.OfFiles(folder.bucket(), keys.map(ObjectKey::new).entries()))
+        .byKey();
+  }
+
+  /// The main files among the stored keys, and the analyses without a file here.
+  private static Page<String> rowKeys(
+      Folder folder,
+      String after,
+      Optional<String> end,
+      Set<String> stored,
+      Map<String, Analysis> analyses) {
     Set<String> parts = new HashSet<>();
     Set<String> resultFolders = new HashSet<>();
     for (Analysis one : analyses.values()) {
@@ -51,7 +98,7 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
       resultFolders.add(ResultFolder.of(one).prefix());
     }
     Set<String> keys = new TreeSet<>(BY_BYTES);
-    Recordings.mainFiles(versions.keySet()).stream()
+    Recordings.mainFiles(stored).stream()
         .filter(key -> !parts.contains(key))
         .filter(key -> !resultFolders.contains(Folder.containing(folder.bucket(), key).prefix()))
         .forEach(keys::add);
@@ -59,20 +106,7 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
         .filter(key -> BY_BYTES.compare(key, after) > 0)
         .filter(key -> end.isEmpty() || BY_BYTES.compare(key, end.get()) <= 0)
         .forEach(keys::add);
-    List<RecordingRow> rows =
-        keys.stream()
-            .limit(PAGE_RECORDINGS)
-            .map(key -> {
-              Optional<Analysis> analysis = Optional.ofNullable(analyses.get(key));
-              return new RecordingRow(
-                  ObjectRef.current(folder.bucket(), new ObjectKey(key)),
-                  analysis,
-                  analysis.flatMap(one -> report(millrace.files(), one)),
-                  analysis.map(one -> note(one, key, versions)).orElse(""));
-            })
-            .toList();
-    return new RecordingList(
-        rows, keys.size() > rows.size() ? Optional.of(rows.getLast().file().key().value()) : end);
+    return Page.first(keys.stream(), PAGE_RECORDINGS);
   }
 
   /// The analyses whose data or result lies in a folder, by the keys of their rows.
@@ -95,7 +129,7 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
 
   /// Returns the last key that was read, if more follow.
   private static Optional<String> readKeys(
-      Files files, Folder folder, String after, Map<String, VersionId> versions) {
+      Files files, Folder folder, String after, Set<String> stored) {
     ListRequest all = ListRequest.all(folder.bucket(), folder.prefix());
     Optional<ListRequest.Cursor> cursor =
         Optional.of(after)
@@ -103,22 +137,10 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
             .map(key -> new ListRequest.Cursor(key, Optional.empty()));
     do {
       ListPage page = files.list(cursor.map(all::from).orElse(all));
-      page.entries().forEach(entry -> versions.put(entry.key().value(), entry.version()));
+      page.entries().forEach(entry -> stored.add(entry.key().value()));
       cursor = page.next();
-    } while (cursor.isPresent() && versions.size() < PAGE_KEYS);
+    } while (cursor.isPresent() && stored.size() < PAGE_KEYS);
     return cursor.map(ListRequest.Cursor::key);
-  }
-
-  private static String note(Analysis analysis, String key, Map<String, VersionId> versions) {
-    Input main = analysis.inputs().getFirst();
-    if (!main.key().value().equals(key)) {
-      return "";
-    }
-    VersionId current = versions.get(key);
-    if (current == null) {
-      return "The data is deleted.";
-    }
-    return current.equals(main.version().orElse(current)) ? "" : "The file has changed since.";
   }
 
   /// A job that has failed may have left no report, or that of an earlier analysis.

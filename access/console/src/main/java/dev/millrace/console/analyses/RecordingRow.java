@@ -20,7 +20,7 @@ public record RecordingRow(
   private static final int NAMED_PERSONS = 5;
 
   public enum State {
-    UPLOADED("Uploaded", ""),
+    UPLOADED("Not analysed", ""),
     WAITING("Waiting", "badge--live"),
     RUNNING("Running", "badge--live"),
     DONE("Done", "badge--ok"),

@@ -3,6 +3,7 @@ package dev.millrace.console.analyses;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.run.Analyses;
 import dev.millrace.client.Files;
+import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.AnalysisOperations.Analysis;
 import dev.millrace.console.files.Folder;
 import dev.millrace.console.frame.Url;
@@ -10,6 +11,8 @@ import dev.millrace.console.frame.Visit;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /// The folder with the result of one recording.
 ///
@@ -26,11 +29,26 @@ public record ResultFolder(BucketName bucket, ObjectKey path) {
   }
 
   /// Where the console puts the result of a recording. It lies in the recording's folder, so that
-  /// the same people may read it.
-  static ResultFolder beside(ObjectRef file) {
-    String folder = Folder.containing(file.bucket(), file.key().value()).prefix();
-    return new ResultFolder(
-        file.bucket(), new ObjectKey(folder + "analyses/" + Folder.nameOf(file.key())));
+  /// the same people may read it. It gets a number while its place has the result of a file that
+  /// was renamed.
+  static ResultFolder beside(Millrace millrace, ObjectRef file) {
+    String usual =
+        Folder.containing(file.bucket(), file.key().value()).prefix()
+            + "analyses/"
+            + Folder.nameOf(file.key());
+    Set<String> taken =
+        new Analyses(millrace)
+            .list(file.bucket() + "/" + usual).stream()
+                .filter(one ->
+                    !one.inputs().getFirst().bucket().equals(file.bucket())
+                        || !one.inputs().getFirst().key().equals(file.key()))
+                .map(one -> one.path().value())
+                .collect(Collectors.toSet());
+    String path = usual;
+    for (int number = 2; taken.contains(path); number++) {
+      path = usual + " (" + number + ")";
+    }
+    return new ResultFolder(file.bucket(), new ObjectKey(path));
   }
 
   Report report(Files files) {

@@ -82,7 +82,7 @@ public final class StartPages {
   }
 
   private static void submit(Visit visit, List<StoredSource> files, Template template) {
-    ResultFolder result = ResultFolder.beside(files.getFirst().ref());
+    ResultFolder result = ResultFolder.beside(visit.millrace(), files.getFirst().ref());
     new Analyses(visit.millrace())
         .start(
             result.bucket(),

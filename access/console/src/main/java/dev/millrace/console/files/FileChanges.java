@@ -1,24 +1,29 @@
 package dev.millrace.console.files;
 
-import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.Files;
-import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.MoveOperations;
+import dev.millrace.client.operation.TrashOperations;
+import dev.millrace.client.operation.TrashOperations.Period;
+import dev.millrace.client.operation.UseOperations;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Url;
 import dev.millrace.console.frame.Visit;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.DeleteMarker;
-import dev.millrace.model.ListRequest;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
-import dev.millrace.model.ObjectRef;
 import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Deletes, restores and renames a selection, one [Batch] in each request.
 public final class FileChanges {
@@ -44,6 +49,8 @@ public final class FileChanges {
     routes.post("/files/{bucket}/undelete", FileChanges::undelete);
     routes.post("/files/{bucket}/rename-dialog", visit -> visit.dialog("files/rename", one(visit)));
     routes.post("/files/{bucket}/rename", FileChanges::rename);
+    TrashPages.addTo(routes);
+    EraseDialog.addTo(routes);
   }
 
   /// The undo is for the delete markers from the time of the first to that of the last one, so that
@@ -59,9 +66,22 @@ public final class FileChanges {
       return;
     }
     Batch batch = Batch.read(files, selection, visit.form(), false);
-    List<DeleteMarker> markers =
-        batch.apply(
-            entry -> Optional.of(files.delete(bucket, entry.key(), Optional.of(entry.version()))));
+    long links =
+        visit
+            .form()
+            .number("links")
+            .orElseGet(() -> visit.call(TrashOperations.SUSPEND_LINKS, paths(selection)).links());
+
+    List<DeleteMarker> markers;
+    try {
+      markers =
+          batch.apply(entry ->
+              Optional.of(files.delete(bucket, entry.key(), Optional.of(entry.version()))));
+    } catch (MillraceException e) {
+      visit.call(TrashOperations.RESUME_LINKS, paths(selection));
+      throw e;
+    }
+    long count = countFiles(markers.stream().map(DeleteMarker::key));
     LongSummaryStatistics times =
         markers.stream().mapToLong(DeleteMarker::createdMillis).summaryStatistics();
     visit.form().number("from").ifPresent(times::accept);
@@ -70,12 +90,24 @@ public final class FileChanges {
         forGood || times.getCount() == 0
             ? Map.of()
             : Map.of("from", Long.toString(times.getMin()), "to", Long.toString(times.getMax()));
-    if (continues(visit, "/delete", "Deleting", batch, markers.size(), period)) {
+    if (!period.isEmpty() && !selection.folders().isEmpty()) {
+      visit.call(
+          TrashOperations.NOTE_DELETION,
+          new TrashOperations.Deletion(
+              paths(selection), new Period(times.getMin(), times.getMax())));
+    }
+    Map<String, String> kept = new HashMap<>(period);
+    kept.put("links", Long.toString(links));
+    if (continues(visit, "/delete", "Deleting", batch.next(), count, kept)) {
       return;
     }
     Folder folder = selection.folder();
     String text =
-        "Deleted " + total(visit, markers.size()) + " from " + visit.formats().name(folder.name());
+        "Deleted "
+            + total(visit, count)
+            + " from "
+            + visit.formats().name(folder.name())
+            + linkNote(visit, 0, links);
     if (period.isEmpty()) {
       visit.done(text, folder.url());
     } else {
@@ -89,63 +121,146 @@ public final class FileChanges {
         .anyMatch(it -> it.name().equals(bucket) && it.settings().replaces());
   }
 
-  /// Removes delete markers, so that the files are again the versions that they were.
+  /// Removes delete markers, so that the files are again the versions that they were. A folder gets
+  /// back what its last deletion took.
   private static void undelete(Visit visit) {
     Selection selection = Selection.of(visit);
     Files files = visit.millrace().files();
+    BucketName bucket = selection.folder().bucket();
     Form form = visit.form();
-    long from = form.number("from").orElse(0L);
-    long to = form.number("to").orElse(Long.MAX_VALUE);
+    Map<String, String> kept = new HashMap<>();
+    Predicate<Listed> wanted = ofDeletion(visit, selection, kept);
     Batch batch = Batch.read(files, selection, form, true);
     List<Listed> restored =
         batch.apply(entry -> {
-          if (!entry.deleteMarker() || entry.createdMillis() < from || entry.createdMillis() > to) {
+          if (!entry.deleteMarker() || !wanted.test(entry)) {
             return Optional.empty();
           }
-          files.destroy(ref(selection, entry));
+          files.destroy(entry.in(bucket));
           // The versions under the marker may have been freed.
-          return Listing.newest(files, selection.folder().bucket(), entry.key().value(), false);
+          return Listing.newest(files, bucket, entry.key().value(), false);
         });
-    Map<String, String> period = Map.of("from", form.text("from"), "to", form.text("to"));
-    if (!continues(visit, "/undelete", "Restoring", batch, restored.size(), period)) {
-      visit.done("Restored " + total(visit, restored.size()), selection.folder().url());
+    long count = countFiles(restored.stream().map(Listed::key));
+    long left =
+        form.number("left").orElse(0L)
+            + countFiles(
+                batch.entries().stream()
+                    .filter(Listed::deleteMarker)
+                    .filter(wanted.negate())
+                    .map(Listed::key));
+    kept.put("left", Long.toString(left));
+    if (!continues(visit, "/undelete", "Restoring", batch.next(), count, kept)) {
+      long links = visit.call(TrashOperations.RESUME_LINKS, paths(selection)).links();
+      visit.done(
+          "Restored "
+              + total(visit, count)
+              + sentence(visit, links, "link", "works again", "work again")
+              + sentence(
+                  visit,
+                  form.number("from").isPresent() ? 0 : left,
+                  "file",
+                  "deleted earlier stays in the trash",
+                  "deleted earlier stay in the trash"),
+          selection.folder().url());
     }
   }
 
-  /// Copies each file by reference, and then deletes the version that was copied. After a failure
-  /// every file has its old name, its new name, or both.
+  /// Tells the markers that a restore removes.
+  ///
+  /// @param kept gets the fields by which the next batch tells the same
+  private static Predicate<Listed> ofDeletion(
+      Visit visit, Selection selection, Map<String, String> kept) {
+    if (visit.form().number("from").isPresent()) {
+      Period undone = period(visit, "", selection.folder(), kept);
+      return marker -> undone.contains(marker.createdMillis());
+    }
+    List<Folder> folders = selection.folders();
+    List<Period> periods =
+        IntStream.range(0, folders.size())
+            .mapToObj(i -> period(visit, "-" + i, folders.get(i), kept))
+            .toList();
+    return marker ->
+        selection.files().contains(marker.key())
+            || IntStream.range(0, folders.size())
+                .anyMatch(i ->
+                    marker.key().value().startsWith(folders.get(i).prefix())
+                        && periods.get(i).contains(marker.createdMillis()));
+  }
+
+  /// The period in the form's fields with a suffix, or else that of the folder's last deletion.
+  private static Period period(
+      Visit visit, String suffix, Folder folder, Map<String, String> kept) {
+    Form form = visit.form();
+    Period period =
+        form.number("from" + suffix)
+            .map(from -> new Period(from, form.number("to" + suffix).orElse(Long.MAX_VALUE)))
+            .orElseGet(() ->
+                visit.call(
+                    TrashOperations.LAST_DELETION, new KeyScope(folder.bucket(), folder.prefix())));
+    kept.put("from" + suffix, Long.toString(period.fromMillis()));
+    kept.put("to" + suffix, Long.toString(period.toMillis()));
+    return period;
+  }
+
   private static void rename(Visit visit) {
     Selection selection = one(visit);
-    Files files = visit.millrace().files();
+    Form form = visit.form();
     BucketName bucket = selection.folder().bucket();
     boolean isFolder = selection.files().isEmpty();
     String source = selection.keys().getFirst();
     Folder parent =
         isFolder ? selection.folders().getFirst().parent() : Folder.containing(bucket, source);
-    String name = checkedName(visit.form().required("name"));
+    String name = checkedName(form.required("name"));
     String target = parent.prefix() + name + (isFolder ? "/" : "");
-    if (isFolder && target.startsWith(source)) {
-      throw Form.invalid("name: a folder can’t move into itself: choose another name");
+    MoveOperations.Moved moved =
+        visit.call(
+            MoveOperations.MOVE,
+            new MoveOperations.Move(
+                bucket,
+                source,
+                bucket,
+                target,
+                form.checked("join"),
+                form.decoded("after").stream().findFirst()));
+    long links = form.number("links").orElse(0L) + moved.links();
+    long suspended = form.number("suspended").orElse(0L) + moved.suspendedLinks();
+    Map<String, String> kept =
+        Map.of("name", name, "links", Long.toString(links), "suspended", Long.toString(suspended));
+    Map<String, String> next =
+        moved.next().map(key -> Map.of("after", Url.encode(key))).orElse(Map.of());
+    if (!continues(visit, "/rename", "Renaming", next, moved.files(), kept)) {
+      visit.done(
+          "Renamed " + total(visit, moved.files()) + linkNote(visit, links, suspended),
+          selection.folder().url());
     }
-    if (!visit.caller().may(Right.DELETE, bucket, source)) {
-      throw new MillraceException(
-          ErrorCode.ACCESS_DENIED, "rename: it needs the right to delete: ask your administrator");
-    }
-    boolean joins = isFolder && visit.form().checked("join");
-    if (!joins && exists(files, bucket, target, isFolder)) {
-      throw Form.invalid("name '" + Text.printable(name) + "': it exists already: choose another");
-    }
-    Batch batch = Batch.read(files, selection, visit.form(), false);
-    List<DeleteMarker> moved =
-        batch.apply(entry -> {
-          var key = new ObjectKey(target + entry.key().value().substring(source.length()));
-          files.copy(ref(selection, entry), bucket, key);
-          return Optional.of(files.delete(bucket, entry.key(), Optional.of(entry.version())));
-        });
-    Map<String, String> fields = Map.of("name", name, "join", "on");
-    if (!continues(visit, "/rename", "Renaming", batch, moved.size(), fields)) {
-      visit.done("Renamed " + total(visit, moved.size()), selection.folder().url());
-    }
+  }
+
+  /// What became of links, as sentences to append to one without a full stop. Empty without links.
+  static String linkNote(Visit visit, long moved, long suspended) {
+    return sentence(visit, moved, "link", "follows to the new name", "follow to the new name")
+        + sentence(visit, suspended, "link", "is suspended", "are suspended");
+  }
+
+  /// A further sentence about some things, if there are any.
+  static String sentence(Visit visit, long count, String noun, String one, String many) {
+    return count == 0
+        ? ""
+        : ". " + visit.formats().count(count, noun) + " " + (count == 1 ? one : many);
+  }
+
+  /// A selected file whose key ends with a slash would stand for its whole folder.
+  static UseOperations.Paths paths(Selection selection) {
+    return new UseOperations.Paths(
+        selection.folder().bucket(),
+        Stream.concat(
+                selection.files().stream().map(ObjectKey::value).filter(key -> !key.endsWith("/")),
+                selection.folders().stream().map(Folder::prefix))
+            .toList());
+  }
+
+  /// The key that keeps an empty folder is not a file.
+  private static long countFiles(Stream<ObjectKey> keys) {
+    return keys.filter(key -> !key.value().endsWith("/")).count();
   }
 
   /// A name that a person has typed for a file or a folder. Slashes in it make folders.
@@ -160,11 +275,6 @@ public final class FileChanges {
     return name;
   }
 
-  private static boolean exists(Files files, BucketName bucket, String key, boolean isFolder) {
-    return files.list(ListRequest.all(bucket, key).limitedTo(1)).entries().stream()
-        .anyMatch(entry -> isFolder || entry.key().value().equals(key));
-  }
-
   private static Selection one(Visit visit) {
     Selection selection = Selection.of(visit);
     if (selection.size() != 1 || selection.keys().getFirst().isEmpty()) {
@@ -174,13 +284,20 @@ public final class FileChanges {
   }
 
   /// Answers with the form for the next batch, if there is one.
-  private static boolean continues(
-      Visit visit, String action, String verb, Batch batch, int count, Map<String, String> kept) {
-    if (batch.next().isEmpty()) {
+  ///
+  /// @param position the fields that say where it begins
+  static boolean continues(
+      Visit visit,
+      String action,
+      String verb,
+      Map<String, String> position,
+      long count,
+      Map<String, String> kept) {
+    if (position.isEmpty()) {
       return false;
     }
     Map<String, String> fields = new HashMap<>(kept);
-    fields.putAll(batch.next());
+    fields.putAll(position);
     fields.put("done", Long.toString(visit.form().number("done").orElse(0L) + count));
     Selection selection = Selection.of(visit);
     String text = verb + ": " + total(visit, count) + " so far. Keep this tab open.";
@@ -189,11 +306,7 @@ public final class FileChanges {
     return true;
   }
 
-  private static String total(Visit visit, int count) {
+  static String total(Visit visit, long count) {
     return visit.formats().count(visit.form().number("done").orElse(0L) + count, "file");
-  }
-
-  private static ObjectRef ref(Selection selection, Listed entry) {
-    return new ObjectRef(selection.folder().bucket(), entry.key(), Optional.of(entry.version()));
   }
 }

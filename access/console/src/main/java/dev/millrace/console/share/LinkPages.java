@@ -43,6 +43,7 @@ public final class LinkPages {
             visit.dialog(
                 "share/change", visit.call(LinkOperations.GET_LINK, new LinkId(visit.path("id")))));
     routes.post(PATH + "/{id}", LinkPages::change);
+    routes.post(PATH + "/{id}/keep", FileEnd::keep);
     routes.get(PATH + "/{id}/revoke", LinkPages::askToRevoke);
     routes.post(
         PATH + "/{id}/revoke",

@@ -1,5 +1,8 @@
 package dev.millrace.service.analyses;
 
+import static dev.millrace.service.analyses.StoredAnalysis.KIND;
+import static dev.millrace.service.records.Versions.unlessMissing;
+
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.run.Analyses;
 import dev.millrace.analysis.run.StoredSource;
@@ -15,13 +18,15 @@ import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.AnalysisOperations;
 import dev.millrace.client.operation.AnalysisOperations.Analysis;
 import dev.millrace.client.operation.AnalysisOperations.AnalysisPage;
-import dev.millrace.client.operation.AnalysisOperations.Input;
 import dev.millrace.client.operation.AnalysisOperations.State;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ContentTag;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobState;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VolunteerUse;
@@ -35,7 +40,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /// Starts, lists and deletes analyses. An analysis belongs to the folder of its result: all who may
 /// read that folder see it. Its state is not stored, but read from its job and its report.
@@ -46,35 +50,21 @@ public final class AnalysisRecords {
   /// The report of a failure is smaller than this.
   private static final int FAILURE_BYTES = 1 << 20;
 
-  /// The key is `BUCKET/PATH`.
-  private static final Kind<Started> KIND = new Kind<>("analysis", Started.class, Kind.Access.NONE);
-
-  /// A stored analysis.
-  ///
-  /// @param inputs the first ones, when there are many
-  record Started(
-      BucketName bucket,
-      ObjectKey path,
-      List<Input> inputs,
-      String template,
-      JobId job,
-      long startedMillis) {
-    static final int MOST_INPUTS = 100;
-  }
-
   private final Records records;
+  private final FileAnalyses byFile;
   private final Guard guard;
   private final Millrace engine;
 
   /// @param engine without a check of rights
-  public AnalysisRecords(Records records, Guard guard, Millrace engine) {
+  public AnalysisRecords(Records records, FileAnalyses byFile, Guard guard, Millrace engine) {
+    this.byFile = byFile;
     this.records = records;
     this.guard = guard;
     this.engine = engine;
   }
 
   public static List<Kind<?>> kinds() {
-    return List.of(KIND);
+    return List.of(KIND, StoredAnalysis.BY_FILE);
   }
 
   public void addTo(Handlers handlers) {
@@ -90,7 +80,7 @@ public final class AnalysisRecords {
           "analysis: no inputs, or a path with a final '/': name the files and the folder");
     }
     Template template = BuiltIn.orJson(request.template());
-    String key = request.bucket() + "/" + request.path();
+
     JobProgress progress =
         guard
             .jobs(caller)
@@ -102,17 +92,17 @@ public final class AnalysisRecords {
                     Optional.of(request.path()),
                     request.volunteers().orElse(VolunteerUse.NONE)));
     var started =
-        new Started(
+        new StoredAnalysis(
             request.bucket(),
             request.path(),
-            request.inputs().stream().limit(Started.MOST_INPUTS).toList(),
+            request.inputs().stream().limit(StoredAnalysis.MOST_INPUTS).toList(),
             template.name(),
             progress.job().id(),
-            progress.job().createdMillis());
-    Optional<Row<Started>> earlier = records.get(KIND, key);
-    records.change(KIND.put(key, started));
+            progress.job().createdMillis(),
+            List.of());
+    Optional<StoredAnalysis> earlier = byFile.put(started);
     if (earlier.isPresent() && may(caller, Right.DELETE, started)) {
-      cancel(earlier.get().value());
+      cancel(earlier.get());
       // The new result need not have all the files of the earlier one.
       Set<JobId> current = new HashSet<>(List.of(started.job()));
       progress.job().reusedFrom().ifPresent(current::add);
@@ -121,7 +111,7 @@ public final class AnalysisRecords {
     return view(started).orElseGet(() -> view(started, State.WAITING, Optional.empty()));
   }
 
-  private boolean may(Caller caller, Right right, Started analysis) {
+  private boolean may(Caller caller, Right right, StoredAnalysis analysis) {
     return guard.may(caller, right, analysis.bucket(), analysis.path() + "/");
   }
 
@@ -130,8 +120,8 @@ public final class AnalysisRecords {
     Optional<String> after = selection.after();
     while (true) {
       var page = records.list(KIND, selection.under().orElse(""), after, PAGE);
-      for (Row<Started> row : page.entries()) {
-        Started one = row.value();
+      for (Row<StoredAnalysis> row : page.entries()) {
+        StoredAnalysis one = row.value();
         if (may(caller, Right.READ, one)
             && selection.input().map(input -> reads(one, input)).orElse(true)) {
           view(one).ifPresent(found::add);
@@ -147,14 +137,30 @@ public final class AnalysisRecords {
     }
   }
 
-  private static boolean reads(Started analysis, String place) {
+  /// The analysis of a file's content, under whatever name it was made, among those whose results
+  /// the caller may read.
+  ///
+  /// @param file a current version that the caller may read
+  public Optional<Analysis> ofFile(Caller caller, BucketName bucket, Listed file) {
+    return byFile
+        .of(
+            KeyScope.of(bucket, file.key()),
+            ContentTag.of(file),
+            result -> guard.may(caller, Right.WRITE, result.bucket(), result.path()))
+        .stream()
+        .filter(one -> may(caller, Right.READ, one))
+        .flatMap(one -> view(one).stream())
+        .findFirst();
+  }
+
+  private static boolean reads(StoredAnalysis analysis, String place) {
     return analysis.inputs().stream()
         .map(input -> input.bucket() + "/" + input.key())
         .anyMatch(input -> place.endsWith("/") ? input.startsWith(place) : input.equals(place));
   }
 
   /// Absent when its files were removed in another way.
-  private Optional<Analysis> view(Started analysis) {
+  private Optional<Analysis> view(StoredAnalysis analysis) {
     Optional<JobInfo> job = unlessMissing(() -> engine.jobs().progress(analysis.job()).job());
     return switch (job.map(JobInfo::state).orElse(JobState.SUCCEEDED)) {
       case ACCEPTED -> Optional.of(view(analysis, State.WAITING, Optional.empty()));
@@ -176,7 +182,7 @@ public final class AnalysisRecords {
     };
   }
 
-  private Optional<String> failure(Started analysis) {
+  private Optional<String> failure(StoredAnalysis analysis) {
     var report =
         ObjectRef.current(analysis.bucket(), new ObjectKey(analysis.path() + "/" + Report.FILE));
     try {
@@ -191,7 +197,7 @@ public final class AnalysisRecords {
     }
   }
 
-  private static Analysis view(Started one, State state, Optional<String> failure) {
+  private static Analysis view(StoredAnalysis one, State state, Optional<String> failure) {
     return new Analysis(
         one.bucket(),
         one.path(),
@@ -205,13 +211,13 @@ public final class AnalysisRecords {
 
   private void delete(Caller caller, AnalysisOperations.OfResult request) {
     String key = request.bucket() + "/" + request.path();
-    Optional<Row<Started>> row =
+    Optional<Row<StoredAnalysis>> row =
         records.get(KIND, key).filter(it -> may(caller, Right.READ, it.value()));
     if (row.isEmpty()) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_RECORD, Text.printable(key) + ": no such analysis: check the folder");
     }
-    Started analysis = row.get().value();
+    StoredAnalysis analysis = row.get().value();
     if (!may(caller, Right.DELETE, analysis)) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
@@ -219,16 +225,16 @@ public final class AnalysisRecords {
     }
     cancel(analysis);
     deleteResult(caller, analysis, Set.of());
-    records.change(KIND.delete(row.get()));
+    byFile.forget(analysis.result(), analysis.job());
   }
 
-  private void cancel(Started analysis) {
+  private void cancel(StoredAnalysis analysis) {
     var _ = unlessMissing(() -> engine.jobs().cancel(analysis.job()));
   }
 
   /// Deletes what jobs have written to the folder. Files of people stay, and so do the results of
   /// other recordings in folders below it.
-  private void deleteResult(Caller caller, Started analysis, Set<JobId> except) {
+  private void deleteResult(Caller caller, StoredAnalysis analysis, Set<JobId> except) {
     String folder = analysis.path() + "/";
     Files files = guard.files(caller);
     for (StoredSource file : StoredSource.under(engine.files(), analysis.bucket(), folder)) {
@@ -240,18 +246,6 @@ public final class AnalysisRecords {
           && engine.files().stat(ref).producer().filter(job -> !except.contains(job)).isPresent()) {
         var _ = unlessMissing(() -> files.delete(ref.bucket(), ref.key(), ref.version()));
       }
-    }
-  }
-
-  private static <T> Optional<T> unlessMissing(Supplier<T> call) {
-    try {
-      return Optional.of(call.get());
-    } catch (MillraceException e) {
-      return switch (e.code()) {
-        case NO_SUCH_JOB, NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION, INPUT_CHANGED ->
-            Optional.empty();
-        default -> throw e;
-      };
     }
   }
 }

@@ -174,8 +174,10 @@ final class LinkVisit implements PublicLinks.OpenLink {
         && Refusals.hidingNames(() ->
             links
                 .find(id)
-                .filter(
-                    row -> row.value().terms().equals(link.terms()) && links.permitted(row.value()))
+                .filter(row ->
+                    row.value().terms().equals(link.terms())
+                        && links.permitted(row.value())
+                        && !links.isDeleted(row.value()))
                 .isPresent());
   }
 

@@ -50,6 +50,9 @@ public final class LinkVisits implements PublicLinks {
     if (link.usedUp() && !link.usage().mayResume(visitor.address(), now)) {
       throw Refusals.usedUp();
     }
+    if (Refusals.hidingNames(() -> links.isDeleted(link))) {
+      throw Refusals.noFile();
+    }
     Optional<String> hash = link.terms().passwordHash();
     if (hash.isPresent()
         && visitor.pass().filter(pass -> token.accepts(pass, hash.get(), now)).isEmpty()) {

@@ -26,8 +26,8 @@ import dev.millrace.model.ListRequest;
 import dev.millrace.model.Missing;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
-import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
 import dev.millrace.service.accounts.Passwords;
 import dev.millrace.service.accounts.RightCheck;
@@ -44,6 +44,7 @@ import dev.millrace.service.records.Updates;
 import dev.millrace.wire.seal.MasterKeys;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -74,17 +75,19 @@ public final class Links {
 
   private final Parts parts;
   private final Records records;
+  private final FileLinks fileLinks;
   private final SecureRandom random;
   private final Updates updates = new Updates();
 
   public Links(Parts parts, SecureRandom random) {
     this.parts = parts;
     this.records = new Records(parts.catalog());
+    this.fileLinks = new FileLinks(parts.catalog());
     this.random = random;
   }
 
   public static List<Kind<?>> kinds() {
-    return List.of(StoredLink.KIND, StoredLink.BY_USER);
+    return List.of(StoredLink.KIND, StoredLink.BY_USER, StoredLink.BY_FILE);
   }
 
   public void addTo(Handlers handlers, Exports exports) {
@@ -119,7 +122,7 @@ public final class Links {
     try {
       Optional<Caller> maker = parts.callers().apply(link.userId());
       maker.ifPresent(caller -> requireRights(caller, target.bucket(), target.path()));
-      return maker.isPresent() && bucketId(target.bucket()) == target.bucketId();
+      return maker.isPresent() && fileLinks.bucketId(target.bucket()) == target.bucketId();
     } catch (MillraceException e) {
       if (e.code().kind() == ErrorCode.Kind.USER) {
         return false;
@@ -133,8 +136,17 @@ public final class Links {
     parts.rights().require(caller, Right.READ, bucket, path);
   }
 
-  private long bucketId(BucketName bucket) {
-    return parts.catalog().query(new CatalogQuery.GetBucket(bucket)).id();
+  boolean isDeleted(StoredLink link) {
+    return fileLinks.isDeleted(link);
+  }
+
+  /// Those of the links that work, as a caller sees them. It checks no rights.
+  public List<Link> working(Caller caller, List<FileLinks.FileLink> links) {
+    return links.stream()
+        .flatMap(link -> find(link.id()).stream())
+        .map(row -> view(caller, row))
+        .filter(link -> link.state() == State.ACTIVE)
+        .toList();
   }
 
   private Link create(Caller caller, CreateLink request) {
@@ -142,10 +154,11 @@ public final class Links {
     Target target =
         new Target(
             request.bucket(),
-            bucketId(request.bucket()),
+            fileLinks.bucketId(request.bucket()),
             request.path(),
             request.version(),
-            resultName(request));
+            resultName(request),
+            Optional.empty());
     requireExisting(target);
     long now = parts.clock().currentMillis();
     Terms terms =
@@ -157,10 +170,9 @@ public final class Links {
     var secret = new StoredLink.Secret(token.hash(), token.wrap(parts.keys()));
     var link = new StoredLink(secret, caller.id(), caller.name(), target, now, terms, Usage.NONE);
     String id = token.id();
-    records.change(
-        KIND.create(id, link),
-        BY_USER.put(link.indexKey(id), new OfUser(id)),
-        parts.audit().entry(caller, "create-link", link.subject(id, "")));
+    List<RecordChange> changes = new ArrayList<>(fileLinks.creation(id, link));
+    changes.add(parts.audit().entry(caller, "create-link", link.subject(id, "")));
+    records.change(changes);
     return view(caller, new Row<>(id, 0, link));
   }
 
@@ -264,10 +276,9 @@ public final class Links {
         });
   }
 
-  /// Without a condition, so that downloads can't delay it.
   private void revoke(Caller caller, String id) {
     StoredLink link = visible(caller, id).value();
-    records.change(KIND.delete(id), BY_USER.delete(link.indexKey(id)));
+    fileLinks.revoke(id);
     parts.audit().record(caller, "revoke-link", link.subject(id, ""));
   }
 
@@ -285,6 +296,8 @@ public final class Links {
   private Link view(Caller caller, Row<StoredLink> row) {
     StoredLink link = row.value();
     Target target = link.target();
+    State state = state(link);
+    boolean deleted = state == State.ACTIVE && isDeleted(link);
     return new Link(
         row.key(),
         link.userId().equals(caller.id()) ? url(link) : Optional.empty(),
@@ -293,12 +306,13 @@ public final class Links {
         target.path(),
         target.version(),
         target.folder(),
-        state(link),
+        deleted ? State.SUSPENDED : state,
         link.createdMillis(),
         link.terms().expiresMillis(),
         link.terms().limit(),
         link.usage().downloads(),
-        link.terms().passwordHash().isPresent());
+        link.terms().passwordHash().isPresent(),
+        deleted);
   }
 
   /// Absent when the master key of that time was taken out of the ring. The link still works.

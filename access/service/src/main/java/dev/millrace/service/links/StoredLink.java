@@ -1,7 +1,9 @@
 package dev.millrace.service.links;
 
 import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.VersionId;
+import dev.millrace.service.records.FileIndex;
 import dev.millrace.service.records.Kind;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -20,6 +22,9 @@ record StoredLink(
   /// The index of links by account, newest first.
   static final Kind<OfUser> BY_USER = new Kind<>("link-of-user", OfUser.class, Kind.Access.GRANTS);
 
+  static final Kind<FileIndex.Entry> BY_FILE =
+      new Kind<>("link-of-file", FileIndex.Entry.class, Kind.Access.GRANTS);
+
   record OfUser(String id) {}
 
   record Secret(String hash, Token.Wrapped wrapped) {}
@@ -28,12 +33,22 @@ record StoredLink(
   ///
   /// @param bucketId the link does not lead into a later bucket of the same name
   /// @param name what visitors see in place of the path's last part
+  /// @param suspendedOver the digest of the files that it gave, while a deletion suspends it
   record Target(
       BucketName bucket,
       long bucketId,
       String path,
       Optional<VersionId> version,
-      Optional<String> name) {
+      Optional<String> name,
+      Optional<String> suspendedOver) {
+    KeyScope scope() {
+      return new KeyScope(bucket, path);
+    }
+
+    Target withSuspension(Optional<String> digest) {
+      return new Target(bucket, bucketId, path, version, name, digest);
+    }
+
     boolean folder() {
       return path.isEmpty() || path.endsWith("/");
     }
@@ -52,6 +67,10 @@ record StoredLink(
 
   boolean usedUp() {
     return terms.limit.filter(most -> usage.downloads() >= most).isPresent();
+  }
+
+  StoredLink with(Target other) {
+    return new StoredLink(secret, userId, userName, other, createdMillis, terms, usage);
   }
 
   StoredLink with(Terms other) {

@@ -13,12 +13,14 @@ import dev.millrace.net.Pages;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Reads and changes typed records. Reads are linearizable. Thread-safe.
 public final class Records {
   private static final int ATTEMPTS = 20;
 
   private final Catalog catalog;
+  private volatile boolean upgraded;
 
   public Records(Catalog catalog) {
     this.catalog = catalog;
@@ -45,6 +47,29 @@ public final class Records {
         .stream()
         .map(kind::decode)
         .toList();
+  }
+
+  /// The same without a bound: the stream reads one page at a time.
+  public <T extends Record> Stream<Row<T>> stream(Kind<T> kind, String prefix) {
+    return CatalogQuery.ListRecords.all(catalog::query, kind.name(), prefix).map(kind::decode);
+  }
+
+  /// Whether a key begins with `prefix`. It parses no JSON.
+  public boolean any(Kind<?> kind, String prefix) {
+    return !catalog
+        .query(new CatalogQuery.ListRecords(kind.name(), prefix, Optional.empty(), 1))
+        .entries()
+        .isEmpty();
+  }
+
+  /// Fails with UNSUPPORTED until format 9 is in force. Call it before writing a record that a node
+  /// of release 0.2 must not ignore.
+  public void requireUpgraded() {
+    // The index of jobs exists only in format 9, and the command that builds it is refused before.
+    if (!upgraded && catalog.query(new CatalogQuery.CountJobs(Optional.empty())).isEmpty()) {
+      catalog.execute(new CatalogCommand.IndexJobs());
+    }
+    upgraded = true;
   }
 
   /// Makes all changes or none.

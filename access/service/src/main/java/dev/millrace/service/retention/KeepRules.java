@@ -37,7 +37,9 @@ import dev.millrace.service.records.Kind;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
 import dev.millrace.service.retention.ExpiryPlan.Entry;
+import dev.millrace.service.retention.RetentionRecords.Count;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -93,6 +95,7 @@ public final class KeepRules {
 
   public void addTo(Handlers handlers) {
     handlers.add(RetentionOperations.WHY, this::why);
+    handlers.add(RetentionOperations.KEEP_VERSION, this::keep);
     handlers.add(RetentionOperations.GET_KEEP_RULE, (caller, it) -> show(caller, it.bucket()));
     handlers.add(RetentionOperations.SET_KEEP_RULE, this::set);
     handlers.addAction(RetentionOperations.DESTROY_OLD_VERSION, this::destroyOld);
@@ -114,7 +117,7 @@ public final class KeepRules {
               + bucket
               + "': Millrace removes what is in it when it is not needed: name a file");
     }
-    long count = count(bucket, request.key(), version.id());
+    Count count = count(bucket, request.key(), version.id());
     Rule rule = ruleOf(bucket);
     List<Entry> found = new ArrayList<>();
     History.ofKey(
@@ -125,7 +128,7 @@ public final class KeepRules {
     Entry entry =
         found.stream().findFirst().orElseThrow(() -> Missing.version(ObjectRef.of(version)));
     Optional<Long> end =
-        rule.end(version.createdMillis(), entry.replacedMillis(), count, periodMillis);
+        rule.end(version.createdMillis(), entry.replacedMillis(), count.requests(), periodMillis);
     String reason =
         bucket.system() && !bucket.equals(BucketName.RESULTS)
             ? "the inputs, logs and pieces of jobs are kept for " + Reasons.time(periodMillis)
@@ -135,7 +138,12 @@ public final class KeepRules {
                 isReplaceable(version),
                 end,
                 periodMillis);
-    Why why = new Why(end, rule.byRequests() ? count : 0, reason);
+    Optional<Long> prolonged = end.map(count::prolong);
+    Why why =
+        new Why(
+            prolonged,
+            rule.byRequests() ? count.requests() : 0,
+            prolonged.equals(end) ? reason : "kept longer for a link");
     ObjectLock lock =
         version instanceof StoredVersion stored
             ? stored.stored().details().lock()
@@ -149,11 +157,49 @@ public final class KeepRules {
         && catalog.query(new CatalogQuery.GetBucket(stored.bucket())).settings().replaces();
   }
 
-  private long count(BucketName bucket, ObjectKey key, VersionId version) {
+  /// An expiry that has read the count before fails, or has destroyed the version, which the last
+  /// step then says.
+  private Why keep(Caller caller, RetentionOperations.KeepVersion request) {
+    BucketName bucket = request.bucket();
+    ObjectKey key = request.key();
+    rights.require(caller, Right.READ, bucket, key.value());
+    rights.require(caller, Right.SHARE, bucket, key.value());
+    if (!bucket.equals(BucketName.RESULTS)) {
+      refuseSystem(bucket);
+    }
+    if (!ruleOf(bucket).byRequests()) {
+      // No download would prolong its life, so this overrides the rule.
+      rights.require(caller, Right.DELETE, bucket, "");
+    }
+    if (request.untilMillis() > clock.currentMillis() + LONGEST.toMillis()) {
+      throw invalid("time to keep: out of range: choose at most " + LONGEST.toDays() + " days");
+    }
+    ObjectVersion version =
+        catalog.query(new CatalogQuery.GetVersion(new ObjectRef(bucket, key, request.version())));
+    String name = RetentionRecords.countKey(bucket, key, version.id());
+    return Records.retrying(() -> {
+      Optional<Row<Count>> row = records.get(COUNTS, name);
+      Count before = row.map(Row::value).orElse(Count.NONE);
+      var after = new Count(before.requests(), Optional.of(before.prolong(request.untilMillis())));
+      records.requireUpgraded();
+      records.change(
+          List.of(
+              COUNTS.put(name, after).expecting(row.map(Row::revision).orElse(0L)),
+              audit.entry(
+                  caller,
+                  "keep-version",
+                  ObjectRef.of(version)
+                      + " until "
+                      + Instant.ofEpochMilli(request.untilMillis()))));
+      return why(caller, new OfVersion(bucket, key, Optional.of(version.id())));
+    });
+  }
+
+  private Count count(BucketName bucket, ObjectKey key, VersionId version) {
     return records
         .get(COUNTS, RetentionRecords.countKey(bucket, key, version))
-        .map(row -> row.value().requests())
-        .orElse(0L);
+        .map(Row::value)
+        .orElse(Count.NONE);
   }
 
   private Rule ruleOf(BucketName bucket) {
@@ -294,7 +340,7 @@ public final class KeepRules {
     @Override
     public boolean test(Entry entry) {
       Listed listed = entry.listed();
-      Optional<Long> end = listed.deleteMarker() ? Optional.empty() : end(entry, 0);
+      Optional<Long> end = listed.deleteMarker() ? Optional.empty() : end(entry, Count.NONE);
       if (hasCounts && end.filter(at -> at <= firstMillis).isPresent()) {
         end = end(entry, count(bucket, listed.key(), listed.version()));
       }
@@ -307,8 +353,13 @@ public final class KeepRules {
       return ++seen <= COUNTED_VERSIONS;
     }
 
-    private Optional<Long> end(Entry entry, long count) {
-      return rule.end(entry.listed().createdMillis(), entry.replacedMillis(), count, periodMillis);
+    private Optional<Long> end(Entry entry, Count count) {
+      return rule.end(
+              entry.listed().createdMillis(),
+              entry.replacedMillis(),
+              count.requests(),
+              periodMillis)
+          .map(count::prolong);
     }
   }
 }

@@ -140,8 +140,12 @@ final class KeyExpiry {
                         new Mark())));
       }
       boolean counted = rule.filter(row -> row.value().byRequests()).isPresent();
-      (counted ? orphans : counts)
-          .values().stream().limit(ORPHANS_AT_ONCE).forEach(row -> changes.add(COUNTS.delete(row)));
+      counts.values().stream()
+          .filter(row ->
+              orphans.containsKey(row.key())
+                  || (!counted && row.value().keptUntilMillis().isEmpty()))
+          .limit(ORPHANS_AT_ONCE)
+          .forEach(row -> changes.add(COUNTS.delete(row)));
       records.change(changes);
     }
 
@@ -197,10 +201,14 @@ final class KeyExpiry {
     }
 
     private Optional<Long> end(Rule rule, Entry entry) {
-      Row<Count> count = counts.get(countKey(entry.listed()));
-      long requests = count == null ? 0 : count.value().requests();
+      Row<Count> row = counts.get(countKey(entry.listed()));
+      Count count = row == null ? Count.NONE : row.value();
       return rule.end(
-              entry.listed().createdMillis(), entry.replacedMillis(), requests, periodMillis)
+              entry.listed().createdMillis(),
+              entry.replacedMillis(),
+              count.requests(),
+              periodMillis)
+          .map(count::prolong)
           .map(at ->
               at <= nowMillis && (isInUse(entry.listed().version()) || isLocked(entry.listed()))
                   ? nowMillis + IN_USE_MILLIS

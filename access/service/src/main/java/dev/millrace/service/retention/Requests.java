@@ -69,7 +69,10 @@ public final class Requests {
 
   private Count add(String key, ObjectInfo version) {
     Optional<Row<Count>> row = records.get(COUNTS, key);
-    Count count = new Count(row.map(it -> it.value().requests()).orElse(0L) + 1);
+    Count count =
+        new Count(
+            row.map(it -> it.value().requests()).orElse(0L) + 1,
+            row.flatMap(it -> it.value().keptUntilMillis()));
     if (row.isPresent()) {
       records.change(COUNTS.replace(row.get(), count));
     } else {

@@ -22,7 +22,17 @@ final class RetentionRecords {
   /// Where the look at the versions that are older than a rule goes on.
   record Survey(Optional<String> afterKey) {}
 
-  record Count(long requests) {}
+  /// What prolongs the life of a version.
+  ///
+  /// @param keptUntilMillis it stays at least so long, because someone has asked for that
+  record Count(long requests, Optional<Long> keptUntilMillis) {
+    static final Count NONE = new Count(0, Optional.empty());
+
+    /// The end of a version to which its rule gives this one.
+    long prolong(long endMillis) {
+      return Math.max(endMillis, keptUntilMillis.orElse(0L));
+    }
+  }
 
   /// The period of a request with which the index was made.
   record Period(long millis) {}

@@ -135,6 +135,8 @@ final class LinksTest {
     assertRefused(ErrorCode.NO_SUCH_KEY, () -> read(newest));
     store.clock.advanceMillis(7 * DAY);
     assertRefused(ErrorCode.LINK_ENDED, () -> open(newest));
+    assertRefused(ErrorCode.NO_SUCH_KEY, () -> read(pinned));
+    store.files().copy(file.ref(), LAB, file.key());
     assertThat(read(pinned)).isEqualTo("0123456789");
     var _ = store.call(REVOKE_LINK, new LinkId(pinned.id()));
     assertRefused(ErrorCode.NO_SUCH_RECORD, () -> open(pinned));

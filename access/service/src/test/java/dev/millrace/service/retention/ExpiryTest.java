@@ -15,6 +15,7 @@ import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Grant;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
+import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.client.operation.RetentionOperations.OfBucket;
 import dev.millrace.client.operation.RetentionOperations.OfVersion;
 import dev.millrace.client.operation.RetentionOperations.OldVersion;
@@ -91,6 +92,20 @@ final class ExpiryTest {
         action.run();
       }
     });
+  }
+
+  @Test
+  void aResultThatIsKeptForALinkEndsWithIt() {
+    ObjectInfo result = store.put(BucketName.RESULTS, "a", "x");
+    store.call(
+        RetentionOperations.KEEP_VERSION,
+        new RetentionOperations.KeepVersion(
+            result.bucket(), result.key(), Optional.empty(), result.createdMillis() + 30 * DAY));
+    download(result, 1);
+    stepAfter(30 * DAY - 1);
+    assertThat(left(BucketName.RESULTS)).hasSize(1);
+    stepAfter(1);
+    assertThat(left(BucketName.RESULTS)).isEmpty();
   }
 
   @Test

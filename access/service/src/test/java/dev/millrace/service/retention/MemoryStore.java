@@ -18,6 +18,7 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.StoragePolicy;
 import dev.millrace.service.Service;
+import dev.millrace.service.erase.EraseParts;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.MemoryNodes;
 import dev.millrace.testkit.SettableClock;
@@ -52,6 +53,10 @@ public final class MemoryStore implements Millrace {
     catalog.withBucket(LAB.value(), new StoragePolicy.Replicated(1));
     catalog.withBucket(BucketName.RESULTS.value(), new StoragePolicy.Replicated(1));
     service = gateway();
+  }
+
+  public EraseParts eraseParts() {
+    return new EraseParts(catalog, content, keys, ids, clock);
   }
 
   public Service gateway() {

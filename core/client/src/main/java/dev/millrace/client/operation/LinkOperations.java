@@ -20,7 +20,7 @@ public final class LinkOperations {
     EXPIRED,
     /// Its limit of downloads is reached.
     USED_UP,
-    /// Its maker is disabled or lacks a right, or its bucket was removed.
+    /// Its file or its bucket is deleted, or its maker is disabled or lacks a right.
     SUSPENDED
   }
 
@@ -30,6 +30,7 @@ public final class LinkOperations {
   /// @param url the secret that opens it. Only its maker gets it
   /// @param path a key; for a folder it is empty or ends with `/`
   /// @param version absent for the newest version, and for a folder
+  /// @param deleted whether it is suspended because its file or folder is deleted
   public record Link(
       String id,
       Optional<String> url,
@@ -43,7 +44,40 @@ public final class LinkOperations {
       Optional<Long> expiresMillis,
       Optional<Long> limit,
       long downloads,
-      boolean hasPassword) {}
+      boolean hasPassword,
+      boolean deleted) {
+    /// A link whose file exists.
+    public Link(
+        String id,
+        Optional<String> url,
+        String user,
+        BucketName bucket,
+        String path,
+        Optional<VersionId> version,
+        boolean folder,
+        State state,
+        long createdMillis,
+        Optional<Long> expiresMillis,
+        Optional<Long> limit,
+        long downloads,
+        boolean hasPassword) {
+      this(
+          id,
+          url,
+          user,
+          bucket,
+          path,
+          version,
+          folder,
+          state,
+          createdMillis,
+          expiresMillis,
+          limit,
+          downloads,
+          hasPassword,
+          false);
+    }
+  }
 
   /// A request for a link. `path` and `version` are as in [Link].
   ///

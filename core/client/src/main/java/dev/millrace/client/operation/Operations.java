@@ -13,12 +13,16 @@ public final class Operations {
     all.addAll(AccessKeyOperations.ALL);
     all.addAll(AnalysisOperations.ALL);
     all.addAll(AuditOperations.ALL);
+    all.addAll(EraseOperations.ALL);
     all.addAll(FileOperations.ALL);
     all.addAll(HealthOperations.ALL);
     all.addAll(ImportOperations.ALL);
     all.addAll(LinkOperations.ALL);
+    all.addAll(MoveOperations.ALL);
     all.addAll(RetentionOperations.ALL);
+    all.addAll(TrashOperations.ALL);
     all.addAll(UploadOperations.ALL);
+    all.addAll(UseOperations.ALL);
     all.addAll(VolunteerOperations.ALL);
     return all;
   }

@@ -65,6 +65,21 @@ public final class RetentionOperations {
   public record OldVersion(
       BucketName bucket, ObjectKey key, VersionId version, VersionId current) {}
 
+  /// Names a version, or the current one, that its bucket's rule must leave until a time. Needs the
+  /// rights to read and to share it. Where no download prolongs its life, it also needs the right
+  /// to set the rule.
+  public record KeepVersion(
+      BucketName bucket, ObjectKey key, Optional<VersionId> version, long untilMillis) {}
+
+  public static final Operation<KeepVersion, Why> KEEP_VERSION =
+      Operation.of(
+          "keep-version",
+          "POST /kept-versions/{bucket}",
+          SIGNED_IN,
+          KeepVersion.class,
+          Why.class,
+          "Keeps a version from expiring before its link ends");
+
   public static final Operation<OfVersion, Why> WHY =
       Operation.of(
           "why",
@@ -99,7 +114,7 @@ public final class RetentionOperations {
           "Destroys a version, unless it is or has become the current one");
 
   static final List<Operation<?, ?>> ALL =
-      List.of(WHY, GET_KEEP_RULE, SET_KEEP_RULE, DESTROY_OLD_VERSION);
+      List.of(WHY, KEEP_VERSION, GET_KEEP_RULE, SET_KEEP_RULE, DESTROY_OLD_VERSION);
 
   private RetentionOperations() {}
 }

@@ -12,6 +12,7 @@ import dev.millrace.client.operation.Operation;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.Target;
 import dev.millrace.http.client.TlsChoice;
+import dev.millrace.model.KeyScope;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -74,6 +75,11 @@ public final class RemoteMillrace implements Millrace {
   @Override
   public <Q extends Record, A extends Record> A call(Operation<Q, A> operation, Q request) {
     return RemoteOperations.call(api, operation, request);
+  }
+
+  @Override
+  public boolean mayHaveUses(KeyScope scope) {
+    return RemoteOperations.hasUses(api, scope);
   }
 
   @Override

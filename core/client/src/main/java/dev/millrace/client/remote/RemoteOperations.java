@@ -1,11 +1,14 @@
 package dev.millrace.client.remote;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.api.ApiNames;
 import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.RecordJson;
 import dev.millrace.http.client.Call;
 import dev.millrace.http.client.Target;
+import dev.millrace.model.KeyScope;
 import java.util.Map;
 
 /// Calls any [Operation] over the API.
@@ -33,6 +36,25 @@ final class RemoteOperations {
             api ->
                 operation.hasBody() ? post(api, call, RecordJson.bytes(fields)) : api.json(call));
     return RecordJson.read(answer.bytes(), operation.answer());
+  }
+
+  /// Reads one flag of the operation `uses`, without loading [RecordJson].
+  static boolean hasUses(Dispatch dispatch, KeyScope scope) {
+    Call call =
+        Call.of(
+            "GET",
+            Target.of(ApiNames.ROOT)
+                .segment("uses")
+                .segment(scope.bucket().value())
+                .with("path", scope.path()));
+    try {
+      return dispatch.attempt(call::repeatable, api -> api.json(call)).flag("any");
+    } catch (MillraceException e) {
+      if (e.code().kind() != ErrorCode.Kind.USER) {
+        throw e;
+      }
+      return false; // The caller has no right there, or the node is of release 0.2.
+    }
   }
 
   private static JsonObject post(Api api, Call call, byte[] body) {

@@ -70,6 +70,7 @@ final class GoldenRecordsTest {
           "job-volunteer",
           "job-volunteer-bucket",
           "link",
+          "link-of-file",
           "link-of-user",
           "setup",
           "volunteer");

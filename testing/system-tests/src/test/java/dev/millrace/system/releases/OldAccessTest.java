@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.EraseOperations;
+import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.UseOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.node.EmbeddedNode;
@@ -20,6 +25,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +82,39 @@ final class OldAccessTest {
       useLocks(curl, old);
       finishMultipartUpload(curl, old);
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource(HOMES)
+  void linksAnalysesAndResultsAreFoundFromTheirFiles(OldHome old) throws IOException {
+    try (EmbeddedNode node = EmbeddedNode.open(old.unpack(work), old.soonAfterWriting())) {
+      var writer = new BucketName("writer");
+      node.call(
+          MoveOperations.MOVE,
+          new MoveOperations.Move(writer, "bed.csv", writer, "moved.csv", false, Optional.empty()));
+      assertThat(
+              node.call(
+                      UseOperations.FIND_ANALYSES,
+                      new UseOperations.OfFiles(writer, List.of(new ObjectKey("moved.csv"))))
+                  .byKey())
+          .containsOnlyKeys("moved.csv");
+      assertThat(erase(node, new KeyScope(writer, "moved.csv")))
+          .contains("analysis writer/results/bed/", "version writer/results/report.json");
+      assertThat(node.files().list(ListRequest.all(writer, "results/")).entries()).isEmpty();
+      assertThat(erase(node, new KeyScope(new BucketName("lab"), "lines")))
+          .contains("version other/sorted", "version other/counted")
+          .filteredOn(it -> it.startsWith("link"))
+          .hasSize(3);
+    }
+  }
+
+  private static List<String> erase(Millrace node, KeyScope file) {
+    var request =
+        new EraseOperations.Erase(
+            file, EraseOperations.Group.OWN, List.of(), false, Optional.empty(), Optional.empty());
+    return node.erase(request, () -> {}).items().stream()
+        .map(it -> it.kind() + " " + it.name())
+        .toList();
   }
 
   private static void useAccounts(Curl curl, OldHome old) throws Exception {

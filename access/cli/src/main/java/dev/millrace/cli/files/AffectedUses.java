@@ -1,0 +1,122 @@
+package dev.millrace.cli.files;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.client.operation.LinkOperations.Link;
+import dev.millrace.client.operation.MoveOperations;
+import dev.millrace.client.operation.TrashOperations;
+import dev.millrace.client.operation.UseOperations;
+import dev.millrace.client.operation.UseOperations.Uses;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.KeySelection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// The links and analyses of the files that a command removes, moves or restores.
+final class AffectedUses {
+  private final Session session;
+
+  /// Only the scopes on which something hangs.
+  private final Map<KeyScope, Uses> before = new LinkedHashMap<>();
+
+  /// Looks at what a name can mean, before the command changes it.
+  AffectedUses(Session session, ObjectName name, boolean recursive) {
+    this.session = session;
+    for (KeyScope scope : scopes(name, recursive)) {
+      if (session.millrace().mayHaveUses(scope)) {
+        before.put(scope, session.millrace().call(UseOperations.USES, scope));
+      }
+    }
+  }
+
+  /// The key of this name, the folder of this name, or the folder in which its wildcards begin.
+  static List<KeyScope> scopes(ObjectName name, boolean recursive) {
+    String path = name.path().replaceFirst("(?s)[^/]*[*?].*", "");
+    var scope = new KeyScope(name.bucket(), path);
+    return recursive && !scope.folder() && path.getBytes(UTF_8).length < Limits.KEY_BYTES
+        ? List.of(scope, new KeyScope(name.bucket(), path + "/"))
+        : List.of(scope);
+  }
+
+  /// Names the links that have lost their files.
+  void nameLinks() {
+    before.forEach((scope, earlier) -> {
+      Uses after = session.millrace().call(UseOperations.USES, scope);
+      Set<String> working = after.links().stream().map(Link::id).collect(Collectors.toSet());
+      earlier.links().stream()
+          .filter(link -> !working.contains(link.id()))
+          .map(AffectedUses::describe)
+          .forEach(session::remark);
+      if (earlier.otherLinks() > after.otherLinks()) {
+        session.remark(
+            scope
+                + ": others have made "
+                + Printable.count(earlier.otherLinks() - after.otherLinks(), "link")
+                + " to it, which may give what is stored there next: ask an administrator to check 'millrace share ls --all'");
+      }
+    });
+  }
+
+  private static String describe(Link link) {
+    return "link "
+        + link.id()
+        + " to "
+        + link.bucket()
+        + "/"
+        + link.path()
+        + (link.version().isPresent()
+            ? ": it gives nothing while that name is deleted"
+            : ": it stays with that name, and gives what is stored there next")
+        + ": 'millrace share revoke "
+        + link.id()
+        + "' ends it";
+  }
+
+  /// Lets the analyses follow a move.
+  void movedTo(KeySelection selection, ObjectName target) {
+    for (KeyScope from : before.keySet()) {
+      // A selection places only keys, so a folder is placed by a key in it.
+      String probe = from.folder() ? "x" : "";
+      if (selection.selects(from.path() + probe)) {
+        String place = selection.at(target.path(), from.path() + probe);
+        var to = new KeyScope(target.bucket(), place.substring(0, place.length() - probe.length()));
+        try {
+          var _ =
+              session
+                  .millrace()
+                  .call(MoveOperations.NOTE_RENAME, new MoveOperations.Renamed(from, to));
+        } catch (MillraceException e) {
+          // A caller can have rights on the files, and none on their folder.
+          if (e.code() != ErrorCode.ACCESS_DENIED) {
+            throw e;
+          }
+        }
+      }
+    }
+  }
+
+  /// Resumes the links that a deletion in the console has suspended.
+  void restored() {
+    for (KeyScope scope : before.keySet()) {
+      long resumed =
+          session
+              .millrace()
+              .call(
+                  TrashOperations.RESUME_LINKS,
+                  new UseOperations.Paths(scope.bucket(), List.of(scope.path())))
+              .links();
+      if (resumed > 0) {
+        session.remark(scope + ": resumed " + Printable.count(resumed, "link"));
+      }
+    }
+  }
+}

@@ -1,0 +1,188 @@
+package dev.millrace.cli.files;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.client.operation.EraseOperations.Erase;
+import dev.millrace.client.operation.EraseOperations.Erasure;
+import dev.millrace.client.operation.EraseOperations.Group;
+import dev.millrace.client.operation.EraseOperations.Item;
+import dev.millrace.client.operation.EraseOperations.Remain;
+import dev.millrace.client.operation.RecordJson;
+import dev.millrace.model.KeyScope;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Destroys files for good, with all that Millrace has made from them.
+public final class EraseCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .flag(
+            "List what would be destroyed, each with its reason, and destroy nothing",
+            "-n",
+            "--dry-run")
+        .flag("Do not ask before destroying", "-y", "--yes")
+        .flag("Also destroy results that came from other files too", "--mixed")
+        .flag("Destroy all that is listed apart, also possible copies", "--all")
+        .values(
+            "BUCKET/KEY",
+            "Neither destroy nor follow this file or PREFIX/; can be repeated",
+            "--except")
+        .words("BUCKET/KEY|PREFIX/", 1, 1, "The file, or with a final slash the folder")
+        .example("millrace erase --dry-run ward/bed-1/")
+        .example("millrace erase --yes ward/bed-1/");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    KeyScope target = scope(arguments.word(0));
+    List<KeyScope> except = arguments.values("--except").stream().map(EraseCommand::scope).toList();
+    Group upTo =
+        arguments.flag("--all")
+            ? Group.POSSIBLE
+            : arguments.flag("--mixed") ? Group.MIXED : Group.OWN;
+    boolean dryRun = arguments.flag("--dry-run");
+    boolean asks = !dryRun && !arguments.flag("--yes");
+    if (asks && (session.json() || !session.terminal().surroundings().errIsTerminal())) {
+      throw new UsageException(
+          "erasing can't be undone, and no one can be asked: look at --dry-run, and add --yes");
+    }
+    Erasure erasure =
+        call(
+            session,
+            new Erase(target, upTo, except, dryRun || asks, Optional.empty(), Optional.empty()));
+    if (asks) {
+      confirm(session);
+      erasure =
+          call(
+              session,
+              new Erase(
+                  target,
+                  upTo,
+                  except,
+                  false,
+                  Optional.of(erasure.storedUntilMillis()),
+                  Optional.empty()));
+    }
+    if (!dryRun && erasure.remains().stream().anyMatch(remain -> remain.kind().equals("locked"))) {
+      session.report(
+          new MillraceException(
+              ErrorCode.OBJECT_LOCKED,
+              target
+                  + ": locked versions can still be read: run the command again when their locks have ended"));
+    }
+  }
+
+  private static KeyScope scope(String word) {
+    ObjectName name = ObjectName.parse(word);
+    if (name.path().isEmpty() && !word.endsWith("/")) {
+      throw new UsageException(
+          "'"
+              + name.bucket()
+              + "' is a whole bucket: write "
+              + name.bucket()
+              + "/ if you mean all in it");
+    }
+    return new KeyScope(name.bucket(), name.path());
+  }
+
+  private static Erasure call(Session session, Erase request) {
+    Erasure erasure = session.millrace().erase(request, session.stop()::check);
+    if (session.json()) {
+      JsonOut.object(session.out(), RecordJson.fields(erasure));
+    } else {
+      print(session, erasure);
+    }
+    return erasure;
+  }
+
+  private static void confirm(Session session) {
+    try {
+      session.out().flush();
+      session.remark("this can't be undone: type yes to destroy it");
+      if (!"yes"
+          .equals(
+              new BufferedReader(new InputStreamReader(session.terminal().in(), UTF_8))
+                  .readLine())) {
+        throw new MillraceException(
+            ErrorCode.CANCELLED, "erase: it was not confirmed: nothing was destroyed");
+      }
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR,
+          "terminal: " + e.getMessage() + ": nothing was destroyed; add --yes",
+          e);
+    }
+  }
+
+  private static void print(Session session, Erasure erasure) {
+    ZoneId zone = session.terminal().surroundings().zone();
+    section(
+        session,
+        erasure.dryRun() ? "would destroy:" : "destroyed:",
+        erasure.items().stream().map(EraseCommand::line));
+    section(
+        session,
+        "kept, because they also come from other files (--mixed destroys them):",
+        apart(erasure, Group.MIXED));
+    section(
+        session,
+        "kept, because they may have nothing to do with it (--all destroys them):",
+        apart(erasure, Group.POSSIBLE));
+    section(
+        session,
+        erasure.dryRun() ? "would remain:" : "remains:",
+        erasure.remains().stream().map(remain -> line(remain, zone)));
+    String versions =
+        Printable.count(
+            erasure.items().stream().filter(item -> item.kind().equals("version")).count(),
+            "version");
+    session
+        .out()
+        .line(
+            Printable.of(
+                erasure.dryRun()
+                    ? "would destroy " + versions
+                    : erasure.complete()
+                        ? "erased " + erasure.target() + " from the store: " + versions
+                        : "destroyed " + versions + "; the files that are kept can still be read"));
+  }
+
+  private static Stream<String> apart(Erasure erasure, Group group) {
+    return erasure.apart().stream().filter(item -> item.group() == group).map(EraseCommand::line);
+  }
+
+  private static String line(Item item) {
+    return item.version().map(id -> item.name() + "@" + id).orElse(item.kind() + " " + item.name())
+        + ": "
+        + item.reason();
+  }
+
+  private static String line(Remain remain, ZoneId zone) {
+    return remain.untilMillis().map(end -> "until " + Printable.time(end, zone) + ": ").orElse("")
+        + remain.what();
+  }
+
+  private static void section(Session session, String heading, Stream<String> lines) {
+    List<String> all = lines.toList();
+    if (!all.isEmpty()) {
+      session.out().line(heading);
+      all.forEach(line -> session.out().line("  " + Printable.of(line)));
+    }
+  }
+}

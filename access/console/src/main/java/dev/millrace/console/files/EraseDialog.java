@@ -1,0 +1,53 @@
+package dev.millrace.console.files;
+
+import dev.millrace.client.access.Permission;
+import dev.millrace.client.operation.EraseOperations;
+import dev.millrace.client.operation.EraseOperations.Erase;
+import dev.millrace.client.operation.EraseOperations.Erasure;
+import dev.millrace.client.operation.EraseOperations.Group;
+import dev.millrace.console.frame.Form;
+import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Visit;
+import dev.millrace.model.KeyScope;
+import java.util.List;
+import java.util.Optional;
+
+/// Shows an administrator what erasing a file or a folder destroys, and afterwards what remains.
+public final class EraseDialog {
+  /// The most entries of each list in the dialog.
+  public static final int SHOWN = 500;
+
+  public record View(Selection selection, Erasure erasure) {
+    public List<EraseOperations.Item> apart(Group group) {
+      return erasure.apart().stream().filter(item -> item.group() == group).toList();
+    }
+  }
+
+  private EraseDialog() {}
+
+  static void addTo(Routes routes) {
+    routes.post("/files/{bucket}/erase-dialog", visit -> erase(visit, true));
+    routes.post("/files/{bucket}/erase", visit -> erase(visit, false));
+  }
+
+  private static void erase(Visit visit, boolean dryRun) {
+    Permission.ADMINISTRATOR.check(visit.caller(), "erase");
+    Selection selection = Selection.of(visit);
+    List<String> paths = FileChanges.paths(selection).paths();
+    if (paths.size() != 1) {
+      throw Form.invalid("erase: it is for one file or folder: select only one");
+    }
+    Form form = visit.form();
+    Group upTo =
+        form.checked("all") ? Group.POSSIBLE : form.checked("mixed") ? Group.MIXED : Group.OWN;
+    var request =
+        new Erase(
+            new KeyScope(selection.folder().bucket(), paths.getFirst()),
+            upTo,
+            List.of(),
+            dryRun,
+            form.number("until"),
+            Optional.empty());
+    visit.dialog("files/erase", new View(selection, visit.millrace().erase(request, () -> {})));
+  }
+}

@@ -1,0 +1,68 @@
+package dev.millrace.console.files;
+
+import dev.millrace.client.operation.TrashOperations;
+import dev.millrace.console.frame.Form;
+import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Url;
+import dev.millrace.console.frame.Visit;
+import dev.millrace.model.KeyScope;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// "Delete for good" and "Empty the trash": they destroy deleted files with all their versions.
+final class TrashPages {
+  private TrashPages() {}
+
+  static void addTo(Routes routes) {
+    routes.post(
+        "/files/{bucket}/purge-dialog", visit -> visit.dialog("files/purge", Selection.of(visit)));
+    routes.get(
+        "/files/{bucket}/empty-trash",
+        visit ->
+            visit.dialog(
+                "files/purge",
+                new Selection(Folder.of(visit), List.of(), List.of(Folder.of(visit)))));
+    routes.post("/files/{bucket}/purge", TrashPages::purge);
+  }
+
+  /// One request ends at the first folder that needs another batch.
+  private static void purge(Visit visit) {
+    Selection selection = Selection.of(visit);
+    Form form = visit.form();
+    List<String> paths = FileChanges.paths(selection).paths();
+    int index = Math.clamp(form.number("index").orElse(0L), 0, paths.size());
+    Optional<String> after = form.decoded("after").stream().findFirst();
+    long count = 0;
+    long locked = form.number("locked").orElse(0L);
+    Map<String, String> next = Map.of();
+    for (; index < paths.size() && next.isEmpty(); index++) {
+      TrashOperations.Purged purged =
+          visit.call(
+              TrashOperations.PURGE,
+              new TrashOperations.Purge(
+                  new KeyScope(selection.folder().bucket(), paths.get(index)), after));
+      count += purged.files();
+      locked += purged.locked();
+      after = purged.next();
+      if (after.isPresent()) {
+        next = Map.of("index", Integer.toString(index), "after", Url.encode(after.get()));
+      }
+    }
+    if (!FileChanges.continues(
+        visit,
+        "/purge",
+        "Deleting for good",
+        next,
+        count,
+        Map.of("locked", Long.toString(locked)))) {
+      visit.done(
+          "Deleted "
+              + FileChanges.total(visit, count)
+              + " for good"
+              + FileChanges.sentence(
+                  visit, locked, "file", "is locked, and stays", "are locked, and stay"),
+          selection.folder().url("", "deleted", 1));
+    }
+  }
+}

@@ -1,0 +1,31 @@
+@import dev.millrace.client.operation.EraseOperations.Group
+@param dev.millrace.console.frame.Visit visit
+@param dev.millrace.console.files.EraseDialog.View view
+!{var erasure = view.erasure();}
+!{var asks = erasure.dryRun();}
+!{var folder = view.selection().folder();}
+!{var name = visit.formats().name(view.selection().firstName());}
+@template.frame.dialog(title = asks ? "Erase " + name + "?" : erasure.complete() ? "Erased " + name : "Some of " + name + " can still be read", action = asks ? folder.url("/erase") : null, submit = "Erase for good", danger = true, next = asks ? null : folder.url(), content = @`
+  @if(asks)
+    @template.files.selected(view.selection())
+    <input type="hidden" name="until" value="${erasure.storedUntilMillis()}">
+    <p>This destroys all versions, and what was made from them. It can’t be undone, so check the list.</p>
+  @endif
+  @template.files.eraseItems(visit, asks ? "Will be destroyed" : "Destroyed", erasure.items())
+  @template.files.eraseItems(visit, "Kept: also made from other files", view.apart(Group.MIXED))
+  @if(asks && !view.apart(Group.MIXED).isEmpty())
+    <label class="check"><input type="checkbox" name="mixed">Destroy these results too</label>
+  @endif
+  @template.files.eraseItems(visit, "Kept: possible copies", view.apart(Group.POSSIBLE))
+  @if(asks && !view.apart(Group.POSSIBLE).isEmpty())
+    <label class="check"><input type="checkbox" name="all">Destroy all that is listed as kept</label>
+  @endif
+  <h3>What remains</h3>
+  <div class="erase-list" tabindex="0" role="group" aria-label="What remains">
+    <ul class="small">
+      @for(var remain : erasure.remains())
+        <li><b>${remain.untilMillis().map(end -> "Until " + visit.formats().time(end)).orElse("No end date")}</b><br>${visit.formats().name(remain.what())}</li>
+      @endfor
+    </ul>
+  </div>
+`)

@@ -1,0 +1,10 @@
+<%-- Says when the file of a link ends before the link does, and offers to keep it. --%>
+@param dev.millrace.console.frame.Visit visit
+@param dev.millrace.client.operation.LinkOperations.Link link
+!{var end = dev.millrace.console.share.FileEnd.of(visit, link);}
+@if(end.isPresent())
+  <div class="stack" role="status">
+    <p class="small">The file ends before the link: <b>${visit.formats().time(end.get().millis())}</b>.</p>
+    <p><button class="button" type="button" hx-post="/links/${link.id()}/keep" hx-params="none" hx-target="closest [role=status]" hx-swap="innerHTML">${link.expiresMillis().isPresent() ? "Keep it until the link ends" : "Keep it for a year"}</button></p>
+  </div>
+@endif

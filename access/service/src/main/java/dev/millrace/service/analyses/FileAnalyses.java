@@ -1,0 +1,237 @@
+package dev.millrace.service.analyses;
+
+import static dev.millrace.service.records.Versions.unlessMissing;
+
+import dev.millrace.analysis.report.Report;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.AnalysisOperations.Input;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobState;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import dev.millrace.service.records.FileIndex;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
+import dev.millrace.service.records.Versions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// The analyses of files. An analysis belongs to the content that it has read, under any name. Its
+/// record follows the files and the result when they are renamed. It checks no rights. Thread-safe.
+public final class FileAnalyses {
+  /// An analysis, as far as it concerns its files.
+  public record FileAnalysis(KeyScope mainFile, KeyScope result, JobId job) {}
+
+  private final Catalog catalog;
+  private final Records records;
+  private final Versions versions;
+  private final FileIndex<StoredAnalysis> index;
+
+  public FileAnalyses(Catalog catalog) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.versions = new Versions(catalog);
+    this.index =
+        new FileIndex<>(
+            records,
+            StoredAnalysis.KIND,
+            StoredAnalysis.BY_FILE,
+            StoredAnalysis::terms,
+            this::withContents);
+  }
+
+  /// False when [#within] is empty. It parses no JSON.
+  public static boolean mayExist(Records records, KeyScope scope) {
+    return FileIndex.mayFind(records, StoredAnalysis.KIND, StoredAnalysis.BY_FILE, scope);
+  }
+
+  /// The analyses whose result or one of whose inputs a scope covers.
+  public List<FileAnalysis> within(KeyScope scope) {
+    return index.find(List.of(FileIndex.within(scope))).stream()
+        .map(FileAnalyses::summary)
+        .toList();
+  }
+
+  /// All analyses, one page at a time.
+  public Stream<FileAnalysis> all() {
+    return records.stream(StoredAnalysis.KIND, "").map(FileAnalyses::summary);
+  }
+
+  private static FileAnalysis summary(Row<StoredAnalysis> row) {
+    return new FileAnalysis(row.value().input(0), row.value().result(), row.value().job());
+  }
+
+  /// Stores a record, and returns the one that it replaces.
+  Optional<StoredAnalysis> put(StoredAnalysis analysis) {
+    StoredAnalysis whole = withContents(analysis);
+    return Records.retrying(() -> {
+      Optional<Row<StoredAnalysis>> earlier = records.get(StoredAnalysis.KIND, whole.key());
+      records.change(index.write(earlier, whole.key(), whole));
+      return earlier.map(Row::value);
+    });
+  }
+
+  /// Deletes the record for a folder, if it is still that of this job.
+  public void forget(KeyScope result, JobId job) {
+    String folder = result.toString();
+    var _ =
+        Records.retrying(() -> {
+          Optional<Row<StoredAnalysis>> row =
+              records
+                  .get(StoredAnalysis.KIND, folder.substring(0, folder.length() - 1))
+                  .filter(it -> it.value().job().equals(job));
+          row.map(index::delete).ifPresent(records::change);
+          return row;
+        });
+  }
+
+  /// Only the job knows the exact versions of inputs that were named without one.
+  private StoredAnalysis withContents(StoredAnalysis analysis) {
+    if (!analysis.contents().isEmpty()) {
+      return analysis;
+    }
+    List<ContentTag> contents =
+        job(origin(analysis.job())).stream()
+            .flatMap(job -> job.spec().inputs().stream())
+            .limit(analysis.inputs().size())
+            .flatMap(ref -> versions.find(ref).stream())
+            .map(ContentTag::of)
+            .toList();
+    return contents.size() == analysis.inputs().size()
+        ? analysis.with(analysis.inputs(), contents)
+        : analysis;
+  }
+
+  private Optional<Job> job(JobId id) {
+    return unlessMissing(() -> catalog.query(new CatalogQuery.GetJob(id)));
+  }
+
+  /// The job that has computed the answer of a job.
+  private JobId origin(JobId id) {
+    return job(id).flatMap(Job::reusedFrom).orElse(id);
+  }
+
+  /// The analyses of the present content of a main file and the files beside it. Those that were
+  /// made under this name come first, and then the newest.
+  ///
+  /// @param mayChange whether a rename that is noticed here may be stored for a result
+  List<StoredAnalysis> of(KeyScope file, ContentTag content, Predicate<KeyScope> mayChange) {
+    List<StoredAnalysis> found = new ArrayList<>();
+    for (Row<StoredAnalysis> row : index.find(List.of(FileIndex.term(content)))) {
+      StoredAnalysis analysis = row.value();
+      Rename rename = Rename.between(analysis.input(0), file);
+      if (IntStream.range(1, analysis.inputs().size())
+          .allMatch(
+              i -> holding(rename.of(analysis.input(i)), analysis.contents().get(i)).isPresent())) {
+        StoredAnalysis present = follow(row, rename, mayChange);
+        // Another result may have been moved to its folder.
+        if (hasResult(present, present.result())
+            || job(present.job()).filter(job -> job.state() != JobState.SUCCEEDED).isPresent()) {
+          found.add(present);
+        }
+      }
+    }
+    found.sort(
+        Comparator.comparing((StoredAnalysis one) -> one.input(0).equals(file))
+            .thenComparingLong(StoredAnalysis::startedMillis)
+            .reversed());
+    return found;
+  }
+
+  /// Updates the records whose inputs or results have left `from`, and are found at `to`.
+  ///
+  /// @param mayChange whether the record for a result may be changed
+  public void follow(KeyScope from, KeyScope to, Predicate<KeyScope> mayChange) {
+    for (Row<StoredAnalysis> row : index.find(List.of(FileIndex.within(from)))) {
+      var _ = follow(row, new Rename(from, to), mayChange);
+    }
+  }
+
+  private StoredAnalysis follow(
+      Row<StoredAnalysis> row, Rename rename, Predicate<KeyScope> mayChange) {
+    StoredAnalysis before = row.value();
+    if (rename.from().equals(rename.to())) {
+      return before;
+    }
+    List<Input> inputs = new ArrayList<>(before.inputs());
+    for (int i = 0; i < before.contents().size(); i++) {
+      Optional<StoredVersion> there = holding(rename.of(before.input(i)), before.contents().get(i));
+      if (there.isPresent() && holding(before.input(i), before.contents().get(i)).isEmpty()) {
+        inputs.set(
+            i,
+            new Input(
+                there.get().bucket(),
+                there.get().key(),
+                Optional.of(there.get().id()),
+                inputs.get(i).name()));
+      }
+    }
+    KeyScope moved = rename.of(before.result());
+    boolean resultMoved =
+        !moved.path().isEmpty() && !hasResult(before, before.result()) && hasResult(before, moved);
+    StoredAnalysis after =
+        (resultMoved ? before.at(moved) : before).with(inputs, before.contents());
+    if (!after.equals(before) && mayChange.test(after.result())) {
+      store(row, after);
+    }
+    return after;
+  }
+
+  private void store(Row<StoredAnalysis> before, StoredAnalysis after) {
+    try {
+      records.change(index.write(Optional.of(before), after.key(), after));
+    } catch (MillraceException e) {
+      // The next look at the file notices the rename again.
+      if (e.code() != ErrorCode.PRECONDITION_FAILED && e.code() != ErrorCode.DISK_FULL) {
+        throw e;
+      }
+    }
+  }
+
+  private Optional<StoredVersion> holding(KeyScope file, ContentTag content) {
+    return versions
+        .find(ObjectRef.current(file.bucket(), new ObjectKey(file.path())))
+        .filter(version -> ContentTag.of(version).equals(content));
+  }
+
+  private boolean hasResult(StoredAnalysis analysis, KeyScope folder) {
+    return versions
+        .find(ObjectRef.current(folder.bucket(), new ObjectKey(folder.path() + Report.FILE)))
+        .flatMap(report -> report.stored().producer())
+        .filter(job -> job.equals(analysis.job()) || origin(job).equals(origin(analysis.job())))
+        .isPresent();
+  }
+
+  private record Rename(KeyScope from, KeyScope to) {
+    /// The rename of the highest folder that gives a file its new name, or else that of the file.
+    static Rename between(KeyScope before, KeyScope after) {
+      List<KeyScope> from = before.withAncestors();
+      List<KeyScope> to = after.withAncestors();
+      int level = 0;
+      while (level + 1 < Math.min(from.size(), to.size())
+          && before
+              .path()
+              .substring(from.get(level + 1).path().length())
+              .equals(after.path().substring(to.get(level + 1).path().length()))) {
+        level++;
+      }
+      return new Rename(from.get(level), to.get(level));
+    }
+
+    KeyScope of(KeyScope name) {
+      return name.moved(from, to);
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package dev.millrace.service.erase;
+
+import static dev.millrace.service.records.Versions.unlessMissing;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import dev.millrace.service.analyses.FileAnalyses;
+import dev.millrace.service.links.FileLinks;
+import dev.millrace.service.records.Versions;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// Carries out an [ErasePlan] in the catalog. Each step can be repeated. Thread-safe.
+record Destruction(Catalog catalog, IdSource ids) {
+  /// Changes that are sent at the same time share a commit of the catalog.
+  private static final int AT_ONCE = 32;
+
+  /// Links and jobs come first, so that the files spread no further.
+  void run(ErasePlan plan) {
+    plan.links().forEach(link -> new FileLinks(catalog).revoke(link.id()));
+    each(plan.jobs().stream(), job -> catalog.execute(new CatalogCommand.RedactJob(job.id())));
+    plan.analyses().forEach(one -> new FileAnalyses(catalog).forget(one.result(), one.job()));
+    each(
+        plan.versions().stream()
+            .collect(Collectors.groupingBy(TracedVersion::name))
+            .values()
+            .stream(),
+        this::destroy);
+  }
+
+  /// @param doomed versions of one key
+  private void destroy(List<TracedVersion> doomed) {
+    BucketName bucket = doomed.getFirst().bucket();
+    ObjectKey key = doomed.getFirst().key();
+    Set<VersionId> versions = doomed.stream().map(TracedVersion::id).collect(Collectors.toSet());
+    List<Listed> history = new Versions(catalog).history(bucket, key);
+    List<Listed> staying = history.stream().filter(it -> !versions.contains(it.version())).toList();
+    if (wouldSurface(bucket, staying)) {
+      var marker =
+          new CatalogCommand.AddDeleteMarker(bucket, key, new VersionId(ids.timeOrdered()));
+      unlessOvertaken(
+          new CatalogCommand.IfCurrent<>(
+              bucket, key, Optional.of(history.getFirst().version()), marker));
+    }
+    history.reversed().stream()
+        .filter(it -> versions.contains(it.version()))
+        .forEach(
+            it -> unlessOvertaken(new CatalogCommand.DestroyVersion(bucket, key, it.version())));
+    if (!staying.isEmpty()) {
+      removeLoneMarkers(bucket, key);
+    }
+  }
+
+  /// Whether an older version would become the current one. It can't be hidden where a delete
+  /// marker would replace a version that stays.
+  private boolean wouldSurface(BucketName bucket, List<Listed> staying) {
+    return !staying.isEmpty()
+        && !staying.getFirst().current()
+        && !staying.getFirst().deleteMarker()
+        && !(staying.stream().anyMatch(Listed::nullVersion)
+            && catalog.query(new CatalogQuery.GetBucket(bucket)).settings().replaces());
+  }
+
+  /// Removes the names in a scope of which only delete markers are left.
+  void removeLoneMarkers(KeyScope scope) {
+    each(
+        new Versions(catalog)
+            .list(scope, true, Optional.empty())
+            .filter(it -> it.current() && it.deleteMarker()),
+        marker -> removeLoneMarkers(scope.bucket(), marker.key()));
+  }
+
+  private void removeLoneMarkers(BucketName bucket, ObjectKey key) {
+    List<Listed> history = new Versions(catalog).history(bucket, key);
+    if (history.stream().allMatch(Listed::deleteMarker)) {
+      history.forEach(marker ->
+          unlessOvertaken(new CatalogCommand.DestroyVersion(bucket, key, marker.version())));
+    }
+  }
+
+  /// Forgets the jobs to which nothing refers. Newest first, because a job refers to earlier ones.
+  void forget(List<TracedJob> jobs) {
+    for (JobId id : jobs.stream().map(TracedJob::id).sorted(Comparator.reverseOrder()).toList()) {
+      if (catalog.query(new CatalogQuery.JobsInUse(List.of(id))).isEmpty()) {
+        unlessOvertaken(new CatalogCommand.ForgetJob(id));
+      }
+    }
+  }
+
+  /// The next trace shows what has become of something that was changed or locked meanwhile.
+  private void unlessOvertaken(CatalogCommand<?> command) {
+    try {
+      var _ = unlessMissing(() -> catalog.execute(command));
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.OBJECT_LOCKED) {
+        throw e;
+      }
+    }
+  }
+
+  private static <T> void each(Stream<T> things, Consumer<T> action) {
+    things
+        .gather(
+            Gatherers.mapConcurrent(
+                AT_ONCE,
+                thing -> {
+                  action.accept(thing);
+                  return thing;
+                }))
+        .forEach(_ -> {});
+  }
+}

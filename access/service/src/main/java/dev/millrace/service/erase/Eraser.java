@@ -1,0 +1,197 @@
+package dev.millrace.service.erase;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.operation.EraseOperations.Group;
+import dev.millrace.client.operation.EraseOperations.Item;
+import dev.millrace.content.erased.ErasedList;
+import dev.millrace.content.erased.Marks;
+import dev.millrace.model.JobId;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.service.files.FolderDeletions;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
+import dev.millrace.service.records.Versions;
+import dev.millrace.service.uploads.UnfinishedUpload;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Carries out one stored [EraseOrder]. Before a version is destroyed, it is stored as a
+/// [TracedVersion], and is in the [ErasedList] both in the catalog and in the volumes. So the
+/// erasure can go on after a crash, and no restore undoes it. Several processes may carry out the
+/// same order at once. Not thread-safe.
+final class Eraser {
+  private static final Logger LOG = LoggerFactory.getLogger(Eraser.class);
+
+  /// The findings of one erasure are in memory.
+  private static final int MOST_VERSIONS = 50_000;
+
+  /// A further round is needed only when the files were used during the one before.
+  private static final int MOST_ROUNDS = 8;
+
+  /// So many records with the longest names fit into one command.
+  private static final int COMMAND_RECORDS = 250;
+
+  /// The result of one search.
+  record Round(Trace trace, ErasePlan plan, List<UnfinishedUpload> uploads) {
+    List<Item> items() {
+      return Stream.concat(
+              plan.items().stream(),
+              uploads.stream()
+                  .map(
+                      it -> ErasePlan.item("upload", it.file().toString(), "an unfinished upload")))
+          .toList();
+    }
+  }
+
+  private final EraseParts parts;
+  private final EraseOrder order;
+  private final Records records;
+  private final Versions versions;
+  private final String keyPrefix;
+  private final Set<Item> destroyed = new LinkedHashSet<>();
+
+  Eraser(EraseParts parts, EraseOrder order) {
+    this.parts = parts;
+    this.order = order;
+    this.records = new Records(parts.catalog());
+    this.versions = new Versions(parts.catalog());
+    this.keyPrefix = Marks.name(order.target()) + "/";
+  }
+
+  /// Finds what is left to do, and changes nothing.
+  Round search() {
+    var trace =
+        new Trace(
+            parts.catalog(), parts.keys(), Optional.of(parts.content()), order, MOST_VERSIONS);
+    records.stream(TracedVersion.KIND, keyPrefix)
+        .map(Row::value)
+        .filter(it -> !order.excepts(it.name()))
+        .forEach(trace.findings()::add);
+    List<UnfinishedUpload> uploads =
+        UnfinishedUpload.within(parts.catalog(), order.target()).stream()
+            .filter(upload ->
+                versions
+                    .current(upload.parts())
+                    .anyMatch(part -> order.names(upload.file(), part.createdMillis())))
+            .toList();
+    for (UnfinishedUpload upload : uploads) {
+      versions
+          .list(upload.parts(), true, Optional.empty())
+          .forEach(part ->
+              trace
+                  .findings()
+                  .expect(
+                      part.version(),
+                      new Lead(Group.OWN, "a part of an upload to " + upload.file())));
+    }
+    trace.run();
+    return new Round(
+        trace,
+        ErasePlan.of(
+            parts.catalog(),
+            order,
+            List.of(order.target()),
+            trace.findings(),
+            order.upTo(),
+            parts.clock().currentMillis()),
+        uploads);
+  }
+
+  /// Destroys until a search finds nothing more, and then deletes the order.
+  ///
+  /// @param id of the order's record
+  /// @param cancel stops the tasks of a job. Without that, the catalog only refuses their results
+  /// @return the last search
+  Round finish(String id, Round first, Consumer<JobId> cancel) {
+    var destruction = new Destruction(parts.catalog(), parts.ids());
+    Map<JobId, TracedJob> jobs = new HashMap<>();
+    Round round = first;
+    for (int count = 0; count < MOST_ROUNDS; count++) {
+      remember(round);
+      for (TracedJob job : round.plan().jobs()) {
+        if (jobs.put(job.id(), job) == null) {
+          cancel.accept(job.id());
+        }
+      }
+      round.uploads().forEach(upload -> upload.abort().run());
+      destruction.run(round.plan());
+      destroyed.addAll(round.items());
+      round = search();
+      if (round.plan().versions().isEmpty()
+          && round.plan().jobs().stream().map(TracedJob::id).allMatch(jobs::containsKey)) {
+        round.plan().locked().stream().map(ErasePlan::item).forEach(destroyed::remove);
+        destruction.forget(List.copyOf(jobs.values()));
+        destruction.removeLoneMarkers(order.target());
+        end(id, round);
+        return round;
+      }
+    }
+    throw new MillraceException(
+        ErrorCode.BUSY,
+        Text.printable(order.target().toString())
+            + ": new copies or results keep appearing, and the erasure goes on: stop what makes them, and run the command again");
+  }
+
+  List<Item> destroyed() {
+    return List.copyOf(destroyed);
+  }
+
+  private void remember(Round round) {
+    store(round);
+    Map<Id128, Long> marks = new HashMap<>();
+    Consumer<Id128> mark = it -> marks.put(it, order.storedUntilMillis());
+    mark.accept(Marks.name(order.target()));
+    order.except().forEach(scope -> mark.accept(Marks.spared(Marks.name(scope))));
+    ErasePlan plan = round.plan();
+    Stream.concat(plan.locked().stream(), plan.apart().stream())
+        .forEach(it -> mark.accept(Marks.spared(Marks.version(it.id()))));
+    plan.jobs().stream()
+        .filter(job -> job.outputs().isEmpty() && job.whole().group().within(order.upTo()))
+        .forEach(job -> mark.accept(Marks.job(job.id())));
+    for (TracedVersion version : plan.versions()) {
+      mark.accept(Marks.version(version.id()));
+      mark.accept(Id128.parse(version.storage()));
+      if (version.producer().isEmpty() && version.content().sizeBytes() > 0) {
+        mark.accept(Marks.localInput(version.content()));
+        if (version.content().opaque()) {
+          versions.find(version.ref()).ifPresent(it -> mark.accept(Marks.parts(it, parts.keys())));
+        }
+      }
+    }
+    new ErasedList(marks).addTo(parts.catalog());
+    parts.listFile().update();
+  }
+
+  private void store(Round round) {
+    change(
+        round.trace().findings().existing().stream()
+            .map(it -> TracedVersion.KIND.put(keyPrefix + it.id(), it)));
+  }
+
+  private void end(String id, Round last) {
+    store(last);
+    new FolderDeletions(parts.catalog()).forget(order.target());
+    change(
+        records.stream(TracedVersion.KIND, keyPrefix)
+            .filter(row -> versions.find(row.value().ref()).isEmpty())
+            .map(row -> TracedVersion.KIND.delete(row.key())));
+    records.change(EraseOrder.KIND.delete(id));
+    LOG.info("event=erasure-ended id={} destroyed={}", id, destroyed.size());
+  }
+
+  private void change(Stream<RecordChange> changes) {
+    changes.gather(Gatherers.windowFixed(COMMAND_RECORDS)).forEach(records::change);
+  }
+}

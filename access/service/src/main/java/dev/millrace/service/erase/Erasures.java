@@ -1,0 +1,226 @@
+package dev.millrace.service.erase;
+
+import static dev.millrace.service.records.Versions.unlessMissing;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.base.Waits;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.EraseOperations;
+import dev.millrace.client.operation.EraseOperations.Answer;
+import dev.millrace.client.operation.EraseOperations.Erase;
+import dev.millrace.client.operation.EraseOperations.Erasure;
+import dev.millrace.client.operation.EraseOperations.Group;
+import dev.millrace.client.operation.EraseOperations.Item;
+import dev.millrace.client.operation.EraseOperations.Remain;
+import dev.millrace.content.SharedReads;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.service.audit.Audit;
+import dev.millrace.service.records.Handlers;
+import dev.millrace.service.records.Kind;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Versions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/// Answers [EraseOperations]. A search can outlast any request, so each runs on a thread of its
+/// own, and its caller asks again. Thread-safe.
+public final class Erasures implements AutoCloseable {
+  private static final Duration ANSWER_WITHIN = Duration.ofSeconds(3);
+
+  /// Each holds its findings in memory.
+  private static final int RUNNING = 2;
+
+  /// Beyond so many, ended ones are dropped whose callers have not come back.
+  private static final int TICKETS = 8;
+
+  /// The leading master tells the nodes every five seconds which parts to cache.
+  private static final int CACHE_WAIT_SECONDS = 15;
+
+  private final EraseParts parts;
+  private final Audit audit;
+  private final Supplier<Jobs> jobs;
+  private final SharedReads shared;
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final Semaphore running = new Semaphore(RUNNING, true);
+  private final Map<String, Future<Erasure>> byTicket = new ConcurrentHashMap<>();
+
+  /// @param jobs without a check of rights
+  public Erasures(EraseParts parts, Audit audit, Supplier<Jobs> jobs, SharedReads shared) {
+    this.parts = parts;
+    this.audit = audit;
+    this.jobs = jobs;
+    this.shared = shared;
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(EraseOrder.KIND, TracedVersion.KIND);
+  }
+
+  public void addTo(Handlers handlers) {
+    handlers.add(EraseOperations.ERASE, this::answer);
+  }
+
+  private Answer answer(Caller caller, Erase request) {
+    String ticket = request.ticket().orElseGet(() -> start(caller, request));
+    Future<Erasure> work = byTicket.get(ticket);
+    if (work == null) {
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_RECORD,
+          "erase: the gateway that began it has stopped: run the command again to see what is left");
+    }
+    try {
+      Erasure erasure = work.get(ANSWER_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
+      byTicket.remove(ticket);
+      return new Answer(ticket, Optional.of(erasure));
+    } catch (TimeoutException _) {
+      return new Answer(ticket, Optional.empty());
+    } catch (ExecutionException e) {
+      byTicket.remove(ticket);
+      throw e.getCause() instanceof RuntimeException failure
+          ? failure
+          : new IllegalStateException("bug: erasure " + ticket, e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new MillraceException(
+          ErrorCode.INTERRUPTED, "erase: interrupted: run the command again", e);
+    }
+  }
+
+  private String start(Caller caller, Erase request) {
+    if (request.target().bucket().equals(BucketName.CATALOG)) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "bucket '.catalog': Millrace needs it to restore the catalog: name a file of yours");
+    }
+    if (byTicket.size() >= TICKETS && !byTicket.values().removeIf(Future::isDone)) {
+      throw new MillraceException(ErrorCode.BUSY, "erase: too many at once: try again later");
+    }
+    String ticket = parts.ids().timeOrdered().toString();
+    byTicket.put(
+        ticket,
+        threads.submit(() -> {
+          running.acquire();
+          try {
+            return erase(ticket, caller, request);
+          } finally {
+            running.release();
+          }
+        }));
+    return ticket;
+  }
+
+  private Erasure erase(String id, Caller caller, Erase request) {
+    KeyScope target = request.target();
+    // The catalog's time can be ahead of this clock.
+    OptionalLong newestMillis =
+        new Versions(parts.catalog())
+            .list(target, true, Optional.empty())
+            .mapToLong(Listed::createdMillis)
+            .max();
+    long nowMillis = Math.max(parts.clock().currentMillis(), newestMillis.orElse(0));
+    long untilMillis = Math.min(nowMillis, request.storedUntilMillis().orElse(nowMillis));
+    var order = new EraseOrder(target, request.upTo(), request.except(), untilMillis);
+    var eraser = new Eraser(parts, order);
+    Eraser.Round round = eraser.search();
+    List<Item> items = round.items();
+    if (newestMillis.isEmpty()
+        && items.isEmpty()
+        && round.trace().findings().existing().isEmpty()
+        && order.upTo() != Group.POSSIBLE) {
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_KEY,
+          Text.printable(target.toString())
+              + ": nothing is stored under this name, or known to come from it: check it, end a folder with '/', or add --all to erase the name from backups");
+    }
+    List<TracedVersion> cached = cached(round.plan().versions());
+    List<Remain> remains = new ArrayList<>();
+    if (!request.dryRun()) {
+      String subject =
+          target
+              + " groups="
+              + order.upTo().name().toLowerCase(Locale.ROOT)
+              + " versions="
+              + round.plan().versions().size();
+      var records = new Records(parts.catalog());
+      records.requireUpgraded();
+      records.change(
+          List.of(EraseOrder.KIND.put(id, order), audit.entry(caller, "erase", subject)));
+      round = eraser.finish(id, round, this::cancel);
+      items = eraser.destroyed();
+      stillCached(cached)
+          .forEach(it ->
+              remains.add(
+                  new Remain(
+                      "cache",
+                      "encrypted parts of "
+                          + it.name()
+                          + " in the caches of nodes, until the leading master answers",
+                      Optional.empty())));
+    }
+    remains.addAll(Remains.of(parts, round));
+    Findings left = round.trace().findings();
+    return new Erasure(
+        target.toString(),
+        request.dryRun(),
+        untilMillis,
+        Stream.concat(
+                items.stream(),
+                cached.stream()
+                    .map(it ->
+                        ErasePlan.item(
+                            "cache",
+                            it.name().toString(),
+                            "parts that nodes have cached for a link")))
+            .toList(),
+        round.plan().apart().stream().map(ErasePlan::item).toList(),
+        remains,
+        !request.dryRun() && left.existing().isEmpty() && left.sparedNames().isEmpty());
+  }
+
+  private void cancel(JobId id) {
+    var _ =
+        unlessMissing(() -> parts.catalog().query(new CatalogQuery.GetJob(id)))
+            .filter(job -> !job.state().ended())
+            .flatMap(_ -> unlessMissing(() -> jobs.get().cancel(id)));
+  }
+
+  private List<TracedVersion> cached(List<TracedVersion> versions) {
+    return versions.stream().filter(it -> !shared.spread(it.ref()).cached().isEmpty()).toList();
+  }
+
+  private List<TracedVersion> stillCached(List<TracedVersion> destroyed) {
+    for (int second = 0; second < CACHE_WAIT_SECONDS && !cached(destroyed).isEmpty(); second++) {
+      Waits.pause("erase", Duration.ofSeconds(1));
+    }
+    return cached(destroyed);
+  }
+
+  /// Stops the running erasures. [PendingErasures] finishes them.
+  @Override
+  public void close() {
+    threads.shutdownNow();
+    threads.close();
+  }
+}

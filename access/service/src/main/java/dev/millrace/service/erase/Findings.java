@@ -1,0 +1,162 @@
+package dev.millrace.service.erase;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.EraseOperations.Group;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectLock;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// What a [Trace] has found so far. A finding only ever moves to a closer group, so the trace comes
+/// to an end. Not thread-safe.
+final class Findings {
+  private final int mostVersions;
+
+  private final Map<VersionId, TracedVersion> versions = new LinkedHashMap<>();
+  private final Map<String, TracedVersion> byStorage = new HashMap<>();
+  private final Map<ContentTag, TracedVersion> byContent = new HashMap<>();
+
+  /// Of the versions that exist.
+  private final Map<VersionId, ObjectLock> locks = new HashMap<>();
+
+  /// For versions that are known only by their ids, and may be gone.
+  private final Map<VersionId, Lead> expected = new HashMap<>();
+
+  private final Map<ContentTag, Lead> goneContents = new HashMap<>();
+  private final Map<VersionId, KeyScope> spared = new HashMap<>();
+
+  /// By the family of the ids of their versions.
+  private final Map<Id128, TracedJob> jobs = new LinkedHashMap<>();
+
+  private boolean changed;
+
+  Findings(int mostVersions) {
+    this.mostVersions = mostVersions;
+  }
+
+  /// Whether something was found since the last call that may lead to further versions.
+  boolean takeChange() {
+    boolean was = changed;
+    changed = false;
+    return was;
+  }
+
+  void add(TracedVersion version) {
+    versions.merge(version.id(), version, Findings::closer);
+    TracedVersion before = byStorage.get(version.storage());
+    changed |= !byStorage.merge(version.storage(), version, Findings::closer).equals(before);
+    byContent.merge(version.content(), version, Findings::closer);
+    if (versions.size() > mostVersions) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "erase: it leads to more than "
+              + mostVersions
+              + " versions: erase the folders inside one by one, or leave common files out with --except");
+    }
+  }
+
+  private static TracedVersion closer(TracedVersion first, TracedVersion second) {
+    return first.lead().group().within(second.lead().group()) ? first : second;
+  }
+
+  void add(TracedJob job) {
+    changed |= !job.equals(jobs.put(JobVersions.family(JobVersions.answer(job.id())), job));
+  }
+
+  void exists(StoredVersion version) {
+    locks.put(version.id(), version.stored().details().lock());
+  }
+
+  void spare(StoredVersion version) {
+    spared.put(version.id(), KeyScope.of(version.bucket(), version.key()));
+  }
+
+  void expect(VersionId id, Lead lead) {
+    if (!spared.containsKey(id)
+        && lead(id).filter(known -> known.group().within(lead.group())).isEmpty()) {
+      expected.put(id, lead);
+      changed = true;
+    }
+  }
+
+  /// Notes the content of a version that may be gone, and whose copies can then be told by nothing
+  /// else.
+  void expect(ContentTag content, String name) {
+    if (content.sizeBytes() > 0 && !byContent.containsKey(content)) {
+      changed |=
+          goneContents.putIfAbsent(content, new Lead(Group.POSSIBLE, "has the bytes of " + name))
+              == null;
+    }
+  }
+
+  Optional<Lead> lead(VersionId id) {
+    return isSpared(id)
+        ? Optional.empty()
+        : Stream.concat(
+                Stream.ofNullable(versions.get(id)).map(TracedVersion::lead),
+                Stream.ofNullable(expected.get(id)))
+            .reduce(Lead::closer);
+  }
+
+  /// As [#lead], with the version's name as the reason.
+  Optional<Lead> named(VersionId id) {
+    return lead(id)
+        .map(lead ->
+            lead.because(
+                Optional.ofNullable(versions.get(id))
+                    .map(it -> it.name().toString())
+                    .orElse("version " + id)));
+  }
+
+  boolean isSpared(VersionId id) {
+    return spared.containsKey(id);
+  }
+
+  Optional<TracedVersion> withStorage(String storage) {
+    return Optional.ofNullable(byStorage.get(storage));
+  }
+
+  Optional<TracedVersion> withContent(ContentTag content) {
+    return Optional.ofNullable(byContent.get(content));
+  }
+
+  Optional<Lead> ofGoneContent(ContentTag content) {
+    return Optional.ofNullable(goneContents.get(content));
+  }
+
+  Optional<TracedJob> job(JobId id) {
+    return writerOf(JobVersions.answer(id));
+  }
+
+  Optional<TracedJob> writerOf(VersionId version) {
+    return Optional.ofNullable(jobs.get(JobVersions.family(version)));
+  }
+
+  List<TracedJob> jobs() {
+    return List.copyOf(jobs.values());
+  }
+
+  /// The versions that exist, and are not spared.
+  List<TracedVersion> existing() {
+    return versions.values().stream().filter(it -> locks.containsKey(it.id())).toList();
+  }
+
+  ObjectLock lockOf(TracedVersion version) {
+    return locks.getOrDefault(version.id(), ObjectLock.NONE);
+  }
+
+  List<KeyScope> sparedNames() {
+    return spared.values().stream().distinct().toList();
+  }
+}

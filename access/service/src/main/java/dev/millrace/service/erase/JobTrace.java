@@ -1,0 +1,155 @@
+package dev.millrace.service.erase;
+
+import static dev.millrace.service.records.Versions.unlessMissing;
+
+import dev.millrace.base.Limits;
+import dev.millrace.client.operation.EraseOperations.Group;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.EachNames;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobSpec;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.SourceRecords;
+import dev.millrace.model.catalog.SourceRecords.Source;
+import dev.millrace.net.Catalog;
+import dev.millrace.service.records.Versions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// One pass over all jobs, which adds those that have read a traced version.
+record JobTrace(Catalog catalog, Subject subject, Findings findings, SameBytes sameBytes) {
+  /// Oldest first, so that one pass follows a chain of any length.
+  void run() {
+    List<JobId> ids =
+        Page.<Job>stream(last ->
+                catalog.query(new CatalogQuery.ListJobs(last.map(Job::id), Limits.PAGE_ENTRIES)))
+            .map(Job::id)
+            .toList();
+    Set<String> names =
+        findings.existing().stream()
+            .filter(it -> subject.names(it.name(), it.createdMillis()))
+            .map(it -> lastName(it.key()))
+            .collect(Collectors.toSet());
+    for (JobId id : ids.reversed()) {
+      unlessMissing(() -> catalog.query(new CatalogQuery.GetJob(id)))
+          .flatMap(job ->
+              job.reusedFrom().isPresent()
+                  ? findings.job(job.reusedFrom().get()).map(origin -> origin.reusedBy(job))
+                  : new Inputs(job, names).trace())
+          .ifPresent(findings::add);
+    }
+  }
+
+  private static String lastName(ObjectKey key) {
+    return key.value().substring(key.value().lastIndexOf('/') + 1);
+  }
+
+  /// What one job has read.
+  private final class Inputs {
+    private final Job job;
+    private final Set<String> names;
+
+    /// Empty for a job from before format 9.
+    private final Map<VersionId, Source> sources = new HashMap<>();
+
+    /// @param names of the named files, without their folders
+    Inputs(Job job, Set<String> names) {
+      this.job = job;
+      this.names = names;
+      CatalogQuery.ListRecords.all(catalog::query, SourceRecords.OF_JOB, job.id() + "/")
+          .flatMap(record -> SourceRecords.decode(record.value()).stream())
+          .forEach(source -> sources.put(source.version(), source));
+    }
+
+    Optional<TracedJob> trace() {
+      JobSpec spec = job.spec();
+      List<Optional<Lead>> inputs = spec.inputs().stream().map(this::lead).toList();
+      List<Optional<Lead>> further = new ArrayList<>();
+      for (ObjectRef ref : SourceRecords.furtherFiles(spec.program())) {
+        Optional<Lead> lead = lead(ref);
+        // A shipped script does not make a result one of other files.
+        if (lead.isPresent() || !ref.bucket().equals(BucketName.PROGRAMS)) {
+          further.add(lead);
+        }
+      }
+      List<Optional<Lead>> all = Stream.concat(inputs.stream(), further.stream()).toList();
+      return Lead.ofAll(all)
+          .map(whole ->
+              new TracedJob(
+                  job.id(),
+                  spec.outputKey(),
+                  all.stream().flatMap(Optional::stream).reduce(Lead::closer).orElseThrow(),
+                  whole,
+                  spec.program().settings().each() && whole.group() != Group.OWN
+                      ? outputs(inputs, further)
+                      : Map.of()));
+    }
+
+    private Map<String, Lead> outputs(List<Optional<Lead>> inputs, List<Optional<Lead>> further) {
+      Map<String, Lead> outputs = new HashMap<>();
+      for (int i = 0; i < inputs.size(); i++) {
+        String path = EachNames.output(job.spec().program(), job.spec().labels().get(i));
+        Lead.ofAll(Stream.concat(Stream.of(inputs.get(i)), further.stream()).toList())
+            .ifPresent(lead -> outputs.put(path, lead));
+      }
+      return outputs;
+    }
+
+    /// Its reason is the name of the input.
+    private Optional<Lead> lead(ObjectRef input) {
+      VersionId id = input.version().orElse(VersionId.NULL);
+      KeyScope name = KeyScope.of(input.bucket(), input.key());
+      Optional<Source> source = Optional.ofNullable(sources.get(id));
+      if (findings.isSpared(id)) {
+        return Optional.empty();
+      }
+      if (subject.names(name, job.createdMillis())) {
+        source.ifPresent(it -> findings.expect(it.content(), "a former version of " + name));
+        return Optional.of(new Lead(Group.OWN, name.toString()));
+      }
+      Optional<TracedJob> producer =
+          source.flatMap(Source::producer).flatMap(findings::job).or(() -> findings.writerOf(id));
+      return Stream.of(findings.lead(id), producer.flatMap(it -> it.ofResult(id, name.path())))
+          .flatMap(Optional::stream)
+          .reduce(Lead::closer)
+          .or(() -> source.isPresent() ? byContent(input, source.get()) : byName(input))
+          .map(lead -> lead.because(name.toString()));
+    }
+
+    private Optional<Lead> byContent(ObjectRef input, Source source) {
+      return sameBytes
+          .as(source.content())
+          .filter(other -> other.content().sizeBytes() > 0)
+          .filter(other ->
+              source.producer().equals(other.producer())
+                  || !VersionScan.isChance(source.version(), source.producer(), other))
+          .filter(_ -> isGone(input))
+          .map(TracedVersion::lead);
+    }
+
+    /// Of an expired local input, release 0.2 has kept nothing but its path.
+    private Optional<Lead> byName(ObjectRef input) {
+      return input.bucket().equals(BucketName.INPUTS)
+              && names.contains(lastName(input.key()))
+              && isGone(input)
+          ? Optional.of(new Lead(Group.POSSIBLE, ""))
+          : Optional.empty();
+    }
+
+    private boolean isGone(ObjectRef input) {
+      return new Versions(catalog).find(input).isEmpty();
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package dev.millrace.service.erase;
+
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Finishes the erasures whose process has ended, and keeps the list of erased files in the
+/// volumes. One thread must call [#step] regularly. Without work it parses no JSON.
+public final class PendingErasures {
+  /// For so long an erasure is left to the gateway that has begun it.
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private final EraseParts parts;
+
+  /// When each order is taken over. Those of the first step are at once.
+  private final Map<String, Long> dueNanos = new HashMap<>();
+
+  private boolean first = true;
+
+  public PendingErasures(EraseParts parts) {
+    this.parts = parts;
+  }
+
+  public void step() {
+    long now = parts.clock().nanoTime();
+    long later = now + PATIENCE.toNanos();
+    List<Row<EraseOrder>> orders = new Records(parts.catalog()).all(EraseOrder.KIND, "");
+    dueNanos.keySet().retainAll(orders.stream().map(Row::key).toList());
+    orders.forEach(order -> dueNanos.putIfAbsent(order.key(), first ? now : later));
+    first = false;
+    parts.listFile().update();
+    for (Row<EraseOrder> order : orders) {
+      if (dueNanos.getOrDefault(order.key(), now) - now <= 0) {
+        dueNanos.put(order.key(), later);
+        var eraser = new Eraser(parts, order.value());
+        var _ = eraser.finish(order.key(), eraser.search(), _ -> {});
+      }
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package dev.millrace.service.erase;
+
+import dev.millrace.client.operation.EraseOperations.Remain;
+import dev.millrace.model.ObjectLock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Says what an erasure can't remove, and until when it stays.
+final class Remains {
+  /// The copies of the catalog reach back seven days, and are renewed and removed once a day.
+  private static final Duration CATALOG_COPIES = Duration.ofDays(10);
+
+  /// Longer than a reader in parts keeps a version, plus the grace of the collector of garbage.
+  private static final Duration CHUNKS = Duration.ofMinutes(15);
+
+  private Remains() {}
+
+  static List<Remain> of(EraseParts parts, Eraser.Round round) {
+    long now = parts.clock().currentMillis();
+    Findings findings = round.trace().findings();
+    List<Remain> remains = new ArrayList<>();
+    round
+        .plan()
+        .locked()
+        .forEach(version -> remains.add(locked(version, findings.lockOf(version))));
+    findings
+        .sparedNames()
+        .forEach(name ->
+            remains.add(new Remain("excepted", name + ", which was left out", Optional.empty())));
+    round
+        .trace()
+        .uncompared()
+        .forEach(name ->
+            remains.add(
+                new Remain(
+                    "uncompared",
+                    name
+                        + ", which has the size of one of the files, and can't be read to compare it",
+                    Optional.empty())));
+    remains.add(
+        new Remain(
+            "disks",
+            "encrypted chunks, which no name leads to; longer on a disk that is absent, or while a download or a backup runs",
+            Optional.of(now + CHUNKS.toMillis())));
+    remains.add(
+        new Remain(
+            "catalog",
+            "snapshots of the catalog, with names, messages of jobs, and encrypted files of up to 4 KiB; a restore does not bring them back",
+            Optional.of(now + CATALOG_COPIES.toMillis())));
+    remains.add(
+        new Remain(
+            "audit",
+            "names, in the audit log for good, and in the records of jobs while these have other results",
+            Optional.empty()));
+    return remains;
+  }
+
+  private static Remain locked(TracedVersion version, ObjectLock lock) {
+    return new Remain(
+        "locked",
+        version.ref()
+            + (lock.legalHold() ? ", which is locked by a legal hold" : ", which is locked")
+            + "; erase again when the lock has ended",
+        lock.retention().filter(_ -> !lock.legalHold()).map(ObjectLock.Retention::untilMillis));
+  }
+}

@@ -1,0 +1,116 @@
+package dev.millrace.service.erase;
+
+import dev.millrace.client.operation.EraseOperations.Group;
+import dev.millrace.model.Listed;
+import dev.millrace.model.VersionId;
+import dev.millrace.service.records.Versions;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Follows the history of a named file across renames. A rename takes only the current version
+/// along, so earlier versions lie under the former name, and later ones under the next. Not
+/// thread-safe.
+final class RenameTrace {
+  /// A copy is a rename when its source is deleted within this time.
+  private static final long RENAME_MILLIS = 60_000;
+
+  private final Versions versions;
+  private final Subject subject;
+  private final Findings findings;
+
+  /// The versions that named files had under other names.
+  private final Set<VersionId> renamed = new HashSet<>();
+
+  /// Earlier versions that the last run has found.
+  private final Set<VersionId> earlier = new HashSet<>();
+
+  RenameTrace(Versions versions, Subject subject, Findings findings) {
+    this.versions = versions;
+    this.subject = subject;
+    this.findings = findings;
+  }
+
+  void run() {
+    Collection<List<TracedVersion>> groups =
+        findings.existing().stream()
+            .collect(Collectors.groupingBy(TracedVersion::storage))
+            .values();
+    groups.forEach(this::confirmEarlier);
+    int before;
+    do {
+      before = renamed.size();
+      groups.stream()
+          .filter(copies -> copies.size() > 1 && copies.stream().anyMatch(this::isOfFile))
+          .forEach(copies -> copies.forEach(source -> follow(source, copies)));
+    } while (renamed.size() > before);
+  }
+
+  /// One name can serve for many files in turn. An earlier version that is current somewhere else
+  /// was such a file, and stays among the possible ones.
+  private void confirmEarlier(List<TracedVersion> copies) {
+    for (TracedVersion version : copies) {
+      if (earlier.remove(version.id()) && copies.stream().noneMatch(this::isCurrent)) {
+        findings.expect(version.id(), new Lead(Group.OWN, version.lead().reason()));
+        renamed.add(version.id());
+      }
+    }
+  }
+
+  private boolean isCurrent(TracedVersion version) {
+    return versions
+        .current(version.name())
+        .limit(1)
+        .anyMatch(it -> it.version().equals(version.id()));
+  }
+
+  private boolean isOfFile(TracedVersion version) {
+    return renamed.contains(version.id()) || subject.names(version.name(), version.createdMillis());
+  }
+
+  private void follow(TracedVersion source, List<TracedVersion> copies) {
+    List<Listed> history = versions.history(source.bucket(), source.key());
+    Optional<Listed> marker =
+        after(history.reversed(), source).findFirst().filter(Listed::deleteMarker);
+    if (marker.isEmpty()) {
+      return;
+    }
+    for (TracedVersion copy : copies) {
+      long gapMillis = marker.get().createdMillis() - copy.createdMillis();
+      if (copy.name().equals(source.name())
+          || copy.createdMillis() < source.createdMillis()
+          || gapMillis < 0
+          || gapMillis > RENAME_MILLIS) {
+        continue;
+      }
+      if (isOfFile(copy) && !isOfFile(source)) {
+        renamed.add(source.id());
+        earlier.addAll(
+            expect(
+                after(history, source),
+                "an earlier version, under the former name of " + copy.name()));
+      } else if (isOfFile(source) && !isOfFile(copy)) {
+        renamed.add(copy.id());
+        var _ =
+            expect(
+                after(versions.history(copy.bucket(), copy.key()).reversed(), copy),
+                "a later version, under the next name of " + source.name());
+      }
+    }
+  }
+
+  private static Stream<Listed> after(List<Listed> history, TracedVersion version) {
+    return history.stream().dropWhile(it -> !it.version().equals(version.id())).skip(1);
+  }
+
+  /// Beyond a delete marker the name belonged to another file.
+  private List<VersionId> expect(Stream<Listed> history, String reason) {
+    List<VersionId> ids = history.takeWhile(it -> !it.deleteMarker()).map(Listed::version).toList();
+    ids.forEach(id -> findings.expect(id, new Lead(Group.POSSIBLE, reason)));
+    return ids;
+  }
+}

@@ -1,0 +1,63 @@
+package dev.millrace.service.erase;
+
+import dev.millrace.content.ContentStore;
+import dev.millrace.model.KeyScope;
+import dev.millrace.net.Catalog;
+import dev.millrace.service.records.Versions;
+import dev.millrace.wire.seal.MasterKeys;
+import java.util.Optional;
+import java.util.Set;
+
+/// Finds all that comes from the files of an erasure. It reads all versions and all jobs, again and
+/// again, until no rule finds anything new. So it needs no index, and is right for what earlier
+/// releases wrote. It changes nothing. Used once, by one thread.
+final class Trace {
+  private final Catalog catalog;
+  private final MasterKeys keys;
+  private final Optional<ContentStore> content;
+  private final Subject subject;
+  private final Findings findings;
+  private final SameBytes sameBytes;
+
+  /// @param content absent where no bytes can be read, as during a restore
+  /// @param mostVersions TOO_LARGE when more are found
+  Trace(
+      Catalog catalog,
+      MasterKeys keys,
+      Optional<ContentStore> content,
+      Subject subject,
+      int mostVersions) {
+    this.findings = new Findings(mostVersions);
+    this.catalog = catalog;
+    this.keys = keys;
+    this.content = content;
+    this.subject = subject;
+    this.sameBytes = new SameBytes(new Versions(catalog), content, findings);
+  }
+
+  /// The caller may add what it knows before [#run].
+  Findings findings() {
+    return findings;
+  }
+
+  Set<KeyScope> uncompared() {
+    return sameBytes.unreadable();
+  }
+
+  void run() {
+    var versions = new Versions(catalog);
+    var renames = new RenameTrace(versions, subject, findings);
+    do {
+      // The other rules take a source that was not found here for one that is gone.
+      do {
+        var _ = findings.takeChange();
+        sameBytes.refresh();
+        new VersionScan(keys, subject, findings, sameBytes).run(catalog);
+      } while (findings.takeChange());
+      new CopyTrace(findings).run(catalog);
+      new JobTrace(catalog, subject, findings, sameBytes).run();
+      content.ifPresent(bytes -> new SummaryTrace(versions, bytes, findings).run());
+      renames.run();
+    } while (findings.takeChange());
+  }
+}

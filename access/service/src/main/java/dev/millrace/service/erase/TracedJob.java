@@ -1,0 +1,42 @@
+package dev.millrace.service.erase;
+
+import dev.millrace.model.EachNames;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.VersionId;
+import java.util.Map;
+import java.util.Optional;
+
+/// A job that has read a file of an erasure. The reason of each lead is the name of such a file.
+///
+/// @param closest among its inputs. Its logs and its record may hold bytes of any input
+/// @param whole of all its inputs together
+/// @param outputs by their paths, for a job that gives each input an output of its own, and that
+///   has other inputs too. Otherwise empty
+record TracedJob(
+    JobId id, ObjectKey outputKey, Lead closest, Lead whole, Map<String, Lead> outputs) {
+  /// The same for a job that was given this one's answer.
+  TracedJob reusedBy(Job job) {
+    return new TracedJob(job.id(), job.spec().outputKey(), closest, whole, outputs);
+  }
+
+  /// Whether the job itself has committed a version, so that it is not a copy.
+  boolean wrote(VersionId version) {
+    return JobVersions.isDerived(JobVersions.answer(id), version);
+  }
+
+  /// The lead of a result. Where results differ, that of a copy can't be told here.
+  Optional<Lead> ofResult(VersionId version, String key) {
+    if (outputs.isEmpty()) {
+      return Optional.of(whole);
+    }
+    String folder = outputKey + "/";
+    if (!wrote(version) || !key.startsWith(folder)) {
+      return Optional.empty();
+    }
+    String path = key.substring(folder.length());
+    return EachNames.outputOf(path, outputs.keySet(), !outputs.containsKey(path)).map(outputs::get);
+  }
+}

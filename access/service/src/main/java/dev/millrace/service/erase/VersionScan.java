@@ -1,0 +1,185 @@
+package dev.millrace.service.erase;
+
+import dev.millrace.base.Limits;
+import dev.millrace.client.operation.EraseOperations.Group;
+import dev.millrace.content.CopySources;
+import dev.millrace.content.erased.Marks;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobVersions;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.net.Catalog;
+import dev.millrace.wire.seal.MasterKeys;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// One pass over all versions, which adds those that the findings so far lead to.
+final class VersionScan {
+  /// Shorter results, such as a count, are often equal by chance.
+  private static final int TELLING_RESULT_BYTES = 64;
+
+  private static final Pattern OF_JOB = Pattern.compile("[0-9a-f]{32}(?=/|$)");
+
+  private record Output(JobId job, ContentTag content) {}
+
+  private final MasterKeys keys;
+  private final Subject subject;
+  private final Findings findings;
+  private final SameBytes sameBytes;
+
+  /// Of the jobs whose results differ: the outputs that are still in their places.
+  private final Set<Output> outputs = new HashSet<>();
+
+  /// The copies of the outputs of these jobs.
+  private final Map<VersionId, Output> copiedOutputs = new HashMap<>();
+
+  VersionScan(MasterKeys keys, Subject subject, Findings findings, SameBytes sameBytes) {
+    this.keys = keys;
+    this.subject = subject;
+    this.findings = findings;
+    this.sameBytes = sameBytes;
+  }
+
+  void run(Catalog catalog) {
+    Page.<StoredVersion>stream(last ->
+            catalog.query(
+                new CatalogQuery.VersionsToRewrap(
+                    Integer.MAX_VALUE, last.map(ObjectRef::of), Limits.PAGE_ENTRIES)))
+        .filter(version -> !version.bucket().equals(BucketName.CATALOG))
+        .forEach(this::examine);
+    copiedOutputs.forEach((id, output) -> {
+      if (!outputs.contains(output)) {
+        findings.expect(
+            id,
+            new Lead(
+                Group.POSSIBLE,
+                "a renamed result of job " + output.job() + ", for an unknown one of its inputs"));
+      }
+    });
+  }
+
+  private void examine(StoredVersion version) {
+    Optional<Lead> lead =
+        subject.names(version)
+            ? Optional.of(new Lead(Group.OWN, "a version of a named file"))
+            : Stream.of(
+                    findings.lead(version.id()),
+                    asCopy(version),
+                    asResult(version),
+                    asWorkFile(version),
+                    asEqual(version))
+                .flatMap(Optional::stream)
+                .reduce(Lead::closer);
+    if (lead.isEmpty()) {
+      return;
+    }
+    if (subject.spares(version)) {
+      findings.spare(version);
+      return;
+    }
+    findings.exists(version);
+    findings.add(
+        new TracedVersion(
+            version.bucket(),
+            version.key(),
+            version.id(),
+            version.createdMillis(),
+            ContentTag.of(version),
+            storage(version),
+            version.stored().producer(),
+            lead.get()));
+  }
+
+  private String storage(StoredVersion version) {
+    return Marks.storage(version, keys).toString();
+  }
+
+  private Optional<Lead> asCopy(StoredVersion version) {
+    return findings
+        .withContent(ContentTag.of(version))
+        .flatMap(_ -> findings.withStorage(storage(version)))
+        .map(source -> source.leadTo("a copy or another name of "));
+  }
+
+  private Optional<Lead> asResult(StoredVersion version) {
+    return version
+        .stored()
+        .producer()
+        .flatMap(findings::job)
+        .flatMap(job -> {
+          if (!job.outputs().isEmpty()) {
+            var output = new Output(job.id(), ContentTag.of(version));
+            if (job.wrote(version.id())) {
+              outputs.add(output);
+            } else {
+              copiedOutputs.put(version.id(), output);
+            }
+          }
+          return job.ofResult(version.id(), version.key().value())
+              .map(lead -> lead.because("a result made from " + lead.reason()));
+        });
+  }
+
+  /// Logs, kept pieces and the parts of uploads.
+  private Optional<Lead> asWorkFile(StoredVersion version) {
+    if (version.bucket().equals(BucketName.UPLOADS)) {
+      return new CopyTrace(findings).ofCopy(version.sizeBytes(), CopySources.ofPart(version));
+    }
+    boolean log = version.bucket().equals(BucketName.LOGS);
+    if (!log && !version.bucket().equals(BucketName.PIECES)) {
+      return Optional.empty();
+    }
+    Matcher id = OF_JOB.matcher(version.key().value());
+    return id.lookingAt()
+        ? findings
+            .job(JobId.parse(id.group()))
+            .map(TracedJob::closest)
+            .map(lead ->
+                lead.because(
+                    (log ? "a log" : "kept pieces") + " of a job that read " + lead.reason()))
+        : Optional.empty();
+  }
+
+  /// Equal bytes prove no connection: many patients can have the same empty form. Only the copies
+  /// that Millrace makes of local files are taken without one.
+  private Optional<Lead> asEqual(StoredVersion version) {
+    if (version.sizeBytes() == 0 || version.bucket().equals(BucketName.LOGS)) {
+      return Optional.empty();
+    }
+    boolean local =
+        version.stored().producer().isEmpty()
+            && (version.bucket().equals(BucketName.INPUTS)
+                || version.bucket().equals(BucketName.PROGRAMS));
+    return sameBytes
+        .as(version)
+        .filter(other -> !isChance(version.id(), version.stored().producer(), other))
+        .map(other ->
+            local
+                ? other.leadTo("the copy of a local input with the bytes of ")
+                : other.leadTo("stored separately, with the bytes of ").atBest(Group.POSSIBLE))
+        .or(() -> findings.ofGoneContent(ContentTag.of(version)));
+  }
+
+  /// Whether it says nothing that a version has the bytes of a result. For another result, its own
+  /// inputs decide.
+  static boolean isChance(VersionId id, Optional<JobId> producer, TracedVersion other) {
+    if (other.producer().isEmpty()) {
+      return false;
+    }
+    return producer.isEmpty()
+        ? other.content().sizeBytes() < TELLING_RESULT_BYTES
+        : !producer.equals(other.producer())
+            || JobVersions.isDerived(JobVersions.answer(producer.get()), id);
+  }
+}

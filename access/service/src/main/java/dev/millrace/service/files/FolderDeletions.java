@@ -1,0 +1,94 @@
+package dev.millrace.service.files;
+
+import dev.millrace.client.operation.TrashOperations.Period;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.net.Catalog;
+import dev.millrace.service.records.Kind;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
+import dev.millrace.service.records.Versions;
+import java.util.Comparator;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Tells which delete markers in a folder belong to its last deletion. Thread-safe.
+public final class FolderDeletions {
+  /// The last deletion of each folder, under `BUCKET/PREFIX`.
+  private static final Kind<Period> KIND =
+      new Kind<>("folder-deletion", Period.class, Kind.Access.NONE);
+
+  /// S3 clients and mounts delete file by file. Such a deletion has no longer pause than this.
+  private static final long PAUSE_MILLIS = 2000;
+
+  private final Records records;
+  private final Versions versions;
+
+  public FolderDeletions(Catalog catalog) {
+    this.records = new Records(catalog);
+    this.versions = new Versions(catalog);
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(KIND);
+  }
+
+  void note(KeyScope folder, Period period) {
+    if (folder.folder() && markers(folder).findAny().isPresent()) {
+      records.change(KIND.put(folder.toString(), period));
+    }
+  }
+
+  /// The period contains no time when the folder has no deleted file.
+  Period last(KeyScope folder) {
+    Optional<Listed> newest = markers(folder).max(Comparator.comparingLong(Listed::createdMillis));
+    if (newest.isEmpty()) {
+      return new Period(1, 0);
+    }
+    long toMillis = newest.get().createdMillis();
+    return KeyScope.of(folder.bucket(), newest.get().key()).withAncestors().stream()
+        .flatMap(above -> records.get(KIND, above.toString()).stream())
+        .map(Row::value)
+        .filter(period -> period.contains(toMillis))
+        .findFirst()
+        .orElseGet(() -> new Period(afterLastPause(folder, toMillis), toMillis));
+  }
+
+  /// The times are gathered in slots of one pause, so that memory does not grow with the files.
+  private long afterLastPause(KeyScope folder, long toMillis) {
+    Map<Long, LongSummaryStatistics> slots =
+        markers(folder)
+            .collect(
+                Collectors.groupingBy(
+                    marker -> (toMillis - marker.createdMillis()) / PAUSE_MILLIS,
+                    TreeMap::new,
+                    Collectors.summarizingLong(Listed::createdMillis)));
+    long fromMillis = toMillis;
+    for (LongSummaryStatistics slot : slots.values()) {
+      if (fromMillis - slot.getMax() > PAUSE_MILLIS) {
+        break;
+      }
+      fromMillis = slot.getMin();
+    }
+    return fromMillis;
+  }
+
+  private Stream<Listed> markers(KeyScope folder) {
+    return versions
+        .list(folder, true, Optional.empty())
+        .filter(it -> it.current() && it.deleteMarker());
+  }
+
+  /// Forgets the deletions of a folder, and of those in it.
+  public void forget(KeyScope folder) {
+    if (folder.folder()) {
+      records.stream(KIND, folder.toString())
+          .forEach(row -> records.change(KIND.delete(row.key())));
+    }
+  }
+}

@@ -1,0 +1,226 @@
+package dev.millrace.service.links;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ContentTag;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Listed;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.service.links.StoredLink.Target;
+import dev.millrace.service.records.FileIndex;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
+import dev.millrace.service.records.Versions;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Gatherers;
+
+/// The links of files and folders, and what becomes of them when these are moved, deleted, restored
+/// or erased. It checks no rights. Thread-safe.
+public final class FileLinks {
+  /// A link, as far as it concerns its file.
+  ///
+  /// @param version absent for a link to a name
+  public record FileLink(
+      String id,
+      String user,
+      KeyScope scope,
+      Optional<VersionId> version,
+      long createdMillis,
+      boolean suspended) {}
+
+  private final Catalog catalog;
+  private final Records records;
+  private final Versions versions;
+  private final FileIndex<StoredLink> index;
+
+  public FileLinks(Catalog catalog) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.versions = new Versions(catalog);
+    this.index =
+        new FileIndex<>(
+            records,
+            StoredLink.KIND,
+            StoredLink.BY_FILE,
+            link -> List.of(FileIndex.term(link.target().scope())),
+            UnaryOperator.identity());
+  }
+
+  /// False when [#within] is empty. It parses no JSON.
+  public static boolean mayExist(Records records, KeyScope scope) {
+    return FileIndex.mayFind(records, StoredLink.KIND, StoredLink.BY_FILE, scope);
+  }
+
+  /// The links to these files and folders, and to all in them.
+  public List<FileLink> within(List<KeyScope> scopes) {
+    return find(scopes.stream().map(FileIndex::within).toList());
+  }
+
+  /// The links to exactly these names.
+  public List<FileLink> to(List<KeyScope> names) {
+    return find(names.stream().map(FileIndex::term).toList());
+  }
+
+  /// The links into an earlier bucket of the same name are left out, so that no move revives them.
+  private List<FileLink> find(List<String> terms) {
+    return index.find(terms).stream()
+        .filter(row ->
+            Versions.unlessMissing(() -> bucketId(row.value().target().bucket()))
+                .equals(Optional.of(row.value().target().bucketId())))
+        .map(row -> {
+          StoredLink link = row.value();
+          Target target = link.target();
+          return new FileLink(
+              row.key(),
+              link.userName(),
+              target.scope(),
+              target.version(),
+              link.createdMillis(),
+              target.suspendedOver().isPresent());
+        })
+        .toList();
+  }
+
+  long bucketId(BucketName bucket) {
+    return catalog.query(new CatalogQuery.GetBucket(bucket)).id();
+  }
+
+  /// Whether a link has nothing to give, because its file or its folder is deleted.
+  public boolean isDeleted(FileLink link) {
+    return records.get(StoredLink.KIND, link.id()).map(row -> isDeleted(row.value())).orElse(true);
+  }
+
+  boolean isDeleted(StoredLink link) {
+    Target target = link.target();
+    Optional<Listed> current = versions.current(target.scope()).findFirst();
+    if (current.isEmpty() || target.suspendedOver().isPresent()) {
+      return true;
+    }
+    return target
+        .version()
+        .filter(id -> !id.equals(current.get().version()))
+        .map(id ->
+            wasDeleted(
+                versions.history(target.bucket(), current.get().key()), id, link.createdMillis()))
+        .orElse(false);
+  }
+
+  /// Whether the file of a version was deleted after it was shared, so that the name belongs to
+  /// another file. Content that lies both below and above the delete marker was restored.
+  ///
+  /// @param history newest first
+  private static boolean wasDeleted(List<Listed> history, VersionId id, long sharedMillis) {
+    Set<ContentTag> above = new HashSet<>();
+    boolean deleted = false;
+    for (Listed entry : history) {
+      if (entry.deleteMarker()) {
+        deleted |= entry.createdMillis() >= sharedMillis;
+        continue;
+      }
+      deleted &= !above.contains(ContentTag.of(entry));
+      if (entry.version().equals(id)) {
+        return deleted;
+      }
+      if (!deleted) {
+        above.add(ContentTag.of(entry));
+      }
+    }
+    return true;
+  }
+
+  /// Stops a link to a name, before its files are deleted. UNSUPPORTED in a cluster whose upgrade
+  /// is not finished.
+  public void suspend(FileLink link) {
+    if (link.version().isEmpty() && !link.suspended()) {
+      Optional<String> digest = Optional.of(digest(link.scope()));
+      retarget(link, target -> target.withSuspension(target.suspendedOver().or(() -> digest)));
+    }
+  }
+
+  /// Lets a suspended link work again, if it would give exactly the files that it gave.
+  public void resume(FileLink link) {
+    if (link.suspended()) {
+      String digest = digest(link.scope());
+      retarget(
+          link,
+          target -> target.withSuspension(target.suspendedOver().filter(it -> !it.equals(digest))));
+    }
+  }
+
+  /// Of the names and contents of the current files. It is stored, so its rule never changes.
+  private String digest(KeyScope scope) {
+    return versions
+        .current(scope)
+        .map(file -> file.key() + "\0" + ContentTag.of(file))
+        .gather(
+            Gatherers.fold(
+                () -> "", (before, file) -> Sha256.of((before + file).getBytes(UTF_8)).toString()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /// Makes a link give another name, or a version there.
+  public void move(FileLink link, KeyScope to, Optional<VersionId> version) {
+    long bucketId = bucketId(to.bucket());
+    retarget(
+        link,
+        target ->
+            new Target(
+                to.bucket(),
+                bucketId,
+                to.path(),
+                version,
+                Optional.empty(),
+                target.suspendedOver()));
+  }
+
+  private void retarget(FileLink link, UnaryOperator<Target> change) {
+    var _ =
+        Records.retrying(() -> {
+          Optional<Row<StoredLink>> row =
+              records
+                  .get(StoredLink.KIND, link.id())
+                  .filter(it -> it.value().target().scope().equals(link.scope()));
+          if (row.isPresent()) {
+            Target target = change.apply(row.get().value().target());
+            List<RecordChange> changes =
+                index.write(row, link.id(), row.get().value().with(target));
+            if (target.suspendedOver().isPresent()) {
+              records.requireUpgraded();
+            }
+            records.change(changes);
+          }
+          return row;
+        });
+  }
+
+  /// The changes that store a new link.
+  List<RecordChange> creation(String id, StoredLink link) {
+    List<RecordChange> changes = new ArrayList<>(index.write(Optional.empty(), id, link));
+    changes.add(StoredLink.KIND.create(id, link));
+    changes.add(StoredLink.BY_USER.put(link.indexKey(id), new StoredLink.OfUser(id)));
+    return changes;
+  }
+
+  /// Deletes a link. That has no condition, so that downloads can't delay it.
+  public void revoke(String id) {
+    records
+        .get(StoredLink.KIND, id)
+        .ifPresent(row -> {
+          List<RecordChange> changes = new ArrayList<>(index.deleteEntries(row));
+          changes.add(StoredLink.KIND.delete(id));
+          changes.add(StoredLink.BY_USER.delete(row.value().indexKey(id)));
+          records.change(changes);
+        });
+  }
+}

@@ -1,0 +1,93 @@
+package dev.millrace.client.operation;
+
+import dev.millrace.client.access.Permission;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.VersionId;
+import java.util.List;
+import java.util.Optional;
+
+/// Erasing files for good, with all that Millrace has made from them.
+public final class EraseOperations {
+  /// How closely something belongs to the named files. An erasure takes the groups up to one of
+  /// them.
+  public enum Group {
+    /// It comes from the named files alone.
+    OWN,
+    /// It also comes from other files.
+    MIXED,
+    /// It may come from the named files, and Millrace has no proof.
+    POSSIBLE;
+
+    public boolean within(Group limit) {
+      return compareTo(limit) <= 0;
+    }
+  }
+
+  /// A request to erase. NO_SUCH_KEY when nothing is found, unless `upTo` is POSSIBLE.
+  ///
+  /// @param upTo the last group that is destroyed
+  /// @param except files and folders that are neither destroyed nor followed
+  /// @param storedUntilMillis that of a dry run. What was stored under the name after it stays
+  /// @param ticket of the [Answer] before
+  public record Erase(
+      KeyScope target,
+      Group upTo,
+      List<KeyScope> except,
+      boolean dryRun,
+      Optional<Long> storedUntilMillis,
+      Optional<String> ticket) {
+    public Erase withTicket(String next) {
+      return new Erase(target, upTo, except, dryRun, storedUntilMillis, Optional.of(next));
+    }
+  }
+
+  /// Something that belongs to the named files.
+  ///
+  /// @param kind `version`, `job`, `analysis`, `link`, `upload` or `cache`
+  /// @param name `BUCKET/KEY`, or the id of a job or a link
+  public record Item(
+      String kind,
+      String name,
+      Optional<VersionId> version,
+      long sizeBytes,
+      Group group,
+      String reason) {}
+
+  /// Something that an erasure can't remove.
+  ///
+  /// @param kind `locked`, `excepted`, `uncompared`, `cache`, `disks`, `catalog`, `backup` or
+  ///   `audit`
+  /// @param untilMillis absent when `what` says it, or no end is known
+  public record Remain(String kind, String what, Optional<Long> untilMillis) {}
+
+  /// What an erasure did, or would do.
+  ///
+  /// @param items what is destroyed
+  /// @param apart what stays, because its group was not asked for
+  /// @param complete whether a last search has found nothing that can still be read. Never for a
+  ///   dry run
+  public record Erasure(
+      String target,
+      boolean dryRun,
+      long storedUntilMillis,
+      List<Item> items,
+      List<Item> apart,
+      List<Remain> remains,
+      boolean complete) {}
+
+  /// Has the erasure when it has ended. Until then, send the request again with the ticket.
+  public record Answer(String ticket, Optional<Erasure> erasure) {}
+
+  public static final Operation<Erase, Answer> ERASE =
+      Operation.of(
+          "erase",
+          "POST /erasures",
+          Permission.ADMINISTRATOR,
+          Erase.class,
+          Answer.class,
+          "Destroys files with their copies, results, analyses and links, or lists these");
+
+  static final List<Operation<?, ?>> ALL = List.of(ERASE);
+
+  private EraseOperations() {}
+}

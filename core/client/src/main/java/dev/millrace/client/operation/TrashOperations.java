@@ -1,0 +1,87 @@
+package dev.millrace.client.operation;
+
+import static dev.millrace.client.access.Permission.SIGNED_IN;
+
+import dev.millrace.client.operation.Operation.None;
+import dev.millrace.client.operation.UseOperations.Paths;
+import dev.millrace.model.KeyScope;
+import java.util.List;
+import java.util.Optional;
+
+/// What goes with deleting and restoring files. Each operation needs the right to delete them, but
+/// [#RESUME_LINKS] only the right to read or to delete.
+public final class TrashOperations {
+  /// How many links stop working, or work again.
+  public record LinkCount(long links) {}
+
+  /// The times of the first and the last delete marker of one deletion.
+  public record Period(long fromMillis, long toMillis) {
+    public boolean contains(long millis) {
+      return fromMillis <= millis && millis <= toMillis;
+    }
+  }
+
+  /// Folders that were deleted together.
+  public record Deletion(Paths folders, Period period) {}
+
+  /// Destroys all versions of the deleted files among up to 500 keys.
+  ///
+  /// @param after [Purged#next] of the call before
+  public record Purge(KeyScope scope, Optional<String> after) {}
+
+  /// What one call did.
+  ///
+  /// @param locked how many files stay in the trash, because a version of them is locked
+  /// @param next absent after the last key
+  public record Purged(long files, long locked, Optional<String> next) {}
+
+  public static final Operation<Paths, LinkCount> SUSPEND_LINKS =
+      Operation.of(
+          "suspend-links",
+          "POST /trash/{bucket}/suspend-links",
+          SIGNED_IN,
+          Paths.class,
+          LinkCount.class,
+          "Suspends the links of files and folders that are about to be deleted");
+
+  public static final Operation<Paths, LinkCount> RESUME_LINKS =
+      Operation.of(
+          "resume-links",
+          "POST /trash/{bucket}/resume-links",
+          SIGNED_IN,
+          Paths.class,
+          LinkCount.class,
+          "Resumes the suspended links whose files are again what they were");
+
+  public static final Operation<Deletion, None> NOTE_DELETION =
+      Operation.of(
+          "note-deletion",
+          "POST /deletions",
+          SIGNED_IN,
+          Deletion.class,
+          None.class,
+          "Notes when folders were deleted");
+
+  public static final Operation<KeyScope, Period> LAST_DELETION =
+      Operation.of(
+          "last-deletion",
+          "GET /deletions/{bucket}",
+          SIGNED_IN,
+          KeyScope.class,
+          Period.class,
+          "Says when the last deletion in a folder began and ended");
+
+  public static final Operation<Purge, Purged> PURGE =
+      Operation.of(
+          "purge",
+          "POST /purges",
+          SIGNED_IN,
+          Purge.class,
+          Purged.class,
+          "Destroys deleted files with all their versions");
+
+  static final List<Operation<?, ?>> ALL =
+      List.of(SUSPEND_LINKS, RESUME_LINKS, NOTE_DELETION, LAST_DELETION, PURGE);
+
+  private TrashOperations() {}
+}

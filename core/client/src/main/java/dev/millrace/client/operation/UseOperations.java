@@ -1,0 +1,63 @@
+package dev.millrace.client.operation;
+
+import static dev.millrace.client.access.Permission.SIGNED_IN;
+
+import dev.millrace.client.operation.AnalysisOperations.Analysis;
+import dev.millrace.client.operation.LinkOperations.Link;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import java.util.List;
+import java.util.Map;
+
+/// The way from files to their links and analyses.
+public final class UseOperations {
+  /// What hangs on a file, or on a folder and all in it.
+  ///
+  /// @param links those that work and that the caller has made; for an administrator, all that work
+  /// @param otherLinks how many further links work
+  /// @param any whether there is an analysis, or a link in any state
+  public record Uses(List<Link> links, long otherLinks, boolean any) {}
+
+  /// At most 2,000 files and folders of a bucket.
+  ///
+  /// @param paths keys; for a folder, a prefix that is empty or ends with `/`
+  public record Paths(BucketName bucket, List<String> paths) {}
+
+  /// At most 2,000 files of a bucket.
+  public record OfFiles(BucketName bucket, List<ObjectKey> keys) {}
+
+  /// The analysis of each file's present content, for those that have one.
+  public record Analysed(Map<String, Analysis> byKey) {}
+
+  public static final Operation<KeyScope, Uses> USES =
+      Operation.of(
+          "uses",
+          "GET /uses/{bucket}",
+          SIGNED_IN,
+          KeyScope.class,
+          Uses.class,
+          "Lists the working links to a file or into a folder that the caller may read or delete");
+
+  public static final Operation<Paths, Paths> FIND_SHARED =
+      Operation.of(
+          "find-shared",
+          "POST /uses/{bucket}/shared",
+          SIGNED_IN,
+          Paths.class,
+          Paths.class,
+          "Selects the files and folders that have a working link, among those that the caller may read");
+
+  public static final Operation<OfFiles, Analysed> FIND_ANALYSES =
+      Operation.of(
+          "find-analyses",
+          "POST /uses/{bucket}/analyses",
+          SIGNED_IN,
+          OfFiles.class,
+          Analysed.class,
+          "Finds the analyses of files by their content");
+
+  static final List<Operation<?, ?>> ALL = List.of(USES, FIND_SHARED, FIND_ANALYSES);
+
+  private UseOperations() {}
+}

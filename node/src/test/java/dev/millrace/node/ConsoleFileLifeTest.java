@@ -1,0 +1,268 @@
+package dev.millrace.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.analysis.run.Analyses;
+import dev.millrace.client.Files;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Role;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.AnalysisOperations;
+import dev.millrace.client.operation.AnalysisOperations.Analysis;
+import dev.millrace.client.operation.UseOperations;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.ListRequest;
+import dev.millrace.model.Listed;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Program;
+import dev.millrace.node.ConsoleUser.Answer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Links and analyses follow the life of their files. Each test has an account and a bucket of its
+/// own.
+final class ConsoleFileLifeTest {
+  private static final String TABLE = "Time [s],HR\n0,60\n1,61\n";
+
+  private static ConsoleNode console;
+  private static final AtomicInteger ACCOUNTS = new AtomicInteger();
+
+  private final String name = "user" + ACCOUNTS.incrementAndGet();
+  private final BucketName bucket = new BucketName(name);
+  private ConsoleUser user;
+  private Files files;
+
+  @BeforeAll
+  static void start(@TempDir Path home) {
+    console = new ConsoleNode(home);
+  }
+
+  @BeforeEach
+  void signIn() {
+    user = console.add(name, Role.USER);
+    files = console.node().files();
+  }
+
+  @AfterAll
+  static void stop() {
+    console.close();
+  }
+
+  @Test
+  void aLinkToAVersionGivesNothingWhileItsFileIsDeleted() {
+    ObjectInfo shared = put("a", "first");
+    String link = share("file", "a");
+    put("a", "second");
+    assertThat(visit(link)).isEqualTo("first");
+    Answer deleted = post("delete", "file", "a");
+    assertThat(deleted.text()).contains("1 link is suspended");
+    assertThat(visit(link)).isEqualTo("404");
+    assertThat(user.get("/links").one("tbody .badge").text()).isEqualTo("File deleted");
+    user.submit(deleted.one("form"));
+    assertThat(visit(link)).isEqualTo("first");
+
+    files.delete(bucket, shared.key());
+    put("a", "next patient");
+    assertThat(visit(link)).isEqualTo("404");
+    files.copy(shared.ref(), bucket, shared.key());
+    assertThat(visit(link)).isEqualTo("first");
+  }
+
+  @Test
+  void aRenameTakesAllLinksAlong() {
+    put("bed-1/z", "old");
+    String pinned = share("file", "bed-1/z");
+    put("bed-1/z", "new");
+    String newest = share("file", "bed-1/z", "newest", "on");
+    String folder = share("subfolder", "bed-1/");
+    IntStream.range(0, 500)
+        .boxed()
+        .gather(Gatherers.mapConcurrent(32, i -> put("bed-1/" + i, "")))
+        .forEach(_ -> {});
+    assertThat(post("rename", "subfolder", "bed-1/", "name", "Meier").text())
+        .contains("Renamed 501 files. 3 links follow");
+    put("bed-1/z", "next patient");
+    assertThat(List.of(visit(pinned), visit(newest), visit(folder + "?path=z")))
+        .containsExactly("old", "new", "new");
+    assertThat(
+            console
+                .node()
+                .call(
+                    UseOperations.FIND_SHARED,
+                    new UseOperations.Paths(bucket, List.of("bed-1/", "Meier/")))
+                .paths())
+        .containsExactly("Meier/");
+  }
+
+  @Test
+  void aMergeDoesNotWidenALink() {
+    put("one/a", "shared");
+    put("two/b", "private");
+    String link = share("subfolder", "one/");
+    assertThat(post("rename", "subfolder", "one/", "name", "two", "join", "on").text())
+        .contains("1 link is suspended");
+    put("one/b", "next patient");
+    assertThat(visit(link + "?path=b")).isEqualTo("404");
+  }
+
+  @Test
+  void aDeleteSuspendsLinksToNamesUntilTheSameFilesAreBack() {
+    put("bed/a", "first");
+    String file = share("file", "bed/a", "newest", "on");
+    String folder = share("subfolder", "bed/");
+    assertThat(user.submit(post("delete", "subfolder", "bed/").one("form")).text())
+        .contains("2 links work again");
+    Answer deleted = post("delete", "subfolder", "bed/");
+    put("bed/b", "next patient");
+    user.submit(deleted.one("form"));
+    assertThat(List.of(visit(file), visit(folder + "?path=b"))).containsExactly("first", "404");
+    post("delete", "file", "bed/a");
+    put("bed/a", "next patient");
+    assertThat(visit(file)).isEqualTo("404");
+  }
+
+  @Test
+  void aRestoreBringsBackWhatThatDeletionTookAndTheTrashCanBeEmptied() {
+    List.of("d/a", "d/b", "d/c", "d/e/f").forEach(key -> put(key, key));
+    post("delete", "file", "d/a");
+    post("rename", "file", "d/b", "name", "g");
+    post("delete", "file", "d/c");
+    assertThat(post("delete", "subfolder", "d/").text()).contains("Deleted 2 files");
+    assertThat(post("undelete", "subfolder", "d/").text())
+        .contains("Restored 2 files. 3 files deleted earlier stay");
+    assertThat(user.submit(post("purge-dialog", "file", "d/a", "file", "d/g").one("form")).text())
+        .contains("Deleted 1 file for good");
+    assertThat(
+            console
+                .add(name + "-other", Role.USER)
+                .post("/files/" + name + "/purge", "subfolder", "d/")
+                .status())
+        .isEqualTo(403);
+    assertThat(post("erase", "subfolder", "d/").status()).isEqualTo(403);
+    assertThat(user.submit(user.get("/files/" + name + "/empty-trash").one("form")).text())
+        .contains("Deleted 2 files for good");
+    assertThat(files.list(new ListRequest(bucket, "", "", true, Optional.empty(), 99)).entries())
+        .map(it -> it.key().value())
+        .containsExactly("d/e/f", "d/g");
+  }
+
+  @Test
+  void anAnalysisBelongsToItsContent() {
+    put("w/bed1.csv", TABLE);
+    JobId first = analyse("w/bed1.csv");
+    post("rename", "file", "w/bed1.csv", "name", "meier.csv");
+    put("w/bed1.csv", TABLE + "2,99\n");
+    assertThat(states()).containsExactly("Not analysed", "Done");
+    assertThat(analysisOf("w/meier.csv").orElseThrow().path().value())
+        .isEqualTo("w/analyses/meier.csv");
+    assertThat(analyse("w/bed1.csv")).isNotEqualTo(first);
+
+    // As an S3 client or a mount renames a folder.
+    for (Listed file : files.list(ListRequest.all(bucket, "w/")).entries()) {
+      files.copy(file.in(bucket), bucket, new ObjectKey("ne" + file.key()));
+      files.delete(bucket, file.key());
+    }
+    assertThat(states()).containsExactly("Done", "Done");
+    Analysis moved = analysisOf("new/meier.csv").orElseThrow();
+    assertThat(moved.job()).isEqualTo(first);
+    assertThat(moved.state()).isEqualTo(AnalysisOperations.State.DONE);
+    assertThat(new Analyses(console.node()).dependingOn(bucket, "new/meier.csv"))
+        .containsExactly(moved);
+
+    files.copy(Lab.ref(name + "/new/meier.csv"), bucket, new ObjectKey("new/z.csv"));
+    put("new/meier.csv", TABLE + "2,70\n");
+    assertThat(states()).containsExactly("Done", "Not analysed", "Done");
+    analyse("new/meier.csv");
+    assertThat(analysisOf("new/z.csv").map(Analysis::job)).contains(first);
+  }
+
+  @Test
+  void aResultCanBeKeptForItsLink() {
+    put("a", "text");
+    Millrace own =
+        console
+            .node()
+            .service()
+            .as(
+                console
+                    .node()
+                    .service()
+                    .authenticate(
+                        console
+                            .node()
+                            .call(
+                                AccountOperations.CREATE_TOKEN,
+                                new AccountOperations.CreateToken(
+                                    Optional.of(name), "test", Optional.empty()))
+                            .token(),
+                        ""));
+    JobInfo job =
+        Lab.run(own, Lab.job(new Program.Instruction("sort", List.of()), Lab.ref(name + "/a")));
+    assertThat(user.post("/files/.results/share", "file", job.id().toString(), "days", "7").text())
+        .doesNotContain("The file ends");
+    Answer made = user.post("/files/.results/share", "file", job.id().toString(), "days", "30");
+    assertThat(user.get("/links").text()).containsOnlyOnce("The file ends");
+    assertThat(user.post(made.one("[hx-post$=keep]").attr("hx-post")).text())
+        .contains("kept until");
+    Lab.get(own, Lab.ref(".results/" + job.id()));
+    assertThat(user.get("/links").text()).doesNotContain("The file ends");
+  }
+
+  private List<String> states() {
+    return user.get("/analyses/" + name).html().select(".badge").eachText();
+  }
+
+  private JobId analyse(String key) {
+    user.post("/analyses/" + name + "/start", "file", key);
+    return Lab.ended(
+            console.node(), console.node().jobs().progress(analysisOf(key).orElseThrow().job()))
+        .id();
+  }
+
+  private Optional<Analysis> analysisOf(String key) {
+    return Optional.ofNullable(
+        console
+            .node()
+            .call(
+                UseOperations.FIND_ANALYSES,
+                new UseOperations.OfFiles(bucket, List.of(new ObjectKey(key))))
+            .byKey()
+            .get(key));
+  }
+
+  private ObjectInfo put(String key, String text) {
+    return console.put(name, key, text);
+  }
+
+  private Answer post(String action, String... fields) {
+    return user.finish(user.post("/files/" + name + "/" + action, fields));
+  }
+
+  private String share(String... fields) {
+    return Pattern.compile("/s/[0-9a-f]{32}")
+        .matcher(post("share", fields).body())
+        .results()
+        .findFirst()
+        .orElseThrow()
+        .group();
+  }
+
+  /// The bytes, or the status of a refusal.
+  private static String visit(String link) {
+    Answer answer = console.stranger().get(link);
+    return answer.status() == 200 ? answer.body() : Integer.toString(answer.status());
+  }
+}

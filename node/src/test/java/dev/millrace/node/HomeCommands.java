@@ -1,0 +1,31 @@
+package dev.millrace.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.cli.CommandLine;
+import dev.millrace.cli.command.Terminal;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.util.Map;
+
+/// Runs commands in this process, on the folder `home` in a working folder.
+final class HomeCommands {
+  private HomeCommands() {}
+
+  /// Returns both outputs. Standard input is one line, `text`.
+  static String run(Path temp, String line, int status) {
+    var out = new ByteArrayOutputStream();
+    Map<String, String> environment = Map.of("MILLRACE_HOME", temp.resolve("home").toString());
+    var surroundings =
+        new Terminal.Surroundings(environment, temp, () -> ZoneOffset.UTC, false, () -> false);
+    var in = new ByteArrayInputStream("text\n".getBytes(UTF_8));
+    var terminal = new Terminal(in, out, out, surroundings, _ -> () -> {});
+    assertThat(CommandLine.run(line.split(" ", -1), new HomeAccess(), terminal))
+        .as("%s: %s", line, out)
+        .isEqualTo(status);
+    return out.toString(UTF_8);
+  }
+}

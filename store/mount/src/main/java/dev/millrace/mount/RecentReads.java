@@ -1,0 +1,35 @@
+package dev.millrace.mount;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.model.ObjectRef;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+
+/// The files that were opened last. A program copies a file by reading it and writing another, so
+/// one of these may be the source of a new file. Thread-safe.
+final class RecentReads {
+  private static final int REMEMBERED = 256;
+  private static final int CANDIDATES = 16;
+
+  /// Their sizes, in the order of their last use.
+  @GuardedBy("this")
+  private final SequencedMap<ObjectRef, Long> sizes = new LinkedHashMap<>();
+
+  synchronized void add(ObjectRef version, long sizeBytes) {
+    sizes.putLast(version, sizeBytes);
+    if (sizes.size() > REMEMBERED) {
+      sizes.pollFirstEntry();
+    }
+  }
+
+  /// The latest first. An empty file is a copy of nothing.
+  synchronized List<ObjectRef> ofSize(long sizeBytes) {
+    return sizes.reversed().entrySet().stream()
+        .filter(read -> sizeBytes > 0 && read.getValue() == sizeBytes)
+        .map(Map.Entry::getKey)
+        .limit(CANDIDATES)
+        .toList();
+  }
+}

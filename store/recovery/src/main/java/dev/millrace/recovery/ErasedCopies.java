@@ -1,0 +1,49 @@
+package dev.millrace.recovery;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.content.ContentStore;
+import dev.millrace.content.ErasedListFile;
+import dev.millrace.content.erased.ErasedList;
+import dev.millrace.model.BucketName;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The list of erased files, from its copies in the volumes.
+///
+/// @param damaged whether a copy could not be read
+record ErasedCopies(ErasedList list, boolean damaged) {
+  static final String DAMAGED =
+      "a list of erased files is damaged, so some may be back: erase them again";
+
+  static ErasedCopies find(RecoveryParts parts) {
+    List<Salvage.Salvaged> copies = new ArrayList<>();
+    try (Salvage salvage =
+        parts.scan().salvage(ChunkScan.Scope.TAGGED, BucketName.CATALOG::equals)) {
+      salvage.assemble(
+          found -> {
+            if (found.key().equals(ErasedListFile.KEY)) {
+              copies.add(found);
+            }
+          },
+          _ -> {});
+    }
+    ErasedList list = ErasedList.EMPTY;
+    boolean damaged = false;
+    ContentStore content = parts.unnamedContent();
+    for (Salvage.Salvaged copy : copies) {
+      try (InputStream bytes = new ReaderStream(content.open(RecoveryParts.stored(copy, "")))) {
+        list = list.plus(ErasedList.readFrom(bytes));
+      } catch (IOException _) {
+        damaged = true;
+      } catch (MillraceException e) {
+        if (!RecoveryParts.unreadable(e)) {
+          throw e;
+        }
+        damaged = true;
+      }
+    }
+    return new ErasedCopies(list, damaged);
+  }
+}
