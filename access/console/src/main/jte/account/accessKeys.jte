@@ -1,22 +1,25 @@
 @param dev.millrace.console.frame.Visit visit
 @param dev.millrace.client.operation.AccessKeyOperations.AccessKeys s3
+@param String url = "/account"
+!{var own = url.equals("/account");}
 <section class="card" aria-labelledby="access-keys">
-  <div class="card__head"><h2 id="access-keys">Access keys for S3</h2><button class="button push" type="button" hx-get="/account/new-access-key">@template.frame.icon("plus")New access key</button></div>
+  <div class="card__head"><h2 id="access-keys">Access keys for S3</h2>@if(own)<button class="button push" type="button" hx-get="/account/new-access-key">@template.frame.icon("plus")New access key</button>@endif</div>
   @if(s3.keys().isEmpty())
-    <p class="card--padded muted">An access key lets an S3 tool act with your rights, at ${s3.endpoint()}.</p>
+    <p class="card--padded muted">${own ? "An access key lets an S3 tool act with your rights, at " + s3.endpoint() : "The account has no access key"}.</p>
   @else
     <div class="scroll" tabindex="0" role="group" aria-label="List of access keys">
       <table class="table">
         <thead>
-          <tr><th scope="col">Name</th><th scope="col">Access key</th><th scope="col">Since</th><th scope="col"><span class="sr-only">Action</span></th></tr>
+          <tr><th scope="col">Name</th><th scope="col">Access key</th><th scope="col">Since</th><th scope="col">Ends</th><th scope="col"><span class="sr-only">Action</span></th></tr>
         </thead>
         <tbody>
           @for(var key : s3.keys())
             <tr>
-              <th scope="row">${key.label().isEmpty() ? "(no name)" : key.label()}</th>
+              <th scope="row">${key.label().isEmpty() ? "(no name)" : key.label()}@if(key.limit().isPresent() || key.policy().isPresent())<br><span class="muted">Limit: ${visit.formats().name(key.limitText())}</span>@endif</th>
               <td><code>${key.accessKey()}</code></td>
               <td>${visit.formats().time(key.createdMillis())}</td>
-              <td class="num"><button class="button" type="button" hx-post="/account/access-keys/${key.accessKey()}/revoke" aria-label="End the access key ${key.accessKey()}">End</button></td>
+              <td>${key.expiresMillis().map(visit.formats()::time).orElse("Never")}</td>
+              <td class="num"><button class="button" type="button" hx-post="${url}/access-keys/${dev.millrace.console.frame.Url.encode(key.accessKey())}/revoke" aria-label="End the access key ${key.accessKey()}">End</button></td>
             </tr>
           @endfor
         </tbody>

@@ -11,7 +11,7 @@
       @for(var credential : credentials)
         !{var name = credential.label().isEmpty() ? "(no name)" : credential.label();}
         <tr>
-          <th scope="row">${name}</th>
+          <th scope="row">${name}@if(credential.limit().isPresent())<br><span class="muted">Limit: ${visit.formats().name(credential.limit().get().text())}</span>@endif</th>
           <td>${credential.address()}</td>
           <td>${visit.formats().time(credential.createdMillis())}</td>
           <td>${credential.expiresMillis().map(visit.formats()::time).orElse("Never")}</td>

@@ -2,14 +2,24 @@
 @param dev.millrace.console.frame.Visit visit
 @param dev.millrace.console.admin.AuditPages.View view
 !{var formats = visit.formats();}
+!{var user = view.query().text("user");}
+!{var file = view.query().text("file");}
 @template.frame.layout(visit = visit, title = "Audit log", actions = @`
-  <form class="search" method="get" action="/audit" role="search">@template.frame.icon("search")<input class="input" type="search" name="user" value="${view.user()}" placeholder="Only this account" aria-label="Only this account"></form>
+  <button class="button" type="button" hx-get="/audit/verify">@template.frame.icon("lock")Verify</button>
+  <a class="button" href="${view.url("/audit/export", "")}" hx-boost="false">@template.frame.icon("download")Export as CSV</a>
 `, content = @`
 <div class="page__body">
-  <p class="voice">${view.user().isEmpty() ? "Who signed in, and who changed or downloaded what." : "What " + formats.name(view.user()) + " did."} <span>The newest comes first.</span></p>
+  <p class="voice job-text">${!file.isEmpty() ? "Who read or changed " + formats.name(file) + "." : user.isEmpty() ? "Who signed in, and who changed or downloaded what." : "What " + formats.name(user) + " did."} <span>The newest comes first.</span></p>
+    <form class="filters" method="get" action="/audit" role="search">
+      <label class="field">File or folder<input class="input" type="search" name="file" value="${file}" placeholder="bucket/folder/"></label>
+      <label class="field">Only this account<input class="input" type="search" name="user" value="${user}"></label>
+      <label class="field">From<input class="input" type="date" name="from" value="${view.query().text("from")}"></label>
+      <label class="field">To<input class="input" type="date" name="to" value="${view.query().text("to")}"></label>
+      <button class="button" type="submit">@template.frame.icon("search")Search</button>
+    </form>
   <div class="card">
     @if(view.page().entries().isEmpty())
-      <p class="card--padded muted">${view.page().next().isPresent() ? "Nothing in this part of the log. Older entries may have more." : "No entries."}</p>
+      <p class="card--padded muted">No entries.</p>
     @else
       <div class="scroll" tabindex="0" role="group" aria-label="Entries">
         <table class="table table--dense">
@@ -23,7 +33,7 @@
                 <td><a href="${Url.of("/audit", "user", entry.user())}">${entry.user().isEmpty() ? "Millrace" : entry.user()}</a></td>
                 <td>${entry.address()}</td>
                 <td>${entry.action().replace('-', ' ')}${entry.count() > 1 ? ", " + formats.count(entry.count(), "time") : ""}</td>
-                <td>${formats.name(entry.subject())}</td>
+                <td class="table__text">${formats.name(entry.subject())}@if(entry.via().isPresent()) <span class="muted">(${entry.via().get()})</span>@endif</td>
               </tr>
             @endfor
           </tbody>
@@ -32,7 +42,8 @@
     @endif
   </div>
   @if(view.page().next().isPresent())
-    <p><a class="button" href="${Url.of("/audit", "user", view.user(), "after", view.page().next().get())}">Older entries</a></p>
+    <p><a class="button" href="${view.url("/audit", view.page().next().get())}">Older entries</a></p>
   @endif
+    <p class="muted">Entries stay ${view.rule().keepMillis().map(it -> "for " + formats.count(java.time.Duration.ofMillis(it).toDays(), "day")).orElse("until they are deleted")}. <code>millrace audit --keep</code> changes this.</p>
 </div>
 `)

@@ -40,7 +40,12 @@
           </dl>
         </section>
       @endif
-      @if(!view.credentials().isEmpty())
+      <p class="card card--padded muted" hx-get="${url}/access" hx-trigger="load" hx-target="this" hx-swap="outerHTML">Looking for all access of this account…</p>
+        @template.account.accessKeys(visit = visit, s3 = view.access().keys(), url = url)
+        @if(!administrator)
+          @template.access.withheld(withheld = view.access().withheld(), user = user.name())
+        @endif
+        @if(!view.credentials().isEmpty())
         <section class="card" aria-labelledby="credentials">
           <div class="card__head"><h2 id="credentials">Sessions and tokens</h2></div>
           @template.account.credentials(visit = visit, credentials = view.credentials(), kind = "credential", url = url)

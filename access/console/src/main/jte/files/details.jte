@@ -33,6 +33,10 @@
       </form>
     @endif
   </div>
+  @if(visit.caller().administrator())
+    !{var place = folder.bucket() + "/" + view.key();}
+    <p class="row"><a href="${Url.of("/access", "place", place)}">Who can read it</a><a href="${Url.of("/audit", "file", place)}">Who read it</a></p>
+  @endif
   @if(current != null)
     <section aria-labelledby="kept">
       <h3 id="kept">How long it stays</h3>

@@ -21,6 +21,9 @@
         @else
           <a class="button button--quiet" href="${folder.url("/zip")}" hx-boost="false">@template.frame.icon("download")Download as ZIP</a>
           <a class="button button--quiet" href="${folder.url("", "deleted", 1)}">@template.frame.icon("delete")Deleted files</a>
+            @if(visit.caller().administrator())
+              <a class="button button--quiet" href="${Url.of("/access", "place", folder.bucket() + "/" + folder.prefix())}">@template.frame.icon("people")Who has access</a>
+            @endif
         @endif
       </div>
       <form class="search" role="search" action="/files/${folder.bucket().value()}">

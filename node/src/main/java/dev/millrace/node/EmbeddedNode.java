@@ -34,6 +34,7 @@ import dev.millrace.net.VolumeLeases;
 import dev.millrace.recovery.CatalogCopier;
 import dev.millrace.service.Service;
 import dev.millrace.service.files.FileUses;
+import dev.millrace.service.guard.HomeCommand;
 import dev.millrace.storage.LocalStorageNodes;
 import dev.millrace.storage.StorageNode;
 import dev.millrace.storage.upkeep.SoleWriter;
@@ -64,6 +65,7 @@ public final class EmbeddedNode implements Millrace {
   private final MachineHealth health;
   private final Catalog records;
   private final Supplier<VolunteerDesk> newDesk;
+  private final Supplier<Millrace> forCommand;
   private volatile Optional<String> publicUrl = Optional.empty();
 
   @GuardedBy("this")
@@ -141,6 +143,8 @@ public final class EmbeddedNode implements Millrace {
     closing.add(upkeep.start());
     this.jobs = balancer;
     this.records = catalog;
+    // Entries of the audit log are not counted as changes, or each read would copy the catalog.
+    this.forCommand = () -> new HomeCommand(this, raft, ids, clock);
     this.admin =
         new NodeAdmin(
             home.node(),
@@ -236,6 +240,11 @@ public final class EmbeddedNode implements Millrace {
   @Override
   public boolean mayHaveUses(KeyScope scope) {
     return FileUses.mayExist(records, scope);
+  }
+
+  /// This node for the command that has opened it. Closing the result closes the node.
+  Millrace forCommand() {
+    return forCommand.get();
   }
 
   /// Begins to serve volunteers. The caller closes the desk before this node.

@@ -67,7 +67,8 @@ final class HomeAccess implements NodeAccess {
       }
     }
     return switch (HomeEntry.enter(home, waiting)) {
-      case Found.Own(Home own) -> EmbeddedNode.over(own, Map.of(), Resume.WHEN_ASKED, clock);
+      case Found.Own(Home own) ->
+          EmbeddedNode.over(own, Map.of(), Resume.WHEN_ASKED, clock).forCommand();
       case Found.Running(RunningNode running) -> RemoteMillrace.of(running.gateway(home, true));
     };
   }

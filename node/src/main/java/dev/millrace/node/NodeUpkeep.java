@@ -13,8 +13,12 @@ import dev.millrace.net.Periodic;
 import dev.millrace.net.Registration;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.recovery.CatalogCopier;
+import dev.millrace.service.audit.Audit;
+import dev.millrace.service.audit.AuditChain;
+import dev.millrace.service.audit.AuditExpiry;
 import dev.millrace.service.erase.EraseParts;
 import dev.millrace.service.erase.PendingErasures;
+import dev.millrace.service.records.Records;
 import dev.millrace.service.retention.Expiry;
 import dev.millrace.service.retention.LifecycleExpiry;
 import dev.millrace.service.uploads.UploadExpiry;
@@ -42,6 +46,7 @@ final class NodeUpkeep {
   private static final Duration EXPIRY_PAUSE = Duration.ofMinutes(1);
   private static final Duration INDEX_PAUSE = Duration.ofSeconds(5);
   private static final Duration ERASURE_PAUSE = Duration.ofSeconds(5);
+  private static final Duration CHAIN_PAUSE = Duration.ofSeconds(10);
   private static final Duration COPY_LOOK = Duration.ofSeconds(1);
 
   /// The day of lifecycle rules. Only tests set the property.
@@ -130,6 +135,7 @@ final class NodeUpkeep {
             "job-index",
             INDEX_PAUSE,
             new Retention(catalog, time, config.keepResults())::indexJobs),
+        new Periodic("audit-chain", CHAIN_PAUSE, new AuditChain(new Records(catalog))::tryToExtend),
         new Periodic("expiry", EXPIRY_PAUSE, () -> expire(catalog, time, config, ids)),
         new Periodic("retention", RETENTION_PAUSE, () -> retain(catalog, time, config, ids)));
   }
@@ -145,6 +151,8 @@ final class NodeUpkeep {
     var retention = new Retention(catalog, time, config.keepResults());
     retention.indexJobs();
     var _ = retention.step(!expire(catalog, time, config, ids));
+    var records = new Records(catalog);
+    var _ = new AuditExpiry(records, new Audit(records, time, ids), time).step();
   }
 
   /// The last round, at the end of the node. It first shuts the catalog, so that no writer can

@@ -62,14 +62,17 @@ final class AccountCommandsTest {
     run("users add anna", 0);
     run("users add ben", 0);
     String ofAnna = run("users token anna", 0).strip();
+    run("audit verify", 0);
     String ofBen = run("users token ben", 0).strip();
     long before = Clock.system().currentMillis();
     run("users rm anna", 0);
+    run("audit verify", 0);
     assertThat(run("catalog restore --to " + Instant.ofEpochMilli(before), 0))
         .contains("stay as they were last");
     assertThatThrownBy(() -> nameOf(ofAnna)).hasMessageContaining("no token or a wrong one");
     assertThat(nameOf(ofBen)).isEqualTo("ben");
     assertThat(run("audit", 0)).contains("remove-user");
+    run("audit verify", 0);
 
     run("users disable ben", 0);
     run("catalog undo", 0);
@@ -85,6 +88,31 @@ final class AccountCommandsTest {
     assertThat(run("users ls", 0)).containsPattern("anna +user +disabled");
     run("users enable anna", 0);
     assertThatThrownBy(() -> nameOf(token)).hasMessageContaining("no token or a wrong one");
+  }
+
+  @Test
+  void commandsWithoutANodeLimitKeysNameWhatRemainsAndAreLogged() {
+    run("users add anna", 0);
+    run("put - anna/in/a", 0);
+    run("cat anna/in/a", 0);
+    run("run count mr://anna/in/", 0);
+    assertThat(run("audit --file anna/in/a --since 2020-01-01 --csv", 0))
+        .contains("\"(home)\",\"\",\"download\",\"anna/in/a@", "\"run\"");
+    assertThat(run("audit --file anna/in/a --until 2020-01-01", 0)).isEmpty();
+    assertThat(run("audit verify", 0)).contains("intact", "can't prove");
+    assertThat(run("audit verify --head 1:" + "0".repeat(64), 1)).contains("broken");
+    run(
+        "users key anna --access-key app --secret-stdin --only anna/in --rights read --expires 30d",
+        0);
+    run("access --user anna --withhold public", 0);
+    assertThat(run("access --user anna", 0))
+        .containsPattern("app .* anna/in/ \\(read\\)")
+        .contains("from anna: public");
+    run("groups add nurses", 0);
+    run("groups join nurses anna", 0);
+    run("groups grant nurses anna/in read", 0);
+    assertThat(run("users revoke anna anna", 0))
+        .contains("anna can read anna/in/ (group): member of nurses");
   }
 
   private String nameOf(String token) {

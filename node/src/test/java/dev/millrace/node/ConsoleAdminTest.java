@@ -42,7 +42,7 @@ final class ConsoleAdminTest {
   void everyPageForAdministratorsIsRefusedToAUser() {
     List<Route> routes =
         console.routes().stream()
-            .filter(route -> route.template().matches("/(people|machines|audit|settings).*"))
+            .filter(route -> route.template().matches("/(access|people|machines|audit|settings).*"))
             .toList();
     assertThat(routes).hasSizeGreaterThan(30);
     for (Route route : routes) {
@@ -136,5 +136,14 @@ final class ConsoleAdminTest {
     assertThat(admin.get("/links?all").text()).contains("by anna").doesNotContain("Copy or change");
     anna.post(url + "/revoke");
     assertThat(anna.get("/links").text()).contains("No links yet");
+  }
+
+  @Test
+  void aNewAccountGetsTheSafeChoiceUntilAnAdministratorAllowsMore() {
+    admin.post("/people/users", "name", "safe", "new-password", PASSWORD, "repeated", PASSWORD);
+    assertThat(admin.get("/people/users/safe").one("#withheld").select("[checked]")).isEmpty();
+    admin.post("/access/withheld?user=safe", "buckets", "on");
+    assertThat(admin.get("/people/users/safe").one("#withheld [checked]").attr("name"))
+        .isEqualTo("buckets");
   }
 }

@@ -266,6 +266,7 @@ final class FileRightsTest {
             "copy " + file.ref() + " to " + copy.ref(),
             "run job " + job + " from " + file.ref() + " to .results/" + job,
             "delete " + marker.ref(),
-            "destroy " + file.ref());
+            "destroy " + file.ref(),
+            "refused-write lab/refused");
   }
 }

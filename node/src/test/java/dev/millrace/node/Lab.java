@@ -106,7 +106,11 @@ final class Lab implements AutoCloseable {
   }
 
   Millrace as(String name) {
-    return connect(BearerToken.of(Bytes.copyOf(HexFormat.of().parseHex(token(name)))));
+    return withToken(token(name));
+  }
+
+  Millrace withToken(String token) {
+    return connect(BearerToken.of(Bytes.copyOf(HexFormat.of().parseHex(token))));
   }
 
   Millrace asHome() {

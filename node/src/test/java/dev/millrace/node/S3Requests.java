@@ -58,6 +58,7 @@ final class S3Requests {
   private final SortedMap<String, String> headers = new TreeMap<>();
   private String time = TIME.format(Instant.ofEpochMilli(Clock.system().currentMillis()));
   private SocketFactory sockets = SocketFactory.getDefault();
+  private String service = "s3";
   private String secret = "";
   private String signature = "";
 
@@ -97,12 +98,22 @@ final class S3Requests {
   }
 
   private String scope() {
-    return time.substring(0, 8) + "/us-east-1/s3/aws4_request";
+    return time.substring(0, 8) + "/us-east-1/" + service + "/aws4_request";
+  }
+
+  /// Signs a form for STS as botocore does, without the header for its hash, and sends it.
+  Answer toSts(IssuedAccessKey key, String signedForm, String sentForm) {
+    service = "sts";
+    return signed(key, sha256(signedForm)).send(sentForm);
   }
 
   S3Requests signed(IssuedAccessKey key) {
+    return signed(key, headers.computeIfAbsent("x-amz-content-sha256", _ -> "UNSIGNED-PAYLOAD"));
+  }
+
+  private S3Requests signed(IssuedAccessKey key, String payload) {
     headers.put("x-amz-date", time);
-    sign(key, headers.computeIfAbsent("x-amz-content-sha256", _ -> "UNSIGNED-PAYLOAD"));
+    sign(key, payload);
     return with(
         "authorization",
         ALGORITHM

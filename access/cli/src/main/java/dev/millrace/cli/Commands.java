@@ -1,5 +1,6 @@
 package dev.millrace.cli;
 
+import dev.millrace.cli.accounts.AccessCommand;
 import dev.millrace.cli.accounts.AuditCommand;
 import dev.millrace.cli.accounts.ClientsCommand;
 import dev.millrace.cli.accounts.GroupsCommand;
@@ -146,7 +147,9 @@ final class Commands {
                   new Summary(
                       "users", "[add|grant|token …]", "List or change accounts, rights and tokens"),
                   new Summary("groups", "[add|join|grant …]", "List or change groups of accounts"),
-                  new Summary("audit", "", "Show who signed in, changed or downloaded what"),
+                  new Summary("access", "[BUCKET[/KEY]]", "Show who can read, write or delete"),
+                  new Summary(
+                      "audit", "[verify]", "Show who signed in, changed or downloaded what"),
                   new Summary(
                       "records", "export KIND", "Export accounts, links or the audit log"))),
           new Subject(
@@ -268,6 +271,7 @@ final class Commands {
       case "status" -> new StatusCommand();
       case "users" -> new UsersCommand();
       case "groups" -> new GroupsCommand();
+      case "access" -> new AccessCommand();
       case "audit" -> new AuditCommand();
       case "records" -> new RecordsCommand();
       case "nodes" -> new NodesCommand();

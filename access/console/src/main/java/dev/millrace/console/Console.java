@@ -2,6 +2,7 @@ package dev.millrace.console;
 
 import dev.millrace.base.Clock;
 import dev.millrace.client.Access;
+import dev.millrace.console.access.AccessPages;
 import dev.millrace.console.account.AccountPages;
 import dev.millrace.console.account.SignInPages;
 import dev.millrace.console.admin.AuditPages;
@@ -65,6 +66,7 @@ public final class Console {
     VolunteerPages.addTo(admin);
     PeoplePages.addTo(admin);
     GroupPages.addTo(admin);
+    AccessPages.addTo(admin);
     AuditPages.addTo(admin);
     SettingsPages.addTo(admin);
     return routes.all();

@@ -38,7 +38,9 @@ final class Callers {
                 .filter(it -> it.toLowerCase(Locale.ROOT).startsWith(BEARER))
                 .map(it -> it.substring(BEARER.length()))
             : exchange.cookie(Access.SESSION_COOKIE).filter(_ -> exchange.confidential());
-    return access.authenticate(token.orElse(""), exchange.clientAddress());
+    return exchange.confidential()
+        ? access.authenticateConfidential(token.orElse(""), exchange.clientAddress())
+        : access.authenticate(token.orElse(""), exchange.clientAddress());
   }
 
   /// The access of a node without accounts, for the home's token only.

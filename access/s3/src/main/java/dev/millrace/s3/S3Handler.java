@@ -18,6 +18,7 @@ import dev.millrace.s3.protocol.S3Error;
 import dev.millrace.s3.protocol.S3Exception;
 import dev.millrace.s3.protocol.S3Request;
 import dev.millrace.s3.protocol.XmlWriter;
+import dev.millrace.s3.sts.Sts;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,7 @@ final class S3Handler implements HttpHandler {
   private final S3Server.Config config;
   private final S3Access access;
   private final Signatures signatures;
+  private final Sts sts;
   private final Clock clock;
   private final S3Router router = new S3Router(S3Operations.ALL);
   private final AtomicLong requestIds;
@@ -44,6 +46,7 @@ final class S3Handler implements HttpHandler {
     this.access = access;
     this.clock = clock;
     this.signatures = new Signatures(access, clock);
+    this.sts = new Sts(access, signatures);
     this.requestIds = new AtomicLong(clock.currentMillis() << 20);
   }
 
@@ -84,11 +87,16 @@ final class S3Handler implements HttpHandler {
       throw S3Error.ACCESS_DENIED.exception("This endpoint answers only HTTPS");
     }
     S3Request sent = S3Request.of(exchange, config.domains());
+    if (Sts.isFor(sent)) {
+      sts.answer(exchange, sent, answerHeaders.getOrDefault(REQUEST_ID, ""));
+      return;
+    }
     Cors.addHeaders(sent, access, answerHeaders);
     if (sent.method().equals("OPTIONS")) {
       exchange.respond(new Response(200, answerHeaders, new byte[0]));
     } else if (FormUpload.isForm(sent)) {
       var form = FormUpload.read(exchange, sent, signatures, clock);
+      form.signer().requireSessionToken(form.request().header(Signatures.SESSION_TOKEN));
       var file = new Payload(form.request(), form.signer(), form::file, OptionalLong.empty(), true);
       var call = new S3Call(exchange, form.request(), form.signer(), file, access, answerHeaders);
       call.answerWith(form::answer);
@@ -96,6 +104,7 @@ final class S3Handler implements HttpHandler {
     } else {
       Signer signer = signatures.verify(sent, exchange.clientAddress());
       S3Request request = Signatures.withQueryHeaders(sent);
+      signer.requireSessionToken(request.header(Signatures.SESSION_TOKEN));
       S3Operation operation = router.find(request);
       OptionalLong length = exchange.announcesBody() ? exchange.bodyBytes() : OptionalLong.of(0);
       var body = new Payload(request, signer, exchange::body, length, operation.checksumIsOfBody());

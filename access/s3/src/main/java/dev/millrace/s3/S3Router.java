@@ -36,6 +36,7 @@ final class S3Router {
               Stream.of(ChecksumAlgorithm.values()).map(ChecksumAlgorithm::header),
               Stream.of(
                   "x-amz-date",
+                  "x-amz-security-token",
                   "x-amz-content-sha256",
                   "x-amz-decoded-content-length",
                   "x-amz-trailer",
@@ -112,14 +113,9 @@ final class S3Router {
   }
 
   private static void checkHeaders(S3Request request, S3Operation operation) {
-    if (request.header("x-amz-security-token").filter(token -> !token.isEmpty()).isPresent()) {
-      throw S3Error.INVALID_TOKEN.exception();
-    }
+
     for (String name : request.headers().keySet()) {
-      if (name.startsWith("x-amz-")
-          && !COMMON_HEADERS.contains(name)
-          && !operation.obeys(name)
-          && !name.equals("x-amz-security-token")) {
+      if (name.startsWith("x-amz-") && !COMMON_HEADERS.contains(name) && !operation.obeys(name)) {
         throw notImplemented("The header " + Text.printable(name) + " of " + operation.name());
       }
     }

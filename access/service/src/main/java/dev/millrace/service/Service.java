@@ -25,6 +25,7 @@ import dev.millrace.service.analyses.AnalysisRecords;
 import dev.millrace.service.analyses.FileAnalyses;
 import dev.millrace.service.analyses.TemplateRecords;
 import dev.millrace.service.audit.Audit;
+import dev.millrace.service.audit.AuditExpiry;
 import dev.millrace.service.audit.AuditReader;
 import dev.millrace.service.copies.FileCopies;
 import dev.millrace.service.copies.NotedCopies;
@@ -42,7 +43,10 @@ import dev.millrace.service.records.Records;
 import dev.millrace.service.retention.KeepRules;
 import dev.millrace.service.retention.Requests;
 import dev.millrace.service.retention.StoredBucketRules;
+import dev.millrace.service.review.AccessReviews;
+import dev.millrace.service.review.CredentialReset;
 import dev.millrace.service.s3.AccessRules;
+import dev.millrace.service.s3.BucketFindings;
 import dev.millrace.service.s3.Imports;
 import dev.millrace.service.s3.S3Guard;
 import dev.millrace.service.uploads.ResumableUploads;
@@ -121,7 +125,8 @@ public final class Service implements Access, AutoCloseable {
     var throttle = new Throttle(parts.clock());
     this.audit = new Audit(records, parts.clock(), parts.ids());
     new AuditReader(records, audit).addTo(handlers, exports);
-    this.guard = new Guard(engine, audit, parts.ids());
+    new AuditExpiry(records, audit, parts.clock()).addTo(handlers);
+    this.guard = new Guard(engine, parts.catalog(), audit, parts.ids());
     guard.addTo(handlers);
     this.bucketRules = new StoredBucketRules(parts.catalog(), audit, parts.clock());
     this.uploads =
@@ -146,8 +151,14 @@ public final class Service implements Access, AutoCloseable {
             handlers,
             exports,
             () -> s3Endpoint,
-            accessRules::outsideS3);
+            accessRules);
     this.s3 = new S3Guard(this, accounts, accessRules, audit, parts.clock());
+    new AccessReviews(
+            this,
+            new BucketFindings(this, parts.catalog(), accessRules, accounts.withheld(), audit),
+            parts.clock())
+        .addTo(handlers);
+    new CredentialReset(records, StoredKinds.credentials(), guard::admin, audit).addTo(handlers);
     RightCheck rights = guard::may;
     var links =
         new Links(
@@ -199,6 +210,11 @@ public final class Service implements Access, AutoCloseable {
   @Override
   public Caller authenticate(String token, String address) {
     return accounts.authenticate(token, address);
+  }
+
+  @Override
+  public Caller authenticateConfidential(String token, String address) {
+    return accounts.authenticateConfidential(token, address);
   }
 
   @Override

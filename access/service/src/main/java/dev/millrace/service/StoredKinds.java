@@ -14,6 +14,7 @@ import dev.millrace.service.s3.AccessRules;
 import dev.millrace.service.uploads.ResumableUploads;
 import dev.millrace.service.volunteers.VolunteerRecords;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// Every kind of record, for code that treats them by what they declare. The build fails for a kind
@@ -36,6 +37,15 @@ public final class StoredKinds {
             ResumableUploads.kinds(),
             VolunteerRecords.kinds())
         .flatMap(List::stream)
+        .toList();
+  }
+
+  /// The kinds that grant access by a secret, or belong to such a record. A new kind that grants
+  /// access counts as one until it is named here.
+  static List<Kind<?>> credentials() {
+    Set<String> withoutSecret = Set.of("bucket-access", "job-volunteer-bucket");
+    return all().stream()
+        .filter(kind -> kind.access() == Kind.Access.GRANTS && !withoutSecret.contains(kind.name()))
         .toList();
   }
 }

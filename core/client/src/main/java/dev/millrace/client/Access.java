@@ -16,6 +16,12 @@ public interface Access {
   ///   account is disabled
   Caller authenticate(String token, String address);
 
+  /// The same for a request that came by HTTPS or from this machine. A bucket policy that denies
+  /// plain HTTP does not limit this caller.
+  default Caller authenticateConfidential(String token, String address) {
+    return authenticate(token, address);
+  }
+
   /// Millrace with the rights of this caller. Cheap: make one for each request. It need not be
   /// closed.
   Millrace as(Caller caller);

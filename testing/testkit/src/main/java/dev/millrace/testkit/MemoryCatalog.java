@@ -304,6 +304,7 @@ public final class MemoryCatalog implements Catalog {
       case CatalogQuery.GetTasks q -> jobs.tasks(q);
       case CatalogQuery.FindResult q -> jobs.usable(q.result());
       case CatalogQuery.FindKin q -> jobs.kin(q);
+      case CatalogQuery.FindAcls q -> withAcls(q);
       case CatalogQuery.FindJobFile q -> objects.fileOf(q.job());
       case CatalogQuery.JobsInUse q -> jobs.inUse(q.jobs());
       case CatalogQuery.CountSessions _ -> 0;
@@ -343,6 +344,21 @@ public final class MemoryCatalog implements Catalog {
             .filter(version -> version.stored().key().masterKeyNumber() < number),
         limit,
         version -> RowCodec.message(version).getSerializedSize());
+  }
+
+  /// All in one page.
+  @GuardedBy("this")
+  private Page<StoredVersion> withAcls(CatalogQuery.FindAcls query) {
+    return new Page<>(
+        objects.all().stream()
+            .filter(StoredVersion.class::isInstance)
+            .map(StoredVersion.class::cast)
+            .filter(it ->
+                it.bucket().equals(query.bucket())
+                    && it.key().value().startsWith(query.prefix())
+                    && !it.stored().details().acl().isEmpty())
+            .toList(),
+        true);
   }
 
   /// Adds a bucket without a command.

@@ -263,7 +263,11 @@ public final class RandomCalls {
         new CatalogQuery.FindJobs(
             new JobFilter(Optional.of("owner"), true), Optional.of(new JobId(new Id128(1, 2))), 3),
         new CatalogQuery.FindUnusedJobs(Optional.of(new JobId(new Id128(1, 2))), 3),
-        new CatalogQuery.CountJobs(Optional.of("owner")));
+        new CatalogQuery.CountJobs(Optional.of("owner")),
+        new CatalogQuery.FindAcls(
+            new BucketName("lab"),
+            "a/",
+            Optional.of(ObjectRef.current(new BucketName("lab"), new ObjectKey("a/b")))));
   }
 
   private int limit() {
@@ -363,7 +367,7 @@ public final class RandomCalls {
               page(() ->
                   new CatalogQuery.Kin(
                       jobs.job().withoutInputs(), nouns.storedVersion(), nouns.parts()));
-          case CatalogQuery.FindJobFile _ -> new Page<>(List.of(), true);
+          case CatalogQuery.FindJobFile _, CatalogQuery.FindAcls _ -> new Page<>(List.of(), true);
           case CatalogQuery.JobsInUse _ -> new HashSet<>(nouns.some(4, nouns::jobId));
           case CatalogQuery.VersionsToRewrap _ -> page(nouns::storedVersion);
           case CatalogQuery.CountSessions _, CatalogQuery.CountStaleCommands _ ->

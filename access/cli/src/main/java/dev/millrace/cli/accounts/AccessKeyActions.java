@@ -1,10 +1,18 @@
 package dev.millrace.cli.accounts;
 
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Durations;
+import dev.millrace.cli.command.Passwords;
 import dev.millrace.cli.command.RecordList;
 import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
+import dev.millrace.client.access.KeyLimit;
 import dev.millrace.client.operation.AccessKeyOperations;
+import dev.millrace.client.operation.AccessKeyOperations.ChosenKey;
 import dev.millrace.client.operation.AccessKeyOperations.CreateKey;
 import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
 import dev.millrace.client.operation.AccessKeyOperations.RevokeKey;
@@ -19,11 +27,23 @@ final class AccessKeyActions {
   private AccessKeyActions() {}
 
   /// Prints the key as the variables that most S3 tools read.
-  static void create(String user, String label, Session session) {
+  static void create(String user, Arguments arguments, Session session) {
+    var request =
+        new CreateKey(
+            Optional.of(user),
+            arguments.value("--label").orElse(""),
+            lifeMillis(arguments),
+            limit(arguments),
+            Optional.empty());
+    Optional<String> chosen = arguments.value("--access-key");
+    if (chosen.isPresent() != arguments.flag("--secret-stdin")) {
+      throw new UsageException("--access-key and --secret-stdin belong together: give both");
+    }
     IssuedAccessKey key =
-        session
-            .millrace()
-            .call(AccessKeyOperations.CREATE, new CreateKey(Optional.of(user), label));
+        chosen
+            .map(id -> new ChosenKey(id, Passwords.firstLine(session.terminal().in()), request))
+            .map(it -> session.millrace().call(AccessKeyOperations.CREATE_CHOSEN, it))
+            .orElseGet(() -> session.millrace().call(AccessKeyOperations.CREATE, request));
     session.answer(
         RecordJson.fields(key),
         "AWS_ACCESS_KEY_ID="
@@ -37,13 +57,42 @@ final class AccessKeyActions {
     }
   }
 
+  /// The value of `--expires`.
+  static Optional<Long> lifeMillis(Arguments arguments) {
+    return arguments
+        .value("--expires")
+        .map(text ->
+            Durations.parse(text)
+                .orElseThrow(() ->
+                    new UsageException(
+                        "--expires '"
+                            + Text.printable(text)
+                            + "': write a time such as 12h or 90d"))
+                .toMillis());
+  }
+
+  /// The values of `--only` and `--rights`.
+  static Optional<KeyLimit> limit(Arguments arguments) {
+    try {
+      return KeyLimit.parse(arguments.value("--only"), arguments.value("--rights"));
+    } catch (MillraceException e) {
+      throw new UsageException(String.valueOf(e.getMessage()));
+    }
+  }
+
   static void list(String user, Session session) {
     var zone = session.terminal().surroundings().zone();
     RecordList.print(
         session,
         session.millrace().call(AccessKeyOperations.LIST, new OfUser(Optional.of(user))).keys(),
-        new Table("ACCESS KEY", "CREATED", "LABEL"),
-        key -> List.of(key.accessKey(), Printable.time(key.createdMillis(), zone), key.label()));
+        new Table("ACCESS KEY", "CREATED", "EXPIRES", "LIMIT", "LABEL"),
+        key ->
+            List.of(
+                key.accessKey(),
+                Printable.time(key.createdMillis(), zone),
+                key.expiresMillis().map(end -> Printable.time(end, zone)).orElse("never"),
+                key.limitText(),
+                key.label()));
   }
 
   static void revoke(String user, String id, Session session) {

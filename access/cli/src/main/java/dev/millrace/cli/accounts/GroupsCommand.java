@@ -54,17 +54,26 @@ public final class GroupsCommand implements Command {
     } else if (action.equals("rm")) {
       String name = arguments.word(1);
       var _ = session.millrace().call(AccountOperations.REMOVE_GROUP, new Named(name));
-      session.answer(Map.of("removed", name), "removed group " + name);
+      RemainingAccess.afterRemoval(session)
+          .answer(Map.of("removed", name), "removed group " + name);
     } else {
       Group group = change(action, arguments.words(), session.millrace());
-      session.answer(
-          RecordJson.fields(group),
+      String text =
           "group "
               + group.name()
               + ": members: "
               + members(group)
               + "; rights: "
-              + GrantWords.show(group.grants()));
+              + GrantWords.show(group.grants());
+      Map<String, Object> fields = RecordJson.fields(group);
+      switch (action) {
+        case "revoke" ->
+            RemainingAccess.afterRevoking(
+                    GrantWords.parse(arguments.words()), group.members(), session)
+                .answer(fields, text);
+        case "leave" -> RemainingAccess.afterRemoval(session).answer(fields, text);
+        default -> session.answer(fields, text);
+      }
     }
   }
 

@@ -1,7 +1,5 @@
 package dev.millrace.cli.accounts;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Session;
@@ -12,13 +10,11 @@ import dev.millrace.cli.show.JsonOut;
 import dev.millrace.client.operation.AuditOperations;
 import dev.millrace.client.operation.AuditOperations.Export;
 import dev.millrace.client.operation.AuditOperations.Rows;
-import dev.millrace.client.operation.RecordJson;
+import dev.millrace.client.operation.RecordCsv;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /// Exports the records of a kind for SQL tools and spreadsheets.
 public final class RecordsCommand implements Command {
@@ -43,17 +39,7 @@ public final class RecordsCommand implements Command {
     Rows first = page(kind, Optional.empty(), session);
     if (csv) {
       session.out().line(String.join(",", first.columns()));
-      each(
-          kind,
-          first,
-          session,
-          row ->
-              session
-                  .out()
-                  .line(
-                      first.columns().stream()
-                          .map(column -> cell(row.get(column)))
-                          .collect(Collectors.joining(","))));
+      each(kind, first, session, row -> session.out().line(RecordCsv.line(first.columns(), row)));
     } else {
       try (JsonOut out = JsonOut.array(session.out())) {
         each(kind, first, session, out::element);
@@ -74,19 +60,5 @@ public final class RecordsCommand implements Command {
   private static Rows page(String kind, Optional<String> after, Session session) {
     session.stop().check();
     return session.millrace().call(AuditOperations.EXPORT_RECORDS, new Export(kind, after));
-  }
-
-  /// A list becomes JSON. A text that a spreadsheet would take for a formula gets a `'` before it.
-  static String cell(@Nullable Object value) {
-    return switch (value) {
-      case null -> "";
-      case Number _, Boolean _ -> value.toString();
-      case String text -> quoted(text.matches("(?s)\\s*[-=+@].*|[\t\r].*") ? "'" + text : text);
-      default -> quoted(new String(RecordJson.bytes(value), UTF_8));
-    };
-  }
-
-  private static String quoted(String text) {
-    return '"' + text.replace("\"", "\"\"") + '"';
   }
 }

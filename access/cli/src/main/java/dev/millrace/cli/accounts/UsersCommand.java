@@ -1,17 +1,15 @@
 package dev.millrace.cli.accounts;
 
-import dev.millrace.base.Text;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
-import dev.millrace.cli.command.Durations;
 import dev.millrace.cli.command.Passwords;
 import dev.millrace.cli.command.RecordList;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.SubWords;
 import dev.millrace.cli.command.Syntax;
-import dev.millrace.cli.command.UsageException;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Table;
+import dev.millrace.client.access.KeyLimit;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.AddUser;
@@ -44,10 +42,10 @@ public final class UsersCommand implements Command {
           "rm NAME",
           "grant NAME BUCKET[/PREFIX] RIGHTS",
           "revoke NAME BUCKET[/PREFIX] [RIGHTS]",
-          "token NAME --label --expires",
+          "token NAME --label --expires --only --rights",
           "tokens NAME",
           "revoke-token NAME ID",
-          "key NAME --label",
+          "key NAME --label --expires --only --rights --access-key --secret-stdin",
           "keys NAME",
           "revoke-key NAME ID");
 
@@ -63,8 +61,12 @@ public final class UsersCommand implements Command {
         .value("TEXT", "token, key: what it is for", "--label")
         .value(
             "TIME",
-            "token: how long it works, such as 90d (default: until it is revoked)",
+            "token, key: how long it works, such as 90d (default: until it is revoked)",
             "--expires")
+        .value("BUCKET[/PREFIX]", "token, key: limit it to a bucket or a folder", "--only")
+        .value("RIGHTS", "token, key: limit it to some of read,write,delete", "--rights")
+        .value("ID", "key: choose its id, together with --secret-stdin", "--access-key")
+        .flag("key: read its secret from standard input", "--secret-stdin")
         .words(
             "[ACTION …]",
             0,
@@ -73,7 +75,8 @@ public final class UsersCommand implements Command {
         .example("millrace users add anna --password-stdin < password.txt")
         .example("millrace users grant anna lab/scans read,write")
         .example("millrace users token anna --label backup")
-        .example("millrace users key anna --json");
+        .example("millrace users key anna --json")
+        .example("millrace users key anna --only lab/scans --rights read --expires 30d");
   }
 
   @Override
@@ -103,7 +106,8 @@ public final class UsersCommand implements Command {
       }
       case "rm" -> {
         var _ = session.millrace().call(AccountOperations.REMOVE_USER, new Named(name));
-        session.answer(Map.of("removed", name), "removed account " + name + "; its files stay");
+        RemainingAccess.afterRemoval(session)
+            .answer(Map.of("removed", name), "removed account " + name + "; its files stay");
       }
       case "grant", "revoke" -> {
         var rights = GrantWords.parse(arguments.words());
@@ -117,11 +121,17 @@ public final class UsersCommand implements Command {
             user.groups().isEmpty()
                 ? ""
                 : "; and those of its groups: " + String.join(", ", user.groups());
-        session.answer(RecordJson.fields(user), "rights of " + name + ": " + rights(user) + groups);
+        String text = "rights of " + name + ": " + rights(user) + groups;
+        if (action.equals("grant")) {
+          session.answer(RecordJson.fields(user), text);
+        } else {
+          RemainingAccess.afterRevoking(rights, List.of(name), session)
+              .answer(RecordJson.fields(user), text);
+        }
       }
       case "token" -> token(name, arguments, session);
       case "tokens" -> tokens(name, session);
-      case "key" -> AccessKeyActions.create(name, arguments.value("--label").orElse(""), session);
+      case "key" -> AccessKeyActions.create(name, arguments, session);
       case "keys" -> AccessKeyActions.list(name, session);
       case "revoke-key" -> AccessKeyActions.revoke(name, arguments.word(2), session);
       default -> {
@@ -193,19 +203,13 @@ public final class UsersCommand implements Command {
   }
 
   private static void token(String name, Arguments arguments, Session session) {
-    Optional<Long> lifeMillis =
-        arguments
-            .value("--expires")
-            .map(text ->
-                Durations.parse(text)
-                    .orElseThrow(() ->
-                        new UsageException(
-                            "--expires '"
-                                + Text.printable(text)
-                                + "': write a time such as 12h or 90d"))
-                    .toMillis());
+
     var request =
-        new CreateToken(Optional.of(name), arguments.value("--label").orElse(""), lifeMillis);
+        new CreateToken(
+            Optional.of(name),
+            arguments.value("--label").orElse(""),
+            AccessKeyActions.lifeMillis(arguments),
+            AccessKeyActions.limit(arguments));
     Issued issued = session.millrace().call(AccountOperations.CREATE_TOKEN, request);
     session.answer(RecordJson.fields(issued), issued.token());
     if (session.terminal().surroundings().errIsTerminal()) {
@@ -213,7 +217,7 @@ public final class UsersCommand implements Command {
     }
   }
 
-  private static void tokens(String name, Session session) {
+  static void tokens(String name, Session session) {
     List<Credential> all =
         session
             .millrace()
@@ -223,7 +227,7 @@ public final class UsersCommand implements Command {
     RecordList.print(
         session,
         all,
-        new Table("ID", "KIND", "CREATED", "EXPIRES", "FROM", "LABEL"),
+        new Table("ID", "KIND", "CREATED", "EXPIRES", "FROM", "LIMIT", "LABEL"),
         it ->
             List.of(
                 it.id(),
@@ -231,6 +235,7 @@ public final class UsersCommand implements Command {
                 Printable.time(it.createdMillis(), zone),
                 it.expiresMillis().map(millis -> Printable.time(millis, zone)).orElse("never"),
                 it.address(),
+                it.limit().map(KeyLimit::text).orElse("none"),
                 it.label()));
   }
 

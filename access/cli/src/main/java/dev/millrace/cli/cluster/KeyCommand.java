@@ -7,6 +7,8 @@ import dev.millrace.cli.command.SubWords;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.Admin.KeyRotation;
+import dev.millrace.client.operation.AccessOperations;
+import dev.millrace.client.operation.Operation;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -14,7 +16,11 @@ import java.util.Map;
 public final class KeyCommand implements Command {
   @Override
   public void define(Syntax syntax) {
-    syntax.words("rotate", 1, 1, "What to do");
+    syntax
+        .flag(
+            "After a theft: also end all sessions, tokens, access keys and links",
+            "--end-credentials")
+        .words("rotate", 1, 1, "What to do");
   }
 
   @Override
@@ -24,8 +30,20 @@ public final class KeyCommand implements Command {
     if (inCluster) {
       session.remark("waiting until each master and gateway has the new key, or counts as lost");
     }
-    KeyRotation rotation = session.millrace().admin().rotateKey();
     Map<String, Object> fields = new LinkedHashMap<>();
+    KeyRotation rotation;
+    if (arguments.flag("--end-credentials")) {
+      var done = session.millrace().call(AccessOperations.END_CREDENTIALS, Operation.NONE);
+      rotation = new KeyRotation(done.masterKeyNumber(), done.rewrapped());
+      fields.put("ended", done.ended());
+      session.remark(
+          "all sessions, tokens, access keys, links and volunteers have ended. Passwords, policies and ACLs stay: give the accounts new passwords, and read 'millrace access'");
+    } else {
+      rotation = session.millrace().admin().rotateKey();
+      if (session.terminal().surroundings().errIsTerminal() || inCluster) {
+        session.remark("access keys and links stay valid: after a theft, add --end-credentials");
+      }
+    }
     fields.put("masterKeyNumber", rotation.masterKeyNumber());
     fields.put("rewrapped", rotation.rewrapped());
     session.answer(

@@ -34,7 +34,8 @@ public final class Passwords {
     return typed == null ? "" : new String(typed);
   }
 
-  private static String firstLine(InputStream in) {
+  /// The first line of a stream, without its end.
+  public static String firstLine(InputStream in) {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     try {
       for (int b = in.read(); b >= 0 && b != '\n'; b = in.read()) {

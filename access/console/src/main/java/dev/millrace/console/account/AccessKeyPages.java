@@ -1,12 +1,15 @@
 package dev.millrace.console.account;
 
+import dev.millrace.client.access.KeyLimit;
 import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
+import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Visit;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /// Makes and ends a person's access keys for S3, which the page "My account" lists.
 public final class AccessKeyPages {
@@ -58,9 +61,20 @@ public final class AccessKeyPages {
         new Setting("mc", "mc alias set millrace " + url + " " + id + " " + secret));
   }
 
+  /// Reads the fields of the template `account/keyLimit`.
+  static Optional<KeyLimit> limit(Form form) {
+    return KeyLimit.parse(form.optional("only"), form.optional("rights"));
+  }
+
   private static void create(Visit visit) {
+    Form form = visit.form();
     var request =
-        new AccessKeyOperations.CreateKey(Optional.empty(), visit.form().required("label"));
+        new AccessKeyOperations.CreateKey(
+            Optional.empty(),
+            form.required("label"),
+            form.number("days").map(TimeUnit.DAYS::toMillis),
+            limit(form),
+            Optional.empty());
     visit.dialog("account/access-key", visit.call(AccessKeyOperations.CREATE, request));
   }
 

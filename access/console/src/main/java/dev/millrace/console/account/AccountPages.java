@@ -51,7 +51,8 @@ public final class AccountPages {
         new AccountOperations.CreateToken(
             Optional.empty(),
             form.required("label"),
-            form.number("days").map(TimeUnit.DAYS::toMillis));
+            form.number("days").map(TimeUnit.DAYS::toMillis),
+            AccessKeyPages.limit(form));
     visit.dialog("account/token", visit.call(AccountOperations.CREATE_TOKEN, request));
   }
 

@@ -1,8 +1,10 @@
 package dev.millrace.console.admin;
 
 import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.Rights;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.console.access.AccessPages;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
@@ -10,6 +12,7 @@ import dev.millrace.console.frame.Visit;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// Gives and takes the rights of an account or a group.
@@ -41,8 +44,17 @@ public final class GrantForms {
     routes.post(
         path + "{name}/revoke",
         visit -> {
-          visit.call(revoke, rights(visit, visit.query()));
-          visit.done("Took the rights away.", url.apply(visit));
+          Rights rights = rights(visit, visit.query());
+          List<String> accounts =
+              visit.call(revoke, rights) instanceof AccountOperations.Group group
+                  ? group.members()
+                  : List.of(rights.name());
+          AccessPages.done(
+              visit,
+              "Took the rights away.",
+              Optional.of(rights.bucket() + "/" + rights.prefix()),
+              accounts,
+              url.apply(visit));
         });
   }
 

@@ -15,6 +15,7 @@ import dev.millrace.client.operation.AccountOperations.RevokeCredential;
 import dev.millrace.client.operation.AccountOperations.SetPassword;
 import dev.millrace.client.operation.AccountOperations.User;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.console.access.AccessPages;
 import dev.millrace.console.account.SignInPages;
 import dev.millrace.console.frame.Confirmation;
 import dev.millrace.console.frame.Form;
@@ -34,7 +35,8 @@ public final class PeoplePages {
   /// An account.
   ///
   /// @param groups those that it is a member of
-  public record Person(User user, List<Group> groups, List<Credential> credentials) {}
+  public record Person(
+      User user, List<Group> groups, List<Credential> credentials, AccessPages.OfPerson access) {}
 
   private PeoplePages() {}
 
@@ -86,7 +88,8 @@ public final class PeoplePages {
                 .toList(),
             visit
                 .call(AccountOperations.LIST_CREDENTIALS, new OfUser(Optional.of(name)))
-                .credentials()));
+                .credentials(),
+            AccessPages.of(visit, name)));
   }
 
   private static void add(Visit visit) {
@@ -101,7 +104,8 @@ public final class PeoplePages {
             + name
             + (user.grants().isEmpty()
                 ? ". A bucket of this name exists already, so it got no right on it."
-                : " and its bucket."),
+                : " and its bucket.")
+            + AccessPages.makeSafe(visit, user),
         url(name));
   }
 
@@ -146,7 +150,12 @@ public final class PeoplePages {
 
   private static void remove(Visit visit) {
     visit.call(AccountOperations.REMOVE_USER, new Named(visit.path("name")));
-    visit.done("Removed " + visit.path("name") + ". Its files stay.", PATH);
+    AccessPages.done(
+        visit,
+        "Removed " + visit.path("name") + ". Its files stay.",
+        Optional.empty(),
+        List.of(),
+        PATH);
   }
 
   private static void revokeCredential(Visit visit) {

@@ -23,6 +23,7 @@ public record Section(String label, String icon, String path, boolean forAdminis
             new Section("Shared links", "link", "/links", false),
             new Section("Machines", "machine", "/machines", true),
             new Section("People", "people", "/people", true),
+            new Section("Access", "lock", "/access", true),
             new Section("Audit log", "audit", "/audit", true),
             new Section("Settings", "settings", "/settings", true))
         .filter(section -> !section.forAdministrators || caller.administrator())

@@ -70,7 +70,12 @@ public final class Visit {
             .cookie(Access.SESSION_COOKIE)
             .orElseThrow(() ->
                 new MillraceException(ErrorCode.UNAUTHENTICATED, "session: none given: sign in"));
-    caller = access.authenticate(token, exchange.clientAddress());
+    Caller found =
+        exchange.confidential()
+            ? access.authenticateConfidential(token, exchange.clientAddress())
+            : access.authenticate(token, exchange.clientAddress());
+    found.requireUnlimited("console");
+    caller = found;
   }
 
   public boolean signedIn() {

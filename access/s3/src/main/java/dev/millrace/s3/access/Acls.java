@@ -34,7 +34,9 @@ public final class Acls {
   /// The list that the headers give a new bucket.
   public static Acl ofNewBucket(S3Call call) {
     Grantee owner = Grantee.of(call.caller());
-    return inHeaders(call, owner, owner).orElse(Acl.ofOwner(owner));
+    Acl acl = inHeaders(call, owner, owner).orElse(Acl.ofOwner(owner));
+    call.access().checkAcl(acl);
+    return acl;
   }
 
   /// The list that the headers give a new version, as it is stored. To grant something to others is
@@ -49,6 +51,7 @@ public final class Acls {
         .map(Entry::grantee)
         .anyMatch(to -> !to.equals(owner) && !to.equals(bucket.acl().owner()))) {
       call.permit(S3Action.SHARE_NEW_OBJECT, call.bucket(), call.key().value(), Optional.empty());
+      call.access().checkAcl(acl.orElseThrow());
     }
     return acl.map(Acl::text).orElse("");
   }
@@ -69,6 +72,7 @@ public final class Acls {
 
   public static void putOfBucket(S3Call call) {
     Acl acl = requested(call, call.access().rules().acl().owner());
+    call.access().checkAcl(acl);
     call.access()
         .change(
             "set-bucket-acl",
@@ -87,6 +91,7 @@ public final class Acls {
     ObjectInfo version = version(call);
     Acl acl = requested(call, ofObject(call, version.details().acl()).owner());
     refuseBlocked(call.access().rules(), acl);
+    call.access().checkAcl(acl);
     var _ = call.files().objects().amend(version.ref(), new Amendment.Acl(acl.text()));
     call.answer(200);
   }

@@ -4,21 +4,24 @@ import dev.millrace.s3.protocol.S3Error;
 
 /// The access key that signs, and the scope of its signature. Any region is accepted.
 ///
-/// @param scope `DAY/REGION/s3/aws4_request`
+/// @param scope `DAY/REGION/SERVICE/aws4_request`
 record Credential(String accessKey, String scope) {
+  static final String S3 = "s3";
+
   private static final int REGION_CHARS = 64;
 
-  /// Reads `KEY/DAY/REGION/s3/aws4_request`.
+  /// Reads `KEY/DAY/REGION/SERVICE/aws4_request`.
   ///
   /// @param time of the request, which must be on that day
   /// @param malformed the code of a failure
-  static Credential parse(String text, String time, S3Error malformed) {
+  static Credential parse(String text, String time, String service, S3Error malformed) {
     String[] parts = text.split("/", -1);
     if (parts.length != 5
         || parts[2].length() > REGION_CHARS
-        || !parts[3].equals("s3")
+        || !parts[3].equals(service)
         || !parts[4].equals("aws4_request")) {
-      throw malformed.exception("The credential must be KEY/DAY/REGION/s3/aws4_request");
+      throw malformed.exception(
+          "The credential must be KEY/DAY/REGION/" + service + "/aws4_request");
     }
     if (!time.startsWith(parts[1] + "T")) {
       throw malformed.exception("The day of the credential is not that of the request");

@@ -2,10 +2,10 @@ package dev.millrace.s3.auth;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.Text;
-import dev.millrace.client.access.Caller;
 import dev.millrace.client.s3.S3Access;
 import dev.millrace.client.serve.HttpDate;
 import dev.millrace.s3.protocol.ChecksumAlgorithm;
+import dev.millrace.s3.protocol.Hasher;
 import dev.millrace.s3.protocol.HeaderText;
 import dev.millrace.s3.protocol.S3Error;
 import dev.millrace.s3.protocol.S3Exception;
@@ -31,6 +31,7 @@ import java.util.function.Function;
 /// no trace of a signature. Thread-safe.
 public final class Signatures {
   static final String SIGNATURE = "X-Amz-Signature";
+  public static final String SESSION_TOKEN = "x-amz-security-token";
   static final String CONTENT_SHA256 = "x-amz-content-sha256";
   static final String UNSIGNED_PAYLOAD = "UNSIGNED-PAYLOAD";
 
@@ -59,11 +60,13 @@ public final class Signatures {
       String payloadHash,
       String signature) {}
 
+  /// All that a [SigningKey] depends on.
+  private record Derivation(String secret, String scope) {}
+
   private final S3Access access;
   private final Clock clock;
 
-  /// The secret of an access key never changes, so these need not expire.
-  private final Map<Credential, SigningKey> keys = new ConcurrentHashMap<>();
+  private final Map<Derivation, SigningKey> keys = new ConcurrentHashMap<>();
 
   public Signatures(S3Access access, Clock clock) {
     this.access = access;
@@ -80,16 +83,34 @@ public final class Signatures {
     if (oldKey.isPresent() && header.isEmpty()) {
       S3Access.Key key = access.key(oldKey.get(), address);
       SignatureV2.verify(request, key.secret(), clock.currentMillis());
-      return new Signer(key.caller(), Signer.Kind.QUERY, Optional.empty());
+      return new Signer(key, Signer.Kind.QUERY, Optional.empty());
     }
     if (header.isPresent() && query) {
       throw S3Error.INVALID_ARGUMENT.exception(
           "Sign in the Authorization header or in the query, not in both");
     }
     if (header.isEmpty() && !query) {
-      return new Signer(Caller.anonymous(address), Signer.Kind.NONE, Optional.empty());
+      return Signer.anonymous(address);
     }
-    Claim claim = query ? inQuery(request) : inHeader(request, header.orElseThrow());
+    Claim claim =
+        query
+            ? inQuery(request)
+            : inHeader(
+                request, header.orElseThrow(), Credential.S3, request.header(CONTENT_SHA256));
+    return verify(request, claim, address);
+  }
+
+  /// Verifies the signature of a request to STS, which covers its body without a header that says
+  /// so.
+  public Signer verifySts(S3Request request, byte[] body, String address) {
+    String hash = Text.hex(Hasher.digest("SHA-256").finish(body));
+    return verify(
+        request,
+        inHeader(request, request.header("authorization").orElse(""), "sts", Optional.of(hash)),
+        address);
+  }
+
+  private Signer verify(S3Request request, Claim claim, String address) {
     requireSigned(request, claim);
     S3Access.Key key = access.key(claim.credential.accessKey(), address);
     SigningKey signing = signingKey(claim.credential, key);
@@ -101,7 +122,7 @@ public final class Signatures {
       if (signing.signed(
           String.join("\n", SigningKey.ALGORITHM, claim.time, scope, digest), claim.signature)) {
         return new Signer(
-            key.caller(),
+            key,
             claim.kind,
             Optional.of(new ChunkSignatures(signing, claim.time, scope, claim.signature)));
       }
@@ -116,7 +137,7 @@ public final class Signatures {
     if (Collections.disjoint(
         fields.keySet(),
         Set.of("policy", "awsaccesskeyid", "signature", "x-amz-credential", "x-amz-signature"))) {
-      return new Signer(Caller.anonymous(address), Signer.Kind.NONE, Optional.empty());
+      return Signer.anonymous(address);
     }
     Function<String, String> field =
         name ->
@@ -128,19 +149,22 @@ public final class Signatures {
       String signature = field.apply("signature");
       S3Access.Key key = access.key(field.apply("awsaccesskeyid"), address);
       SignatureV2.verify(policy, key.secret(), signature);
-      return new Signer(key.caller(), Signer.Kind.FORM, Optional.empty());
+      return new Signer(key, Signer.Kind.FORM, Optional.empty());
     }
     if (!field.apply("x-amz-algorithm").equals(SigningKey.ALGORITHM)) {
       throw unsupported();
     }
     var credential =
         Credential.parse(
-            field.apply("x-amz-credential"), field.apply("x-amz-date"), S3Error.INVALID_ARGUMENT);
+            field.apply("x-amz-credential"),
+            field.apply("x-amz-date"),
+            Credential.S3,
+            S3Error.INVALID_ARGUMENT);
     S3Access.Key key = access.key(credential.accessKey(), address);
     if (!signingKey(credential, key).signed(policy, field.apply("x-amz-signature"))) {
       throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception();
     }
-    return new Signer(key.caller(), Signer.Kind.FORM, Optional.empty());
+    return new Signer(key, Signer.Kind.FORM, Optional.empty());
   }
 
   /// The request with the `x-amz-` parameters of its query among its headers, where presigned URLs
@@ -176,10 +200,13 @@ public final class Signatures {
     if (keys.size() >= CACHED_KEYS) {
       keys.clear();
     }
-    return keys.computeIfAbsent(credential, _ -> new SigningKey(key.secret(), credential.scope()));
+    return keys.computeIfAbsent(
+        new Derivation(key.secret(), credential.scope()),
+        _ -> new SigningKey(key.secret(), credential.scope()));
   }
 
-  private Claim inHeader(S3Request request, String header) {
+  private Claim inHeader(
+      S3Request request, String header, String service, Optional<String> payloadHash) {
     if (!header.startsWith(SigningKey.ALGORITHM + " ")) {
       throw header.isEmpty() ? S3Error.ACCESS_DENIED.exception() : unsupported();
     }
@@ -213,13 +240,12 @@ public final class Signatures {
     String time = stamp.orElseGet(() -> TIME.format(Instant.ofEpochMilli(millis)));
     return new Claim(
         Signer.Kind.HEADER,
-        Credential.parse(field.apply("Credential"), time, S3Error.AUTHORIZATION_HEADER_MALFORMED),
+        Credential.parse(
+            field.apply("Credential"), time, service, S3Error.AUTHORIZATION_HEADER_MALFORMED),
         time,
         field.apply("SignedHeaders"),
-        request
-            .header(CONTENT_SHA256)
-            .orElseThrow(() ->
-                S3Error.INVALID_REQUEST.exception("The header x-amz-content-sha256 is missing")),
+        payloadHash.orElseThrow(
+            () -> S3Error.INVALID_REQUEST.exception("The header x-amz-content-sha256 is missing")),
         field.apply("Signature"));
   }
 
@@ -251,7 +277,7 @@ public final class Signatures {
         signedHeaders.contains(CONTENT_SHA256) ? request.header(CONTENT_SHA256) : Optional.empty();
     return new Claim(
         Signer.Kind.QUERY,
-        Credential.parse(field.apply("X-Amz-Credential"), time, malformed),
+        Credential.parse(field.apply("X-Amz-Credential"), time, Credential.S3, malformed),
         time,
         signedHeaders,
         request.parameter("X-Amz-Content-Sha256").or(() -> signedHash).orElse(UNSIGNED_PAYLOAD),

@@ -1,6 +1,11 @@
 package dev.millrace.s3.auth;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.client.access.Caller;
+import dev.millrace.client.s3.S3Access;
+import dev.millrace.s3.protocol.S3Error;
+import java.security.MessageDigest;
 import java.util.Optional;
 
 /// Who has sent a request, and how that is known.
@@ -24,18 +29,40 @@ public final class Signer {
     }
   }
 
-  private final Caller caller;
+  private final S3Access.Key key;
   private final Kind kind;
   private final Optional<ChunkSignatures> chunks;
 
-  Signer(Caller caller, Kind kind, Optional<ChunkSignatures> chunks) {
-    this.caller = caller;
+  Signer(S3Access.Key key, Kind kind, Optional<ChunkSignatures> chunks) {
+    this.key = key;
     this.kind = kind;
     this.chunks = chunks;
   }
 
+  static Signer anonymous(String address) {
+    return new Signer(new S3Access.Key(Caller.anonymous(address), ""), Kind.NONE, Optional.empty());
+  }
+
   public Caller caller() {
-    return caller;
+    return key.caller();
+  }
+
+  /// The caller with the rights that its key has at present. A later key with the same id does not
+  /// count.
+  public Caller present(S3Access access) {
+    S3Access.Key present = access.key(caller().credential(), caller().address());
+    if (!present.secret().equals(key.secret())) {
+      throw S3Error.INVALID_ACCESS_KEY_ID.exception();
+    }
+    return present.caller();
+  }
+
+  /// Refuses a request unless it has exactly the session token of its key, which may be none.
+  public void requireSessionToken(Optional<String> token) {
+    if (!MessageDigest.isEqual(
+        token.orElse("").getBytes(UTF_8), key.sessionToken().getBytes(UTF_8))) {
+      throw S3Error.INVALID_TOKEN.exception();
+    }
   }
 
   public Kind kind() {

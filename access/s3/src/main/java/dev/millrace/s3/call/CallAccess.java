@@ -74,6 +74,11 @@ public final class CallAccess {
     };
   }
 
+  /// Checks an ACL that the caller wants to set, as [S3Access#checkAcl] does.
+  public void checkAcl(Acl acl) {
+    access.checkAcl(call.caller(), acl);
+  }
+
   /// Checks a policy for the request's bucket, as [S3Access#policy] does.
   public BucketAccess.Policy policy(String json) {
     return access.policy(call.bucket(), json);

@@ -144,7 +144,7 @@ public final class S3Call {
   /// until its key is revoked, or until another user has a bucket of this name.
   public void confirm() {
     if (caller.signedIn()) {
-      caller = access.key(caller.credential(), caller.address()).caller();
+      caller = signer.present(access);
     }
     action.ifPresent(this::begin);
   }

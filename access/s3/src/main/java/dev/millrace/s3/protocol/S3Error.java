@@ -40,7 +40,13 @@ public enum S3Error {
   INVALID_RETENTION_PERIOD(
       400, "InvalidRetentionPeriod", "The retention must last 1 day to 100 years"),
   INVALID_TAG(400, "InvalidTag", "A tag is not valid"),
-  INVALID_TOKEN(400, "InvalidToken", "Session tokens are not supported: use an access key alone"),
+  INVALID_ACTION(400, "InvalidAction", "STS has only AssumeRole and AssumeRoleWithWebIdentity"),
+  INVALID_CLIENT_TOKEN_ID(403, "InvalidClientTokenId", "The access key is unknown"),
+  INVALID_IDENTITY_TOKEN(400, "InvalidIdentityToken", "The web token is not valid"),
+  MALFORMED_POLICY_DOCUMENT(400, "MalformedPolicyDocument", "The policy is not valid"),
+  VALIDATION_ERROR(400, "ValidationError", "A parameter is not valid"),
+  INVALID_TOKEN(
+      400, "InvalidToken", "The session token is missing, or is not that of this access key"),
   INVALID_URI(400, "InvalidURI", "Couldn't parse the specified URI."),
   KEY_TOO_LONG(400, "KeyTooLongError", "The key is longer than 1024 bytes"),
   MALFORMED_ACL(400, "MalformedACLError", "The access control list is not valid"),

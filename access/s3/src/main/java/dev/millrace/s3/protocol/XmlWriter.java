@@ -35,16 +35,17 @@ public final class XmlWriter {
 
   /// Begins a document in the namespace of S3.
   public XmlWriter(String root) {
-    this(root, true);
+    this(root, NAMESPACE);
   }
 
-  private XmlWriter(String root, boolean namespace) {
+  /// @param namespace empty for none
+  public XmlWriter(String root, String namespace) {
     try {
       xml = XMLOutputFactory.newDefaultFactory().createXMLStreamWriter(text);
       xml.writeStartDocument("UTF-8", "1.0");
       xml.writeStartElement(root);
-      if (namespace) {
-        xml.writeDefaultNamespace(NAMESPACE);
+      if (!namespace.isEmpty()) {
+        xml.writeDefaultNamespace(namespace);
       }
     } catch (XMLStreamException e) {
       throw bug(e);
@@ -52,7 +53,7 @@ public final class XmlWriter {
   }
 
   public static XmlWriter withoutNamespace(String root) {
-    return new XmlWriter(root, false);
+    return new XmlWriter(root, "");
   }
 
   /// A time as S3 writes it in XML.

@@ -1,62 +1,56 @@
 package dev.millrace.service.accounts;
 
-import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccessKeyOperations.AccessKey;
+import dev.millrace.client.operation.AccessKeyOperations.ChosenKey;
 import dev.millrace.client.operation.AccessKeyOperations.CreateKey;
 import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
 import dev.millrace.client.operation.AccessKeyOperations.RevokeKey;
 import dev.millrace.client.s3.S3Access;
-import dev.millrace.model.WrappedKey;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.service.records.Exports;
 import dev.millrace.service.records.Handlers;
 import dev.millrace.service.records.Kind;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/// The access keys for S3. A signature can only be verified with the secret itself, so the secret
-/// is stored wrapped by the master key. It is the first 160 bits of a data key, in hexadecimal
-/// digits. Thread-safe.
+/// Makes, finds and ends the access keys for S3. Thread-safe.
 final class AccessKeys {
+  /// Of one account, without the temporary ones. A listing shows as many of those.
   private static final int MOST_KEYS = 100;
+
   private static final int ID_BYTES = 9;
-  private static final int SECRET_BYTES = 20;
-  private static final int LABEL_CHARS = 200;
-  private static final Pattern ID = Pattern.compile("MR[0-9A-F]{18}");
 
-  /// A key as it is stored, under its id.
-  ///
-  /// @param wrapped in hexadecimal digits
-  record Stored(
-      String account,
-      String user,
-      String label,
-      long createdMillis,
-      int masterKey,
-      String wrapped) {}
+  /// An id can't have the characters that divide the header of a signature.
+  private static final Pattern ID = Pattern.compile("[!-~&&[^/,]]{3,128}");
 
-  static final Kind<Stored> KIND = new Kind<>("access-key", Stored.class, Kind.Access.GRANTS);
+  private static final Pattern SECRET = Pattern.compile("\\P{Cntrl}{8,256}");
 
   private final Accounts.Parts parts;
   private final Records records;
   private final Directory directory;
+  private final KeyLimits limits;
+  private final PolicyRules policies;
 
-  AccessKeys(Accounts.Parts parts, Directory directory) {
+  AccessKeys(Accounts.Parts parts, Directory directory, KeyLimits limits, PolicyRules policies) {
     this.parts = parts;
     this.records = parts.records();
     this.directory = directory;
+    this.limits = limits;
+    this.policies = policies;
   }
 
   /// @param endpoint the URL of the S3 endpoint
@@ -65,74 +59,167 @@ final class AccessKeys {
         AccessKeyOperations.LIST,
         (caller, request) ->
             new AccessKeyOperations.AccessKeys(
-                of(records, named(caller, request.user()).value()).stream()
-                    .map(AccessKeys::view)
-                    .toList(),
-                endpoint.get()));
+                list(named(caller, request.user()).value()), endpoint.get()));
     handlers.add(
-        AccessKeyOperations.CREATE, (caller, request) -> create(caller, request, endpoint.get()));
+        AccessKeyOperations.CREATE,
+        (caller, request) -> create(caller, randomId(), Optional.empty(), request, endpoint.get()));
+    handlers.add(
+        AccessKeyOperations.CREATE_CHOSEN,
+        (caller, request) -> createChosen(caller, request, endpoint.get()));
     handlers.addAction(AccessKeyOperations.REVOKE, this::revoke);
-    exports.add("access-keys", KIND, AccessKey.class, row -> List.of(view(row)));
+    exports.add("access-keys", StoredKey.LASTING, AccessKey.class, row -> List.of(view(row)));
   }
 
   /// As [S3Access#key], without an address.
   S3Access.Key find(String id) {
-    return Optional.of(id)
-        .filter(ID.asMatchPredicate())
-        .flatMap(key -> records.get(KIND, key))
-        .map(Row::value)
+    return stored(id)
+        .filter(this::valid)
         .flatMap(key ->
             directory
                 .caller(key.account(), id)
-                .map(caller -> new S3Access.Key(caller, secret(key))))
-        .orElseThrow(() ->
-            new MillraceException(
-                ErrorCode.UNAUTHENTICATED,
-                "access key: it is unknown or revoked, or its account is disabled: make one with 'millrace users key NAME'"));
+                .map(caller ->
+                    new S3Access.Key(
+                        limits.apply(caller, key.limit(), key.policy()),
+                        key.secret(parts.keys()),
+                        kindOf(id).equals(StoredKey.TEMPORARY)
+                            ? key.sessionToken(parts.keys())
+                            : "")))
+        .orElseThrow(AccessKeys::unknown);
+  }
+
+  static MillraceException unknown() {
+    return new MillraceException(
+        ErrorCode.UNAUTHENTICATED,
+        "access key: it is unknown, expired or revoked, or its account is disabled: make one with 'millrace users key NAME'");
+  }
+
+  private static Kind<StoredKey> kindOf(String id) {
+    return TemporaryKeys.ID.matcher(id).matches() ? StoredKey.TEMPORARY : StoredKey.LASTING;
+  }
+
+  private Optional<StoredKey> stored(String id) {
+    return ID.matcher(id).matches()
+        ? records.get(kindOf(id), id).map(Row::value)
+        : Optional.empty();
+  }
+
+  /// A temporary key ends with the key that asked for it, also when that id is chosen again.
+  private boolean valid(StoredKey key) {
+    return !key.expired(parts.clock().currentMillis())
+        && (key.parent().isEmpty()
+            || key.parent()
+                .flatMap(it ->
+                    stored(it.id()).filter(parent -> parent.createdMillis() == it.createdMillis()))
+                .isPresent());
   }
 
   /// The changes that end the keys of an account.
   static List<RecordChange> endAll(Records records, Account account) {
-    return of(records, account).stream().map(row -> KIND.delete(row.key())).toList();
+    return of(records, StoredKey.LASTING, account)
+        .map(row -> StoredKey.LASTING.delete(row.key()))
+        .toList();
   }
 
-  private IssuedAccessKey create(Caller caller, CreateKey request, String endpoint) {
+  private List<AccessKey> list(Account account) {
+    return Stream.of(StoredKey.LASTING, StoredKey.TEMPORARY)
+        .flatMap(
+            kind -> of(records, kind, account).filter(row -> valid(row.value())).limit(MOST_KEYS))
+        .map(AccessKeys::view)
+        .sorted(Comparator.comparingLong(AccessKey::createdMillis).reversed())
+        .toList();
+  }
+
+  private String randomId() {
+    byte[] random = new byte[ID_BYTES];
+    parts.random().nextBytes(random);
+    return "MR" + Text.hex(random).toUpperCase(Locale.ROOT);
+  }
+
+  private IssuedAccessKey createChosen(Caller caller, ChosenKey request, String endpoint) {
+    String id = request.accessKey();
+    if (!ID.matcher(id).matches() || TemporaryKeys.ID.matcher(id).matches()) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "access key '"
+              + Text.printable(id)
+              + "': not a valid id: use 3 to 128 ASCII characters, without spaces, '/' and ','");
+    }
+    if (!SECRET.matcher(request.secretKey()).matches()) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "secret key: not one line of 8 to 256 characters: choose another");
+    }
+    return create(caller, id, Optional.of(request.secretKey()), request.key(), endpoint);
+  }
+
+  private IssuedAccessKey create(
+      Caller caller, String id, Optional<String> secret, CreateKey terms, String endpoint) {
+    limits.check(terms.lifeMillis(), terms.limit());
+    terms.policy().ifPresent(policies::checkOfKey);
     return Records.retrying(() -> {
-      Row<Account> row = named(caller, request.user());
-      Account account = row.value();
-      if (of(records, account).size() >= MOST_KEYS) {
-        throw new MillraceException(
-            ErrorCode.TOO_LARGE,
-            "account '"
-                + account.name()
-                + "': it has "
-                + MOST_KEYS
-                + " access keys: revoke one first");
+      Row<Account> row = named(caller, terms.user());
+      StoredKey key = StoredKey.of(parts, row.value(), terms, secret, Optional.empty());
+      if (key.limited() || secret.isPresent()) {
+        records.requireUpgraded();
       }
-      byte[] random = new byte[ID_BYTES];
-      parts.random().nextBytes(random);
-      String id = "MR" + Text.hex(random).toUpperCase(Locale.ROOT);
-      WrappedKey secret = parts.keys().newDataKey();
-      var key =
-          new Stored(
-              account.id(),
-              account.name(),
-              Text.printable(request.label(), LABEL_CHARS),
-              parts.clock().currentMillis(),
-              secret.masterKeyNumber(),
-              Text.hex(secret.wrapped().toArray()));
-      records.change(
-          Account.KIND.replace(row, account),
-          KIND.create(id, key),
-          parts.audit().entry(caller, "create-access-key", account.name() + " " + id));
-      return new IssuedAccessKey(id, secret(key), endpoint, account.name());
+      Optional<Row<StoredKey>> before = records.get(StoredKey.LASTING, id);
+      if (before.filter(it -> valid(it.value())).isPresent()) {
+        requireSame(id, before.get().value(), key);
+      } else {
+        List<RecordChange> changes = makeRoom(row.value(), id);
+        changes.add(Account.KIND.replace(row, row.value()));
+        changes.add(StoredKey.LASTING.put(id, key).expecting(before.map(Row::revision).orElse(0L)));
+        changes.add(parts.audit().entry(caller, "create-access-key", key.user() + " " + id));
+        records.change(changes);
+      }
+      return new IssuedAccessKey(id, key.secret(parts.keys()), endpoint, key.user());
     });
+  }
+
+  private void requireSame(String id, StoredKey before, StoredKey wanted) {
+    Function<StoredKey, List<?>> terms =
+        it ->
+            List.of(
+                it.account(),
+                it.secret(parts.keys()),
+                it.limit(),
+                it.policy(),
+                it.expiresMillis().map(end -> end - it.createdMillis()));
+    if (!terms.apply(before).equals(terms.apply(wanted))) {
+      throw new MillraceException(
+          ErrorCode.RECORD_EXISTS,
+          "access key '"
+              + id
+              + "': it exists with another account, secret or limit: choose another id, or run 'millrace users revoke-key "
+              + before.user()
+              + " "
+              + id
+              + "'");
+    }
+  }
+
+  /// The changes that delete the other expired keys of an account. TOO_LARGE when too many remain.
+  private List<RecordChange> makeRoom(Account account, String newId) {
+    List<Row<StoredKey>> others =
+        of(records, StoredKey.LASTING, account).filter(row -> !row.key().equals(newId)).toList();
+    List<RecordChange> expired =
+        others.stream().filter(row -> !valid(row.value())).map(StoredKey.LASTING::delete).toList();
+    if (others.size() - expired.size() >= MOST_KEYS) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "account '"
+              + account.name()
+              + "': it has "
+              + MOST_KEYS
+              + " access keys: revoke one first");
+    }
+    return new ArrayList<>(expired);
   }
 
   private void revoke(Caller caller, RevokeKey request) {
     Account account = named(caller, request.user()).value();
     String id = request.accessKey();
-    if (of(records, account).stream().noneMatch(row -> row.key().equals(id))) {
+    if (stored(id).filter(key -> key.account().equals(account.id())).isEmpty()) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_RECORD,
           "access key '"
@@ -142,7 +229,7 @@ final class AccessKeys {
               + "' lists them");
     }
     records.change(
-        KIND.delete(id),
+        kindOf(id).delete(id),
         parts.audit().entry(caller, "revoke-access-key", account.name() + " " + id));
   }
 
@@ -150,23 +237,19 @@ final class AccessKeys {
     return directory.named(caller, user, "access keys");
   }
 
-  private String secret(Stored key) {
-    var wrapped =
-        new WrappedKey(key.masterKey(), Bytes.copyOf(HexFormat.of().parseHex(key.wrapped())));
-    return HexFormat.of()
-        .formatHex(parts.keys().unwrap(wrapped).reveal().toArray(), 0, SECRET_BYTES);
+  private static Stream<Row<StoredKey>> of(Records records, Kind<StoredKey> kind, Account account) {
+    return records.stream(kind, "").filter(row -> row.value().account().equals(account.id()));
   }
 
-  /// Newest first.
-  private static List<Row<Stored>> of(Records records, Account account) {
-    return records.all(KIND, "").stream()
-        .filter(row -> row.value().account().equals(account.id()))
-        .sorted(Comparator.comparingLong(row -> -row.value().createdMillis()))
-        .toList();
-  }
-
-  private static AccessKey view(Row<Stored> row) {
+  private static AccessKey view(Row<StoredKey> row) {
+    StoredKey key = row.value();
     return new AccessKey(
-        row.key(), row.value().user(), row.value().label(), row.value().createdMillis());
+        row.key(),
+        key.user(),
+        key.label(),
+        key.createdMillis(),
+        key.expiresMillis(),
+        key.limit(),
+        key.policy());
   }
 }

@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /// Accounts and their operations. It says who has a token or an access key, and keeps each answer
 /// for a second, so that a change at any gateway takes effect here within that time. Thread-safe.
@@ -46,32 +45,40 @@ public final class Accounts {
     }
   }
 
+  private record Shown(String token, boolean confidential) {}
+
   private final Directory directory;
   private final Credentials credentials;
   private final AccessKeys accessKeys;
   private final Users users;
-  private final UnaryOperator<Caller> outsideS3;
-  private final FreshCache<String, Caller> byToken;
+  private final TemporaryKeys temporaryKeys;
+  private final Withheld withheld;
+  private final PolicyRules policies;
+  private final FreshCache<Shown, Caller> byToken;
   private final FreshCache<String, S3Access.Key> byAccessKey;
 
   /// @param s3Endpoint the URL that is shown with access keys
-  /// @param outsideS3 takes the rights from a caller that bucket policies limit
   public Accounts(
       Parts parts,
       Handlers handlers,
       Exports exports,
       Supplier<String> s3Endpoint,
-      UnaryOperator<Caller> outsideS3) {
-    this.outsideS3 = outsideS3;
+      PolicyRules policies) {
+    this.policies = policies;
     this.byToken = new FreshCache<>(parts.clock());
     this.byAccessKey = new FreshCache<>(parts.clock());
     this.directory = new Directory(parts.records(), parts.catalog());
+    var limits = new KeyLimits(parts.catalog(), parts.records());
     this.credentials =
-        new Credentials(parts.records(), directory, parts.audit(), parts.clock(), parts.random());
-    this.accessKeys = new AccessKeys(parts, directory);
+        new Credentials(
+            parts.records(), directory, limits, parts.audit(), parts.clock(), parts.random());
+    this.accessKeys = new AccessKeys(parts, directory, limits, policies);
+    this.temporaryKeys = new TemporaryKeys(parts, directory);
+    this.withheld = new Withheld(parts, directory);
     this.users = new Users(parts, directory, credentials);
     var signIn = new SignIn(parts, directory, credentials, users);
     credentials.addTo(handlers, exports);
+    withheld.addTo(handlers);
     accessKeys.addTo(handlers, exports, s3Endpoint);
     users.addTo(handlers, exports);
     signIn.addTo(handlers);
@@ -85,19 +92,26 @@ public final class Accounts {
         Account.Name.KIND,
         StoredGroup.KIND,
         Credentials.KIND,
-        AccessKeys.KIND,
+        StoredKey.LASTING,
+        StoredKey.TEMPORARY,
+        Withheld.KIND,
         FirstRun.KIND);
   }
 
   /// As [dev.millrace.client.Access#authenticate].
   public Caller authenticate(String token, String address) {
-    return byToken.get(token, this::withToken).from(address);
+    return byToken.get(new Shown(token, false), this::withToken).from(address);
   }
 
-  private Caller withToken(String token) {
+  /// As [dev.millrace.client.Access#authenticateConfidential].
+  public Caller authenticateConfidential(String token, String address) {
+    return byToken.get(new Shown(token, true), this::withToken).from(address);
+  }
+
+  private Caller withToken(Shown shown) {
     return credentials
-        .caller(token)
-        .map(outsideS3)
+        .caller(shown.token)
+        .map(caller -> policies.outsideS3(caller, shown.confidential))
         .orElseThrow(() ->
             new MillraceException(
                 ErrorCode.UNAUTHENTICATED,
@@ -109,7 +123,20 @@ public final class Accounts {
   /// As [S3Access#key].
   public S3Access.Key accessKey(String id, String address) {
     S3Access.Key key = byAccessKey.get(id, accessKeys::find);
-    return new S3Access.Key(key.caller().from(address), key.secret());
+    return new S3Access.Key(key.caller().from(address), key.secret(), key.sessionToken());
+  }
+
+  /// Makes a temporary access key for the caller's account.
+  ///
+  /// @param parent the access key that asks; absent for a web token
+  public S3Access.TemporaryKey temporaryKey(
+      Caller caller, Optional<String> parent, S3Access.Session session) {
+    session.policy().ifPresent(policies::checkOfKey);
+    return temporaryKeys.issue(caller, parent, session);
+  }
+
+  public Withheld withheld() {
+    return withheld;
   }
 
   /// The caller that an account is at present. Empty when it is disabled or removed.
@@ -118,15 +145,16 @@ public final class Accounts {
   public Optional<Caller> caller(String id) {
     return id.equals(Caller.HOME.id())
         ? Optional.of(Caller.HOME)
-        : directory.caller(id, "").map(outsideS3);
+        : directory.caller(id, "").map(caller -> policies.outsideS3(caller, false));
   }
 
   /// The caller of an access key with the rights that it has at this moment.
   public Caller latestWithAccessKey(Caller caller) {
-    return byAccessKey
-        .reload(caller.credential(), accessKeys::find)
-        .caller()
-        .from(caller.address());
+    Caller latest = byAccessKey.reload(caller.credential(), accessKeys::find).caller();
+    if (!latest.id().equals(caller.id())) {
+      throw AccessKeys.unknown();
+    }
+    return latest.from(caller.address());
   }
 
   /// The id of the account with this name, also when it is disabled.

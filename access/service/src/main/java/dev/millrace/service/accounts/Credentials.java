@@ -7,6 +7,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.KeyLimit;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.CreateToken;
 import dev.millrace.client.operation.AccountOperations.Credential;
@@ -35,8 +36,6 @@ import java.util.stream.Collectors;
 final class Credentials {
   static final Duration SESSION_LIFE = Duration.ofDays(30);
 
-  private static final Duration LONGEST_LIFE = Duration.ofDays(36_500);
-
   /// Of one account. A further session ends the oldest one. A further token is refused.
   private static final int MOST_SESSIONS = 100;
 
@@ -52,19 +51,28 @@ final class Credentials {
       String label,
       String address,
       long createdMillis,
-      Optional<Long> expiresMillis) {}
+      Optional<Long> expiresMillis,
+      Optional<KeyLimit> limit) {}
 
   static final Kind<Stored> KIND = new Kind<>("credential", Stored.class, Kind.Access.GRANTS);
 
   private final Records records;
   private final Directory directory;
+  private final KeyLimits limits;
   private final Audit audit;
   private final Clock clock;
   private final SecureRandom random;
 
-  Credentials(Records records, Directory directory, Audit audit, Clock clock, SecureRandom random) {
+  Credentials(
+      Records records,
+      Directory directory,
+      KeyLimits limits,
+      Audit audit,
+      Clock clock,
+      SecureRandom random) {
     this.records = records;
     this.directory = directory;
+    this.limits = limits;
     this.audit = audit;
     this.clock = clock;
     this.random = random;
@@ -87,7 +95,10 @@ final class Credentials {
     return records
         .get(KIND, keyOf(secret))
         .filter(this::valid)
-        .flatMap(row -> directory.caller(secret.substring(0, ID_CHARS), idOf(row.key())));
+        .flatMap(row ->
+            directory
+                .caller(secret.substring(0, ID_CHARS), idOf(row.key()))
+                .map(it -> limits.apply(it, row.value().limit(), Optional.empty())));
   }
 
   /// Makes a session, and adds the changes that store it to `changes`.
@@ -97,7 +108,8 @@ final class Credentials {
     sessions.stream().skip(MOST_SESSIONS - 1).forEach(row -> changes.add(KIND.delete(row.key())));
     return issue(
         account,
-        stored(account, true, label, address, Optional.of(SESSION_LIFE.toMillis())),
+        stored(
+            account, true, label, address, Optional.of(SESSION_LIFE.toMillis()), Optional.empty()),
         changes);
   }
 
@@ -125,14 +137,7 @@ final class Credentials {
   }
 
   private Issued createToken(Caller caller, CreateToken request) {
-    if (request
-        .lifeMillis()
-        .filter(life -> life <= 0 || life > LONGEST_LIFE.toMillis())
-        .isPresent()) {
-      throw new MillraceException(
-          ErrorCode.INVALID_ARGUMENT,
-          "life of a token: not between 1 ms and 100 years: give another, or none");
-    }
+    limits.check(request.lifeMillis(), request.limit());
     return Records.retrying(() -> {
       Row<Account> row = named(caller, request.user());
       Account account = row.value();
@@ -150,7 +155,13 @@ final class Credentials {
       Issued issued =
           issue(
               account,
-              stored(account, false, request.label(), caller.address(), request.lifeMillis()),
+              stored(
+                  account,
+                  false,
+                  request.label(),
+                  caller.address(),
+                  request.lifeMillis(),
+                  request.limit()),
               changes);
       changes.add(
           audit.entry(caller, "create-token", account.name() + " " + issued.credential().id()));
@@ -192,7 +203,12 @@ final class Credentials {
   }
 
   private Stored stored(
-      Account account, boolean session, String label, String address, Optional<Long> lifeMillis) {
+      Account account,
+      boolean session,
+      String label,
+      String address,
+      Optional<Long> lifeMillis,
+      Optional<KeyLimit> limit) {
     long now = clock.currentMillis();
     return new Stored(
         account.name(),
@@ -200,7 +216,8 @@ final class Credentials {
         Text.printable(label, LABEL_CHARS),
         address,
         now,
-        lifeMillis.map(life -> now + life));
+        lifeMillis.map(life -> now + life),
+        limit);
   }
 
   private Issued issue(Account account, Stored stored, List<RecordChange> changes) {
@@ -238,7 +255,8 @@ final class Credentials {
         stored.address(),
         stored.createdMillis(),
         stored.expiresMillis(),
-        idOf(key).equals(current));
+        idOf(key).equals(current),
+        stored.limit());
   }
 
   private static String keyOf(String secret) {

@@ -6,6 +6,8 @@ import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.net.Catalog;
+import dev.millrace.service.audit.Audit;
+import dev.millrace.service.audit.AuditChain;
 import dev.millrace.service.records.Kind;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
@@ -44,7 +46,7 @@ public final class RestoredAccess {
         copy(newest, kind.name());
       }
     }
-    copy(newest, "audit");
+    takeAuditLog(newest);
     return has(restored, Account.KIND.name())
         ? Optional.of("accounts, rights, tokens, links and the audit log stay as they were last")
         : Optional.empty();
@@ -68,6 +70,18 @@ public final class RestoredAccess {
             "the last changes to access may be missing, so all sessions, tokens and links have ended, and all"
                 + " accounts are disabled: check them with 'millrace users ls', then run 'millrace users enable NAME'")
         : Optional.empty();
+  }
+
+  /// A hash chain is taken whole. A rebuilt catalog has begun a new one, which must not replace a
+  /// longer log.
+  private void takeAuditLog(Catalog newest) {
+    long blocks = new AuditChain(new Records(newest)).length();
+    if (blocks > 0 && blocks >= new AuditChain(new Records(restored)).length()) {
+      Audit.kinds().forEach(this::deleteAll);
+      Audit.kinds().forEach(kind -> copy(newest, kind.name()));
+    } else {
+      copy(newest, "audit");
+    }
   }
 
   private void deleteAll(Kind<?> kind) {

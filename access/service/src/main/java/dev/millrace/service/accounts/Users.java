@@ -206,6 +206,7 @@ final class Users {
           Row<Account> row = directory.account(name);
           List<RecordChange> changes = new ArrayList<>(credentials.endAll(row.value()));
           changes.addAll(AccessKeys.endAll(records, row.value()));
+          changes.add(Withheld.KIND.delete(row.key()));
           changes.add(Account.KIND.delete(row));
           changes.add(Account.Name.KIND.delete(name));
           changes.add(parts.audit().entry(caller, "remove-user", name));

@@ -1,12 +1,14 @@
 package dev.millrace.service.audit;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.base.Id128;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.access.Caller;
+import dev.millrace.client.api.JsonObject;
 import dev.millrace.client.operation.AuditOperations.AuditEntry;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Periodic;
@@ -16,9 +18,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /// Writes the audit log. An entry is either committed together with the change that it reports
 /// ([#entry]), or written with others within a second ([#record]). A process that is killed loses
-/// the entries of its last second. Thread-safe.
+/// the entries of its last second. [AuditChain] takes the entries from there. Thread-safe.
 public final class Audit implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Audit.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -38,19 +42,22 @@ public final class Audit implements AutoCloseable {
   private static final int BATCH_CHARS = 8_000;
 
   /// Of the field names, the time and the count of an entry, as characters of six bytes.
-  private static final int ENTRY_CHARS = 16;
+  private static final int ENTRY_CHARS = 32;
 
   private static final int COMMAND_BATCHES = 16;
-  private static final int SUBJECT_CHARS = 2_200;
+
+  /// Refusals cost their caller nothing, and need no account. So the log names only so many for
+  /// each user in an hour, and counts the rest.
+  private static final int HOURLY_REFUSALS = 1_000;
 
   /// Entries of about the same time, oldest first. The keys sort newest first.
   record Batch(List<AuditEntry> entries) {}
 
   static final Kind<Batch> BATCHES = new Kind<>("audit", Batch.class, Kind.Access.NONE);
 
-  private record Event(String user, String address, String action, String subject) {}
+  private record Act(String user, String address, Event event) {}
 
-  private record Seen(long firstMillis, int count) {}
+  private record Seen(Act act, long firstMillis, int count) {}
 
   private final Records records;
   private final Clock clock;
@@ -58,7 +65,13 @@ public final class Audit implements AutoCloseable {
   private final ReentrantLock writing = new ReentrantLock();
 
   @GuardedBy("this")
-  private final Map<Event, Seen> waiting = new LinkedHashMap<>();
+  private final Map<Act, Seen> waiting = new LinkedHashMap<>();
+
+  @GuardedBy("this")
+  private final Map<String, Integer> refusals = new HashMap<>();
+
+  @GuardedBy("this")
+  private long refusalsHour;
 
   @GuardedBy("this")
   private @Nullable Periodic writer;
@@ -73,50 +86,67 @@ public final class Audit implements AutoCloseable {
   }
 
   public static List<Kind<?>> kinds() {
-    return List.of(BATCHES);
+    return List.of(BATCHES, Block.KIND, AuditChain.ENDS, AuditExpiry.RULE);
   }
 
   /// Notes what a caller did. It does not block, and does not fail.
   ///
   /// @param action in lower case with hyphens
   /// @param subject what it was done to; never a secret
-  public synchronized void record(Caller caller, String action, String subject) {
-    add(event(caller, action, subject), new Seen(clock.currentMillis(), 1));
-    if (writer == null && !closed) {
-      writer = new Periodic("audit", PAUSE, this::flush);
+  public void record(Caller caller, String action, String subject) {
+    record(caller, Event.of(action, subject));
+  }
+
+  /// As [#record(Caller, String, String)].
+  public void record(Caller caller, Event event) {
+    add(now(caller, event));
+  }
+
+  /// Notes that a caller was refused.
+  ///
+  /// @param attempt such as `read`
+  /// @param place `BUCKET/KEY`
+  public synchronized void refused(Caller caller, String attempt, String place) {
+    long hour = TimeUnit.MILLISECONDS.toHours(clock.currentMillis());
+    if (hour != refusalsHour) {
+      refusalsHour = hour;
+      refusals.clear();
+    }
+    if (refusals.merge(caller.name(), 1, Integer::sum) <= HOURLY_REFUSALS) {
+      record(caller, "refused-" + attempt, place);
+    } else {
+      record(caller.from(""), "refused-more", "more than " + HOURLY_REFUSALS + " in this hour");
     }
   }
 
-  /// The same as a change, to be committed together with the change that it reports.
+  /// An entry as a change, to be committed together with the change that it reports.
   public RecordChange entry(Caller caller, String action, String subject) {
-    return batch(
-        List.of(entry(event(caller, action, subject), new Seen(clock.currentMillis(), 1))));
+    return batch(List.of(now(caller, Event.of(action, subject))));
   }
 
-  private static Event event(Caller caller, String action, String subject) {
-    String shown =
-        subject.length() > SUBJECT_CHARS ? Text.printable(subject, SUBJECT_CHARS / 6) : subject;
-    return new Event(caller.name(), caller.address(), action, shown);
+  private Seen now(Caller caller, Event event) {
+    return new Seen(new Act(caller.name(), caller.address(), event), clock.currentMillis(), 1);
   }
 
-  private static AuditEntry entry(Event event, Seen seen) {
-    return new AuditEntry(
-        seen.firstMillis, event.user, event.address, event.action, event.subject, seen.count);
-  }
-
-  private synchronized void add(Event event, Seen seen) {
-    boolean fits = waiting.size() < WAITING_ENTRIES || waiting.containsKey(event);
+  private synchronized void add(Seen seen) {
+    Act act =
+        (waiting.size() < WAITING_ENTRIES || waiting.containsKey(seen.act))
+            ? seen.act
+            : new Act("", "", Event.of("entries-lost", "the catalog did not take them"));
     waiting.merge(
-        fits ? event : new Event("", "", "entries-lost", "the catalog did not take them"),
-        seen,
-        (a, b) -> new Seen(Math.min(a.firstMillis, b.firstMillis), a.count + b.count));
+        act,
+        new Seen(act, seen.firstMillis, seen.count),
+        (a, b) -> new Seen(a.act, Math.min(a.firstMillis, b.firstMillis), a.count + b.count));
+    if (writer == null && !closed) {
+      writer = new Periodic("audit", PAUSE, this::flush);
+    }
   }
 
   /// Writes the entries that wait. Those that can't be written wait again.
   void flush() {
     writing.lock();
     try {
-      Deque<AuditEntry> entries = take();
+      Deque<Seen> entries = take();
       while (!entries.isEmpty()) {
         write(entries);
       }
@@ -125,24 +155,26 @@ public final class Audit implements AutoCloseable {
     }
   }
 
-  private synchronized Deque<AuditEntry> take() {
-    Deque<AuditEntry> entries = new ArrayDeque<>();
-    waiting.forEach((event, seen) -> entries.add(entry(event, seen)));
+  private synchronized Deque<Seen> take() {
+    Deque<Seen> entries = new ArrayDeque<>(waiting.values());
     waiting.clear();
     return entries;
   }
 
   /// Removes the entries of one command from `entries`, and writes them.
-  private void write(Deque<AuditEntry> entries) {
-    List<AuditEntry> taken = new ArrayList<>();
+  private void write(Deque<Seen> entries) {
+    List<Seen> taken = new ArrayList<>();
     List<RecordChange> batches = new ArrayList<>();
     while (!entries.isEmpty() && batches.size() < COMMAND_BATCHES) {
       int first = taken.size();
       for (int chars = 0; chars < BATCH_CHARS && !entries.isEmpty(); ) {
-        AuditEntry next = entries.remove();
+        Seen next = entries.remove();
         taken.add(next);
         chars +=
-            ENTRY_CHARS + next.user().length() + next.address().length() + next.subject().length();
+            ENTRY_CHARS
+                + next.act.user.length()
+                + next.act.address.length()
+                + next.act.event.chars();
       }
       batches.add(batch(taken.subList(first, taken.size())));
     }
@@ -151,20 +183,34 @@ public final class Audit implements AutoCloseable {
     } catch (MillraceException e) {
       taken.addAll(entries);
       entries.clear();
-      for (AuditEntry it : taken) {
-        add(
-            new Event(it.user(), it.address(), it.action(), it.subject()),
-            new Seen(it.timeMillis(), it.count()));
-      }
+      taken.forEach(this::add);
       LOG.debug("event=audit-delayed entries={} reason=\"{}\"", taken.size(), e.getMessage());
     }
   }
 
-  private RecordChange batch(List<AuditEntry> entries) {
-    long newest = entries.stream().mapToLong(AuditEntry::timeMillis).max().orElseThrow();
+  /// Writes a [Batch] without Jackson's mapper, whose loading would double the time of a command.
+  private RecordChange batch(List<Seen> entries) {
+    long newest = entries.stream().mapToLong(Seen::firstMillis).max().orElseThrow();
     Id128 id = ids.timeOrdered();
-    return BATCHES.put(
-        keyOf(newest) + Text.hex(~id.high()) + Text.hex(~id.low()), new Batch(entries));
+    return RecordChange.put(
+        BATCHES.name(),
+        keyOf(newest) + Text.hex(~id.high()) + Text.hex(~id.low()),
+        Bytes.copyOf(new JsonObject().withObjects("entries", entries, Audit::json).bytes()));
+  }
+
+  private static JsonObject json(Seen seen) {
+    Event event = seen.act.event;
+    JsonObject json =
+        new JsonObject()
+            .with("timeMillis", seen.firstMillis)
+            .with("user", seen.act.user)
+            .with("address", seen.act.address)
+            .with("action", event.action())
+            .with("subject", event.subject())
+            .with("count", seen.count);
+    event.target().ifPresent(it -> json.withTexts("sources", event.sources()).with("target", it));
+    event.job().ifPresent(it -> json.with("job", it.toString()));
+    return json;
   }
 
   /// The beginning of the keys of batches whose newest entry has this time.

@@ -17,6 +17,7 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
 import dev.millrace.model.catalog.Page;
+import dev.millrace.service.audit.Event;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
@@ -27,10 +28,12 @@ import java.util.function.Function;
 final class AuditedFiles implements Files {
   private final Files files;
   private final Trail trail;
+  private final AuditFacts facts;
 
-  AuditedFiles(Files files, Trail trail) {
+  AuditedFiles(Files files, Trail trail, AuditFacts facts) {
     this.files = files;
     this.trail = trail;
+    this.facts = facts;
   }
 
   @Override
@@ -53,13 +56,13 @@ final class AuditedFiles implements Files {
 
   @Override
   public ObjectStore objects() {
-    return new AuditedObjects(files.objects(), trail);
+    return new AuditedObjects(files.objects(), trail, facts);
   }
 
   @Override
   public ObjectInfo put(PutRequest request, InputStream body) {
     ObjectInfo version = files.put(request, body);
-    trail.worked("put", version.ref());
+    trail.stored(version);
     return version;
   }
 
@@ -118,8 +121,9 @@ final class AuditedFiles implements Files {
 
   @Override
   public void destroy(ObjectRef ref) {
+    boolean restores = facts.hidesFile(ref);
     files.destroy(ref);
-    trail.worked("destroy", ref);
+    trail.worked(restores ? "restore" : "destroy", ref);
   }
 
   @Override
@@ -133,7 +137,7 @@ final class AuditedFiles implements Files {
   public ObjectInfo copy(
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
     ObjectInfo copy = files.copy(source, bucket, key, file);
-    trail.worked("copy", source + " to " + copy.ref());
+    trail.worked(Event.copy(source, copy.ref()));
     return copy;
   }
 }

@@ -18,6 +18,7 @@ import dev.millrace.model.VersionInfo;
 import dev.millrace.model.catalog.Amendment;
 import dev.millrace.model.catalog.ObjectCondition;
 import dev.millrace.model.catalog.Page;
+import dev.millrace.service.audit.Event;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /// As [AuditedFiles], for the calls of the S3 endpoint. Thread-safe.
-record AuditedObjects(ObjectStore objects, Trail trail) implements ObjectStore {
+record AuditedObjects(ObjectStore objects, Trail trail, AuditFacts facts) implements ObjectStore {
   @Override
   public Bucket createBucket(BucketName name, BucketSettings settings) {
     Bucket bucket = objects.createBucket(name, settings);
@@ -51,14 +52,14 @@ record AuditedObjects(ObjectStore objects, Trail trail) implements ObjectStore {
   }
 
   private ObjectInfo stored(ObjectInfo version) {
-    trail.worked("put", version.ref());
+    trail.stored(version);
     return version;
   }
 
   @Override
   public ObjectInfo copy(ObjectRef source, NewObject object, ObjectCondition condition) {
     ObjectInfo copy = objects.copy(source, object, condition);
-    trail.worked("copy", source + " to " + copy.ref());
+    trail.worked(Event.copy(source, copy.ref()));
     return copy;
   }
 
@@ -78,7 +79,9 @@ record AuditedObjects(ObjectStore objects, Trail trail) implements ObjectStore {
 
       @Override
       public InputStream stream(ByteRange range, Optional<Bytes> customerKey) {
-        trail.worked("download", found.info().ref());
+        if (found.info() instanceof ObjectInfo version) {
+          trail.downloaded(version);
+        }
         return found.stream(range, customerKey);
       }
     };
@@ -86,10 +89,12 @@ record AuditedObjects(ObjectStore objects, Trail trail) implements ObjectStore {
 
   @Override
   public Deleted delete(ObjectRef ref, ObjectCondition condition, boolean bypassGovernance) {
+    boolean restores = facts.hidesFile(ref);
     Deleted deleted = objects.delete(ref, condition, bypassGovernance);
     switch (deleted.what()) {
       case NOTHING -> {}
-      case VERSION_REMOVED, MARKER_REMOVED ->
+      case MARKER_REMOVED -> trail.worked(restores ? "restore" : "destroy", ref);
+      case VERSION_REMOVED ->
           trail.worked("destroy", ref + (bypassGovernance ? " bypassing governance" : ""));
       case MARKER_ADDED, NULL_MARKER_ADDED -> trail.worked("delete", ref);
     }

@@ -28,7 +28,7 @@ final class AuditedPlans implements Plans {
   @Override
   public ReadPlan read(ObjectRef ref) {
     ReadPlan plan = plans.read(ref);
-    trail.worked("download", plan.version().ref());
+    trail.downloaded(plan.version());
     return plan;
   }
 
@@ -37,7 +37,7 @@ final class AuditedPlans implements Plans {
     return switch (plans.open(ref, range, leastBytes)) {
       case Opened.Relayed(OpenObject object) -> new Opened.Relayed(trail.watched(object));
       case Opened.Planned planned -> {
-        trail.worked("download", planned.plan().version().ref());
+        trail.downloaded(planned.plan().version());
         yield planned;
       }
     };
@@ -61,7 +61,7 @@ final class AuditedPlans implements Plans {
   @Override
   public ObjectInfo commit(Id128 plan, String md5) {
     ObjectInfo version = plans.commit(plan, md5);
-    trail.worked("put", version.ref());
+    trail.stored(version);
     return version;
   }
 

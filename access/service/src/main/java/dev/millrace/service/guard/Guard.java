@@ -13,6 +13,7 @@ import dev.millrace.client.access.Permission;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.HealthOperations;
 import dev.millrace.model.BucketName;
+import dev.millrace.net.Catalog;
 import dev.millrace.service.audit.Audit;
 import dev.millrace.service.records.Handlers;
 import java.util.function.Supplier;
@@ -27,12 +28,14 @@ public final class Guard {
   private final Audit audit;
   private final IdSource ids;
   private final JobOwners owners;
+  private final AuditFacts facts;
 
   /// @param backend without any checks
-  public Guard(Millrace backend, Audit audit, IdSource ids) {
+  public Guard(Millrace backend, Catalog catalog, Audit audit, IdSource ids) {
     this.backend = backend;
     this.audit = audit;
     this.ids = ids;
+    this.facts = new AuditFacts(catalog);
     this.owners = new JobOwners(backend::jobs);
   }
 
@@ -40,7 +43,7 @@ public final class Guard {
   /// result of one of the caller's jobs.
   public boolean may(Caller caller, Right right, BucketName bucket, String key) {
     return caller.administrator()
-        || (caller.signedIn() && new Rights(caller, owners).may(right, bucket, key));
+        || (caller.signedIn() && new Rights(trail(caller), owners).may(right, bucket, key));
   }
 
   /// Fails with UNAUTHENTICATED for a caller that is not signed in.
@@ -50,15 +53,18 @@ public final class Guard {
     return new AuditedFiles(
         caller.administrator()
             ? files
-            : new UserFiles(files, new Rights(caller, owners), new UserPuts(files, caller, ids)),
-        trail(caller));
+            : new UserFiles(
+                files, new Rights(trail(caller), owners), new UserPuts(files, caller, ids)),
+        trail(caller),
+        facts);
   }
 
   /// Fails with UNAUTHENTICATED for a caller that is not signed in.
   public Jobs jobs(Caller caller) {
     Permission.SIGNED_IN.check(caller, "jobs");
-    Jobs jobs = new OwnedJobs(backend.jobs(), trail(caller));
-    return caller.administrator() ? jobs : new UserJobs(jobs, new Rights(caller, owners));
+    caller.requireUnlimited("jobs");
+    Jobs jobs = new OwnedJobs(backend.jobs(), trail(caller), facts);
+    return caller.administrator() ? jobs : new UserJobs(jobs, new Rights(trail(caller), owners));
   }
 
   /// Fails with ACCESS_DENIED for a user.
@@ -87,7 +93,7 @@ public final class Guard {
 
   /// The files for ZeroMQ clients.
   public ClientFiles clientFiles() {
-    return new ClientFiles(client -> new AuditedFiles(backend.files(), trail(client)));
+    return new ClientFiles(client -> new AuditedFiles(backend.files(), trail(client), facts));
   }
 
   public void addTo(Handlers handlers) {

@@ -7,6 +7,7 @@ import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobFilter;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobOwner;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobSpec;
@@ -14,6 +15,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VolunteerUse;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.task.JobHistory;
+import dev.millrace.service.audit.Event;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
@@ -28,10 +30,12 @@ final class OwnedJobs implements Jobs {
 
   private final Jobs jobs;
   private final Trail trail;
+  private final AuditFacts facts;
 
-  OwnedJobs(Jobs jobs, Trail trail) {
+  OwnedJobs(Jobs jobs, Trail trail, AuditFacts facts) {
     this.jobs = jobs;
     this.trail = trail;
+    this.facts = facts;
   }
 
   private Optional<JobOwner> owner() {
@@ -41,22 +45,22 @@ final class OwnedJobs implements Jobs {
 
   @Override
   public JobProgress submit(JobRequest request) {
-    JobProgress progress = jobs.submit(request.ownedBy(owner()));
-    JobSpec spec = progress.job().spec();
-    trail.worked(
-        "run",
-        "job "
-            + progress.job().id()
-            + " from "
-            + inputs(request)
-            + " to "
-            + spec.outputBucket()
-            + "/"
-            + spec.outputKey());
+    return started(jobs.submit(request.ownedBy(owner())), "from " + inputs(request));
+  }
+
+  private JobProgress started(JobProgress progress, String origin) {
+    JobInfo job = progress.job();
+    String output = job.spec().outputBucket() + "/" + job.spec().outputKey();
+    String subject = "job " + job.id() + " " + origin + " to " + output;
+    facts
+        .inputs(job)
+        .map(inputs -> Event.run(job.id(), subject, inputs, output))
+        .orElse(List.of(Event.of("run", subject)))
+        .forEach(trail::worked);
     return progress;
   }
 
-  /// The log outlasts the record of a job, so it names what the job reads.
+  /// The first inputs, as the caller has named them.
   private static String inputs(JobRequest request) {
     int more = request.prefixes().size() + request.inputs().size() - AUDITED_INPUTS;
     return Stream.concat(
@@ -72,9 +76,7 @@ final class OwnedJobs implements Jobs {
   @Override
   public JobProgress again(JobId id) {
     if (jobs.progress(id).job().spec().owner().equals(owner())) {
-      JobProgress progress = jobs.again(id);
-      trail.worked("run", "job " + progress.job().id() + " as job " + id);
-      return progress;
+      return started(jobs.again(id), "as job " + id);
     }
     Explanation from = jobs.explain(id, Integer.MAX_VALUE);
     JobSpec spec = from.computed().spec();

@@ -24,7 +24,6 @@ import java.util.stream.Stream;
 /// | `.inputs`, `.programs` | those that begin with the account's id and `:` | read, write, delete |
 /// | `.results` | those that begin with the id of an own job | read, delete, share |
 /// | `.logs` | the same | read |
-
 final class Rights {
   private static final Pattern JOB_ID = Pattern.compile("[0-9a-f]{32}");
 
@@ -33,9 +32,11 @@ final class Rights {
 
   private final Caller caller;
   private final JobOwners owners;
+  private final Trail trail;
 
-  Rights(Caller caller, JobOwners owners) {
-    this.caller = caller;
+  Rights(Trail trail, JobOwners owners) {
+    this.caller = trail.caller();
+    this.trail = trail;
     this.owners = owners;
   }
 
@@ -49,7 +50,8 @@ final class Rights {
 
   /// @param key or a prefix: the right then holds for all keys that begin with it
   boolean may(Right right, BucketName bucket, String key) {
-    if (!bucket.system()) {
+    // A limited token has only its grants, because a job may have read what lies outside of them.
+    if (!bucket.system() || caller.limit().isPresent()) {
       return caller.may(right, bucket, key);
     }
     if (isPersonal(bucket)) {
@@ -71,6 +73,7 @@ final class Rights {
     if (may(right, bucket, key)) {
       return key;
     }
+    trail.refused(right, bucket, key);
     requireVisible(bucket);
     if (isOfJobs(bucket) && right != Right.WRITE && !may(Right.READ, bucket, key)) {
       throw Missing.object(bucket, key);
@@ -98,7 +101,7 @@ final class Rights {
   }
 
   boolean sees(BucketName bucket) {
-    return bucket.system()
+    return (bucket.system() && caller.limit().isEmpty())
         ? isPersonal(bucket) || isOfJobs(bucket)
         : grants(bucket).findAny().isPresent();
   }

@@ -2,10 +2,13 @@ package dev.millrace.service.guard;
 
 import dev.millrace.client.OpenObject;
 import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ReadStats;
 import dev.millrace.service.audit.Audit;
+import dev.millrace.service.audit.Event;
 import java.io.OutputStream;
 import java.util.Optional;
 
@@ -16,12 +19,29 @@ record Trail(Caller caller, Audit audit) {
     audit.record(caller, action, subject);
   }
 
-  /// Work on files or jobs. That of the home's token is left out: it names no person, and scripts
-  /// would fill the log with it.
+  /// Work on files or jobs.
   void worked(String action, Object subject) {
+    audit.record(caller, action, subject.toString());
+  }
+
+  void worked(Event event) {
+    audit.record(caller, event);
+  }
+
+  /// A put. Those of the home's token are left out: they show nothing to anyone, and a large upload
+  /// would fill the log with them.
+  void stored(ObjectInfo version) {
     if (!caller.home()) {
-      audit.record(caller, action, subject.toString());
+      worked("put", version.ref());
     }
+  }
+
+  void downloaded(ObjectInfo version) {
+    worked(Event.download(version.ref(), version.producer()));
+  }
+
+  void refused(Right right, BucketName bucket, String key) {
+    audit.refused(caller, right.word(), bucket + "/" + key);
   }
 
   /// An object whose download is reported when its bytes are asked for. Opening alone is not one.
@@ -39,7 +59,7 @@ record Trail(Caller caller, Audit audit) {
 
       @Override
       public void writeTo(OutputStream sink) {
-        worked("download", object.info().ref());
+        downloaded(object.info());
         object.writeTo(sink);
       }
 

@@ -194,7 +194,10 @@ final class LinkVisit implements PublicLinks.OpenLink {
       sender.accept(sink -> {
         var _ = admit(LinkVisit::unresumable);
         audit("link-download", path);
-        write(zip::writeTo, sink);
+        int begin = target.path().length();
+        write(
+            out -> zip.writeTo(out, key -> audit("link-zip-file", key.value().substring(begin))),
+            sink);
       });
     }
   }

@@ -37,21 +37,20 @@ public final class LinkVisits implements PublicLinks {
     var token = new Token(text);
     Row<StoredLink> row =
         Refusals.hidingNames(() ->
-                links
-                    .find(token.id())
-                    .filter(it ->
-                        token.hasHash(it.value().secret().hash()) && links.permitted(it.value())))
+                links.find(token.id()).filter(it -> token.hasHash(it.value().secret().hash())))
             .orElseThrow(Refusals::unknown);
     StoredLink link = row.value();
     long now = links.parts().clock().currentMillis();
-    if (link.expired(now)) {
-      throw Refusals.expired();
-    }
-    if (link.usedUp() && !link.usage().mayResume(visitor.address(), now)) {
-      throw Refusals.usedUp();
-    }
-    if (Refusals.hidingNames(() -> links.isDeleted(link))) {
-      throw Refusals.noFile();
+    Optional<MillraceException> refusal = Refusals.hidingNames(() -> refusal(link, visitor, now));
+    if (refusal.isPresent()) {
+      links
+          .parts()
+          .audit()
+          .refused(
+              Caller.anonymous(visitor.address()),
+              "link",
+              link.target().bucket() + "/" + link.target().path());
+      throw refusal.get();
     }
     Optional<String> hash = link.terms().passwordHash();
     if (hash.isPresent()
@@ -60,6 +59,19 @@ public final class LinkVisits implements PublicLinks {
     }
     String pass = hash.map(it -> token.pass(it, now)).orElse("");
     return new LinkVisit(links, row, visitor.address(), pass, requests, reads);
+  }
+
+  private Optional<MillraceException> refusal(StoredLink link, Visitor visitor, long now) {
+    if (!links.permitted(link)) {
+      return Optional.of(Refusals.unknown());
+    }
+    if (link.expired(now)) {
+      return Optional.of(Refusals.expired());
+    }
+    if (link.usedUp() && !link.usage().mayResume(visitor.address(), now)) {
+      return Optional.of(Refusals.usedUp());
+    }
+    return links.isDeleted(link) ? Optional.of(Refusals.noFile()) : Optional.empty();
   }
 
   private void checkPassword(Row<StoredLink> row, Visitor visitor) {

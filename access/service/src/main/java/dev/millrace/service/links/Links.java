@@ -300,7 +300,9 @@ public final class Links {
     boolean deleted = state == State.ACTIVE && isDeleted(link);
     return new Link(
         row.key(),
-        link.userId().equals(caller.id()) ? url(link) : Optional.empty(),
+        (link.userId().equals(caller.id()) && caller.limit().isEmpty())
+            ? url(link)
+            : Optional.empty(),
         link.userName(),
         target.bucket(),
         target.path(),

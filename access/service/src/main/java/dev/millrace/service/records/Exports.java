@@ -48,6 +48,13 @@ public final class Exports {
         });
   }
 
+  /// Lets rows be exported that come from several kinds.
+  ///
+  /// @param pages gives the page after a [Rows#next]
+  public void add(String name, Function<Optional<String>, Rows> pages) {
+    kinds.put(name, pages);
+  }
+
   private Rows export(Export request) {
     var kind = kinds.get(request.kind());
     if (kind == null) {

@@ -72,6 +72,16 @@ public final class Records {
     upgraded = true;
   }
 
+  /// The first key of a kind after `key`. Its record is not parsed.
+  public Optional<String> keyAfter(Kind<?> kind, String key) {
+    return catalog
+        .query(new CatalogQuery.ListRecords(kind.name(), "", Optional.of(key), 1))
+        .entries()
+        .stream()
+        .map(StoredRecord::key)
+        .findFirst();
+  }
+
   /// Makes all changes or none.
   ///
   /// @throws MillraceException PRECONDITION_FAILED when the condition of one does not hold

@@ -13,6 +13,7 @@ import dev.millrace.model.BucketName;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
+import dev.millrace.service.accounts.PolicyRules;
 import dev.millrace.service.records.FreshCache;
 import dev.millrace.service.records.Kind;
 import dev.millrace.service.records.Records;
@@ -26,7 +27,7 @@ import java.util.function.UnaryOperator;
 
 /// The [BucketAccess] of each bucket. It is read at most once a second, and at once after a change
 /// at this gateway. Thread-safe.
-public final class AccessRules {
+public final class AccessRules implements PolicyRules {
   /// The record lies under the name of its bucket. It does not count for a later bucket of that
   /// name, which has another id.
   record Stored(long bucketId, BucketAccess access) {}
@@ -78,6 +79,10 @@ public final class AccessRules {
                 "bucket '" + bucket + "': no such bucket: make it first"));
   }
 
+  boolean exists(BucketName bucket) {
+    return cache.reload(bucket, this::read).isPresent();
+  }
+
   private Optional<Rules> read(BucketName bucket) {
     try {
       long id = catalog.query(new CatalogQuery.GetBucket(bucket)).id();
@@ -92,7 +97,7 @@ public final class AccessRules {
     }
   }
 
-  private static Policy parse(BucketName bucket, BucketAccess.Policy policy) {
+  static Policy parse(BucketName bucket, BucketAccess.Policy policy) {
     return Policy.parse(
         bucket,
         policy.json(),
@@ -136,28 +141,28 @@ public final class AccessRules {
   }
 
   /// The caller at the front doors other than S3. They can't evaluate a policy, so a right that a
-  /// `Deny` may limit anywhere in a bucket does not count there.
-  public Caller outsideS3(Caller caller) {
-    List<Grant> grants =
+  /// `Deny` may limit anywhere in a bucket does not count there. A `Deny` of plain HTTP leaves a
+  /// confidential request all rights but that to share, because a link can be opened in any way.
+  @Override
+  public Caller outsideS3(Caller caller, boolean confidential) {
+    return caller.withGrants(
         caller.grants().stream()
-            .map(grant -> undenied(caller, grant))
+            .map(grant -> undenied(caller, grant, confidential))
             .filter(grant -> !grant.rights().isEmpty())
-            .toList();
-    return new Caller(
-        caller.id(),
-        caller.name(),
-        caller.role(),
-        caller.mayRunCommands(),
-        grants,
-        caller.address(),
-        caller.credential());
+            .toList());
   }
 
-  private Grant undenied(Caller caller, Grant grant) {
+  @Override
+  public void checkOfKey(String json) {
+    PolicyCheck.require(Policy.ofKey(json), Optional.empty());
+  }
+
+  private Grant undenied(Caller caller, Grant grant, boolean confidential) {
     Policy policy = read(new BucketName(grant.bucket())).map(Rules::policy).orElse(Policy.NONE);
     Set<Right> rights = new HashSet<>(grant.rights());
     ACTIONS.forEach((right, actions) -> {
       if (policy.statements().stream()
+          .filter(it -> !(confidential && right != Right.SHARE && it.onlyWithoutHttps()))
           .anyMatch(it ->
               !it.allows() && actions.stream().anyMatch(action -> it.isAbout(caller, action)))) {
         rights.remove(right);

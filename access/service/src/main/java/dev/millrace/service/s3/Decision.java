@@ -12,12 +12,14 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// Decides one attempt. A `Deny` of the policy refuses it. Otherwise the caller's rights, an
-/// `Allow` or an ACL must allow it. Not thread-safe.
+/// `Allow` or an ACL must allow it. The limit and the policy of the caller's key must allow it too.
+/// Not thread-safe.
 final class Decision {
   private static final String EXISTING_TAG = "s3:existingobjecttag/";
 
@@ -33,10 +35,17 @@ final class Decision {
     DENIED
   }
 
+  /// What bounds the decision, beyond the rules of the bucket.
+  ///
+  /// @param keyPolicy [Caller#policy], parsed
+  /// @param publicAccessOff asked only when a policy or an ACL decides
+  record Bounds(Optional<Policy> keyPolicy, BooleanSupplier publicAccessOff) {}
+
   private final Caller caller;
   private final Attempt attempt;
   private final AccessRules.Rules rules;
   private final Supplier<Optional<ObjectDetails>> object;
+  private final Bounds bounds;
   private final long nowMillis;
 
   /// @param object asked only when its ACL or its tags decide
@@ -45,11 +54,13 @@ final class Decision {
       Attempt attempt,
       AccessRules.Rules rules,
       Supplier<Optional<ObjectDetails>> object,
+      Bounds bounds,
       long nowMillis) {
     this.caller = caller;
     this.attempt = attempt;
     this.rules = rules;
     this.object = object;
+    this.bounds = bounds;
     this.nowMillis = nowMillis;
   }
 
@@ -58,14 +69,16 @@ final class Decision {
   }
 
   Verdict verdict() {
+    if (!allowedByKeyPolicy()) {
+      return Verdict.DENIED;
+    }
     if (ON_POLICY.contains(attempt.action()) && owns(caller, attempt.bucket())) {
       return Verdict.ALLOWED;
     }
-    if (applies(statement -> !statement.allows())) {
+    if (applies(rules.policy(), statement -> !statement.allows())) {
       return Verdict.DENIED;
     }
-    boolean restricted = rules.access().blocks(PublicAccessBlock::restrictPublicBuckets);
-    if (byRights() || applies(it -> it.allows() && !(restricted && it.isPublic())) || byAcl()) {
+    if (byRights() || (withinLimit() && (byPolicy() || byAcl()))) {
       return Verdict.ALLOWED;
     }
     return attempt.action().need() == S3Action.Need.LIST && hasAnyRight()
@@ -73,8 +86,42 @@ final class Decision {
         : Verdict.DENIED;
   }
 
-  private boolean applies(Predicate<Policy.Statement> kind) {
-    for (Policy.Statement statement : rules.policy().statements()) {
+  boolean allowedByKeyPolicy() {
+    return bounds
+        .keyPolicy
+        .map(policy ->
+            applies(policy, Policy.Statement::allows) && !applies(policy, it -> !it.allows()))
+        .orElse(true);
+  }
+
+  /// The grants of a limited caller lie within its limit. What policies and ACLs add may not.
+  private boolean withinLimit() {
+    return caller
+        .limit()
+        .map(limit ->
+            switch (attempt.action().need()) {
+              case ACCOUNT, OWNER, OBJECT_OWNER, SHARE -> false;
+              case ANY_RIGHT -> limit.reaches(attempt.bucket());
+              case READ, LIST -> limit.allows(Right.READ, attempt.bucket(), attempt.key());
+              case WRITE, WRITE_PREFIX ->
+                  limit.allows(Right.WRITE, attempt.bucket(), attempt.key());
+              case DELETE -> limit.allows(Right.DELETE, attempt.bucket(), attempt.key());
+            })
+        .orElse(true);
+  }
+
+  private boolean byPolicy() {
+    boolean restricted = rules.access().blocks(PublicAccessBlock::restrictPublicBuckets);
+    return applies(
+        rules.policy(),
+        it ->
+            it.allows()
+                && !(restricted && it.isPublic())
+                && !(it.isOpen() && bounds.publicAccessOff.getAsBoolean()));
+  }
+
+  private boolean applies(Policy policy, Predicate<Policy.Statement> kind) {
+    for (Policy.Statement statement : policy.statements()) {
       String resource =
           attempt.bucket() + (attempt.action().need().onObject() ? "/" + attempt.key() : "");
       if (kind.test(statement)
@@ -114,7 +161,7 @@ final class Decision {
     return caller.may(right, attempt.bucket(), attempt.key());
   }
 
-  private boolean hasAnyRight() {
+  boolean hasAnyRight() {
     return caller.administrator()
         || caller.grants().stream().anyMatch(it -> it.bucket().equals(attempt.bucket().value()));
   }
@@ -145,6 +192,9 @@ final class Decision {
 
   private boolean grants(Acl acl, Acl.Permission permission) {
     return acl.allows(
-        caller, permission, !rules.access().blocks(PublicAccessBlock::ignorePublicAcls));
+        caller,
+        permission,
+        !rules.access().blocks(PublicAccessBlock::ignorePublicAcls)
+            && !bounds.publicAccessOff.getAsBoolean());
   }
 }

@@ -24,12 +24,16 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A bucket policy in the language of AWS, parsed. Pure.
+/// The policy of a bucket or an access key in the language of AWS, parsed. Pure.
 record Policy(List<Statement> statements) {
   static final Policy NONE = new Policy(List.of());
 
+  /// Stands for a principal that is no account here.
+  static final String NO_ONE = "-";
+
+  private static final int KEY_POLICY_CHARS = 20 << 10;
   private static final String ARN = "arn:aws:s3:::";
-  private static final String USER_NAME = "${aws:username}";
+  static final String USER_NAME = "${aws:username}";
   private static final Pattern PRINCIPAL =
       Pattern.compile("arn:aws:iam::[^:]*:user/(.+)|arn:aws:iam::([^:]+):root|([^:*]+)");
   private static final Set<String> FIELDS =
@@ -61,9 +65,27 @@ record Policy(List<Statement> statements) {
       Choice resources,
       List<Condition> conditions) {
     boolean isAbout(Caller caller, S3Action action) {
+      return principals.has(id -> id.equals("*") || id.equals(caller.id())) && has(action);
+    }
+
+    boolean has(S3Action action) {
       String name = action.policyName().toLowerCase(Locale.ROOT);
-      return principals.has(id -> id.equals("*") || id.equals(caller.id()))
-          && actions.has(pattern -> Wildcards.match(pattern, name));
+      return actions.has(pattern -> Wildcards.match(pattern, name));
+    }
+
+    boolean onlyWithoutHttps() {
+      return conditions.stream()
+          .anyMatch(it ->
+              it.key().equals("aws:securetransport")
+                  && !it.holds(List.of("true"), UnaryOperator.identity()));
+    }
+
+    /// Whether it lets in callers that it does not name. Unlike [#isPublic], which follows AWS,
+    /// this also holds when they must come from certain addresses.
+    boolean isOpen() {
+      return allows
+          && principals.values.contains("*")
+          && conditions.stream().noneMatch(it -> it.key().equals("aws:username") && it.restricts());
     }
 
     boolean applies(
@@ -88,6 +110,31 @@ record Policy(List<Statement> statements) {
   /// @param accounts the id of the account with a name
   /// @throws MillraceException INVALID_ARGUMENT
   static Policy parse(BucketName bucket, String json, Function<String, Optional<String>> accounts) {
+    return parse(
+        json,
+        node ->
+            statement(
+                node,
+                choice(node, "Principal", text -> principal(text, accounts)),
+                text -> resource(bucket, text)));
+  }
+
+  /// Reads the policy of an access key, which has no principals and can name any bucket.
+  static Policy ofKey(String json) {
+    if (json.length() > KEY_POLICY_CHARS) {
+      throw invalid("it has more than " + KEY_POLICY_CHARS + " characters");
+    }
+    return parse(
+        json,
+        node -> {
+          if (node.has("Principal") || node.has("NotPrincipal")) {
+            throw invalid("that of a key can't have a Principal");
+          }
+          return statement(node, new Choice(List.of("*"), false), Policy::resource);
+        });
+  }
+
+  private static Policy parse(String json, Function<JsonNode, Statement> statement) {
     JsonNode root;
     try {
       root =
@@ -104,13 +151,11 @@ record Policy(List<Statement> statements) {
       throw invalid("its Version is not 2012-10-17");
     }
     return new Policy(
-        oneOrMore(root.path("Statement"), "Statement").stream()
-            .map(it -> statement(bucket, it, accounts))
-            .toList());
+        oneOrMore(root.path("Statement"), "Statement").stream().map(statement).toList());
   }
 
   private static Statement statement(
-      BucketName bucket, JsonNode node, Function<String, Optional<String>> accounts) {
+      JsonNode node, Choice principals, UnaryOperator<String> resource) {
     requireFields(node, FIELDS);
     String effect = node.path("Effect").asText();
     if (!effect.equals("Deny") && (!effect.equals("Allow") || node.has("NotPrincipal"))) {
@@ -128,9 +173,9 @@ record Policy(List<Statement> statements) {
     }
     return new Statement(
         effect.equals("Allow"),
-        choice(node, "Principal", text -> principal(text, accounts)),
+        principals,
         choice(node, "Action", Policy::action),
-        choice(node, "Resource", text -> resource(bucket, text)),
+        choice(node, "Resource", resource),
         conditions);
   }
 
@@ -157,7 +202,7 @@ record Policy(List<Statement> statements) {
       throw invalid("the principal '" + Text.printable(text) + "' is not supported");
     }
     return name.group(2) != null
-        ? accounts.apply(name.group(2)).orElse("-")
+        ? accounts.apply(name.group(2)).orElse(NO_ONE)
         : accounts
             .apply(name.group(name.group(1) != null ? 1 : 3))
             .orElseThrow(
@@ -171,9 +216,15 @@ record Policy(List<Statement> statements) {
     return text.toLowerCase(Locale.ROOT);
   }
 
+  private static String resource(String text) {
+    if (!text.startsWith(ARN) && !text.equals("*")) {
+      throw invalid("the resource '" + Text.printable(text) + "' is no ARN of S3");
+    }
+    return text.equals("*") ? text : text.substring(ARN.length());
+  }
+
   private static String resource(BucketName bucket, String text) {
-    String pattern =
-        text.startsWith(ARN) ? text.substring(ARN.length()) : text.equals("*") ? text : "";
+    String pattern = (text.startsWith(ARN) || text.equals("*")) ? resource(text) : "";
     if (!Wildcards.match(pattern.split("/", 2)[0], bucket.value())) {
       throw invalid("the resource '" + Text.printable(text) + "' is not in this bucket");
     }
@@ -189,7 +240,7 @@ record Policy(List<Statement> statements) {
     return values.stream().map(JsonNode::asText).toList();
   }
 
-  private static List<JsonNode> oneOrMore(JsonNode node, String what) {
+  static List<JsonNode> oneOrMore(JsonNode node, String what) {
     if (node.isMissingNode() || node.isNull() || (node.isArray() && node.isEmpty())) {
       throw invalid(what + " is missing or empty");
     }

@@ -6,6 +6,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.Access;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Capability;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.s3.Acl;
 import dev.millrace.client.s3.BucketAccess;
@@ -19,12 +20,16 @@ import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.service.accounts.Accounts;
 import dev.millrace.service.audit.Audit;
+import dev.millrace.service.records.FreshCache;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// Decides what callers may do through S3. A request that the caller's rights or the policy allow
 /// needs no query. Thread-safe.
@@ -32,11 +37,21 @@ public final class S3Guard implements S3Access {
   /// Half of the grants that an account can have, so that administrators can still give some.
   private static final int MOST_GRANTS_BEFORE_NEW_BUCKET = 100;
 
+  /// Handlers try these to learn what an answer may show, so their refusal is not the caller's
+  /// doing.
+  private static final Set<S3Action> PROBES =
+      EnumSet.of(S3Action.GET_OBJECT_RETENTION, S3Action.GET_OBJECT_LEGAL_HOLD);
+
+  private static final AccessRules.Rules NO_RULES =
+      new AccessRules.Rules(BucketAccess.NONE, Policy.NONE);
+
   private final Access access;
   private final Accounts accounts;
   private final AccessRules rules;
   private final Audit audit;
   private final Clock clock;
+  private final WithheldCheck withheld;
+  private final FreshCache<String, Policy> keyPolicies;
 
   public S3Guard(Access access, Accounts accounts, AccessRules rules, Audit audit, Clock clock) {
     this.access = access;
@@ -44,11 +59,24 @@ public final class S3Guard implements S3Access {
     this.rules = rules;
     this.audit = audit;
     this.clock = clock;
+    this.withheld = new WithheldCheck(accounts.withheld());
+    this.keyPolicies = new FreshCache<>(clock);
   }
 
   @Override
   public Key key(String accessKey, String address) {
     return accounts.accessKey(accessKey, address);
+  }
+
+  @Override
+  public TemporaryKey temporaryKey(Caller caller, Session session) {
+    requireAccount(caller);
+    return accounts.temporaryKey(caller, Optional.of(caller.credential()), session);
+  }
+
+  @Override
+  public void checkAcl(Caller caller, Acl acl) {
+    withheld.ofAcl(caller, acl);
   }
 
   @Override
@@ -63,17 +91,55 @@ public final class S3Guard implements S3Access {
 
   /// Decides an attempt. The result never leaves its [Permit].
   private Millrace backend(Caller caller, Attempt attempt) {
-    if (attempt.action() == S3Action.CREATE_BUCKET) {
-      requireAccount(caller);
-      if (!caller.administrator() && caller.grants().size() >= MOST_GRANTS_BEFORE_NEW_BUCKET) {
-        throw new MillraceException(
-            ErrorCode.ACCESS_DENIED,
-            "bucket: your account has rights in "
-                + MOST_GRANTS_BEFORE_NEW_BUCKET
-                + " places: remove a bucket first");
+    try {
+      Millrace backend =
+          attempt.action() == S3Action.CREATE_BUCKET
+              ? forNewBucket(caller, attempt)
+              : inBucket(caller, attempt);
+      withheld.ofAction(caller, attempt.action());
+      return backend;
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.ACCESS_DENIED && !PROBES.contains(attempt.action())) {
+        audit.refused(caller, word(attempt.action()), attempt.bucket() + "/" + attempt.key());
       }
+      throw e;
+    }
+  }
+
+  private static String word(S3Action action) {
+    return switch (action.need()) {
+      case READ -> "read";
+      case LIST, ANY_RIGHT, WRITE_PREFIX -> "list";
+      case WRITE -> "write";
+      case DELETE -> "delete";
+      case SHARE -> "share";
+      case ACCOUNT -> "make-bucket";
+      case OWNER, OBJECT_OWNER -> "configure";
+    };
+  }
+
+  private Millrace forNewBucket(Caller caller, Attempt attempt) {
+    requireAccount(caller);
+    Decision decision = decision(caller, attempt, NO_RULES);
+    // Tools such as rclone make their bucket before each upload, and must hear that it exists.
+    if (decision.hasAnyRight() && rules.exists(attempt.bucket())) {
       return unchecked(caller);
     }
+    if (caller.limit().isPresent() || !decision.allowedByKeyPolicy()) {
+      throw denied();
+    }
+    withheld.require(caller, Capability.BUCKETS);
+    if (!caller.administrator() && caller.grants().size() >= MOST_GRANTS_BEFORE_NEW_BUCKET) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          "bucket: your account has rights in "
+              + MOST_GRANTS_BEFORE_NEW_BUCKET
+              + " places: remove a bucket first");
+    }
+    return unchecked(caller);
+  }
+
+  private Millrace inBucket(Caller caller, Attempt attempt) {
     Decision.Verdict verdict = decide(caller, attempt, rules.of(attempt.bucket()));
     Caller present = caller;
     if (verdict == Decision.Verdict.DENIED) {
@@ -89,14 +155,20 @@ public final class S3Guard implements S3Access {
   }
 
   private Decision.Verdict decide(Caller caller, Attempt attempt, AccessRules.Rules known) {
+    return decision(caller, attempt, known).verdict();
+  }
+
+  private Decision decision(Caller caller, Attempt attempt, AccessRules.Rules known) {
     Map<Attempt, Optional<ObjectDetails>> once = new HashMap<>();
     return new Decision(
-            caller,
-            attempt,
-            known,
-            () -> once.computeIfAbsent(attempt, this::object),
-            clock.currentMillis())
-        .verdict();
+        caller,
+        attempt,
+        known,
+        () -> once.computeIfAbsent(attempt, this::object),
+        new Decision.Bounds(
+            caller.policy().map(json -> keyPolicies.get(json, Policy::ofKey)),
+            accounts.withheld()::publicAccessOff),
+        clock.currentMillis());
   }
 
   private Optional<ObjectDetails> object(Attempt attempt) {
@@ -144,7 +216,15 @@ public final class S3Guard implements S3Access {
   @Override
   public List<Bucket> buckets(Caller caller) {
     requireAccount(caller);
-    return access.as(accounts.latestWithAccessKey(caller)).files().buckets();
+    return access.as(accounts.latestWithAccessKey(caller)).files().buckets().stream()
+        .filter(it -> shownByKeyPolicy(caller, it.name()))
+        .toList();
+  }
+
+  private boolean shownByKeyPolicy(Caller caller, BucketName bucket) {
+    return Stream.of(S3Action.LIST_ALL_MY_BUCKETS, S3Action.LIST_BUCKET)
+        .map(action -> new Attempt(action, bucket, "", Optional.empty(), _ -> List.of()))
+        .anyMatch(attempt -> decision(caller, attempt, NO_RULES).allowedByKeyPolicy());
   }
 
   @Override
@@ -168,7 +248,13 @@ public final class S3Guard implements S3Access {
   @Override
   public void change(
       Caller caller, BucketName bucket, String action, UnaryOperator<BucketAccess> change) {
-    rules.change(bucket, change, audit.entry(caller, action, bucket.value()));
+    UnaryOperator<BucketAccess> checked =
+        before -> {
+          BucketAccess after = change.apply(before);
+          withheld.ofChange(caller, bucket, before, after);
+          return after;
+        };
+    rules.change(bucket, checked, audit.entry(caller, action, bucket.value()));
     accounts.changed();
   }
 
@@ -178,6 +264,7 @@ public final class S3Guard implements S3Access {
     Policy policy =
         Policy.parse(
             bucket, json, name -> named.computeIfAbsent(name, this::account).map(Acl.Grantee::id));
+    PolicyCheck.require(policy, Optional.of(bucket));
     return new BucketAccess.Policy(
         json,
         named.values().stream().flatMap(Optional::stream).toList(),

@@ -257,6 +257,7 @@ public final class ResumableUploads {
 
     private void requireRight(BucketName bucket, ObjectKey key) {
       if (!mayWrite(caller, bucket, key)) {
+        audit.refused(caller, Right.WRITE.word(), bucket + "/" + key);
         throw new MillraceException(
             ErrorCode.ACCESS_DENIED,
             Text.printable(bucket + "/" + key)

@@ -55,10 +55,12 @@ import dev.millrace.model.StoragePolicy;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.service.audit.Audit;
+import dev.millrace.service.audit.AuditExpiry;
 import dev.millrace.service.audit.AuditReader;
 import dev.millrace.service.records.Exports;
 import dev.millrace.service.records.Handlers;
 import dev.millrace.service.records.Records;
+import dev.millrace.service.s3.AccessRules;
 import dev.millrace.testkit.MemoryCatalog;
 import dev.millrace.testkit.SettableClock;
 import dev.millrace.testkit.TestKeys;
@@ -100,6 +102,7 @@ final class AccountsTest {
     Gateway() {
       var exports = new Exports(records, handlers);
       new AuditReader(records, audit).addTo(handlers, exports);
+      new AuditExpiry(records, audit, clock).addTo(handlers);
       accounts =
           new Accounts(
               new Accounts.Parts(
@@ -115,7 +118,7 @@ final class AccountsTest {
               handlers,
               exports,
               () -> "",
-              caller -> caller);
+              new AccessRules(catalog, clock));
     }
   }
 
@@ -340,7 +343,7 @@ final class AccountsTest {
     admin(
         AuditOperations.READ_AUDIT,
         new ReadAudit(Optional.empty(), Optional.empty(), Optional.empty(), 0));
-    for (String kind : List.of("user", "credential", "audit")) {
+    for (String kind : List.of("user", "credential", "audit-block")) {
       assertThat(
               catalog
                   .query(new CatalogQuery.ListRecords(kind, "", Optional.empty(), 100))

@@ -39,7 +39,7 @@ final class AccessRulesTest {
   @Test
   void aBucketWithoutRulesKeepsTheRightsOfItsUsers() {
     assertThat(rules.of(LAB).access()).isEqualTo(BucketAccess.NONE);
-    assertThat(rules.outsideS3(ANNA).grants()).isEqualTo(GRANTS);
+    assertThat(rules.outsideS3(ANNA, false).grants()).isEqualTo(GRANTS);
   }
 
   @Test
@@ -60,6 +60,6 @@ final class AccessRulesTest {
 
   private void assertRefused() {
     assertThatThrownBy(() -> rules.of(LAB)).isInstanceOf(MillraceException.class);
-    assertThatThrownBy(() -> rules.outsideS3(ANNA)).isInstanceOf(MillraceException.class);
+    assertThatThrownBy(() -> rules.outsideS3(ANNA, false)).isInstanceOf(MillraceException.class);
   }
 }

@@ -60,7 +60,14 @@ final class PolicyTest {
             Optional.empty(),
             name -> name.equals("s3:prefix") ? List.of(key) : List.of());
     var rules = new AccessRules.Rules(BucketAccess.NONE, policy);
-    return new Decision(caller, attempt, rules, Optional::empty, 0).verdict()
+    return new Decision(
+                caller,
+                attempt,
+                rules,
+                Optional::empty,
+                new Decision.Bounds(Optional.empty(), () -> false),
+                0)
+            .verdict()
         == Decision.Verdict.ALLOWED;
   }
 

@@ -1,7 +1,10 @@
 package dev.millrace.client.access;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.BucketName;
 import java.util.List;
+import java.util.Optional;
 
 /// Who makes a call, with the rights that were in force when the call was authenticated. Do not
 /// keep it for longer than a request.
@@ -11,6 +14,8 @@ import java.util.List;
 /// @param grants its own and those of its groups
 /// @param address of the client's machine, for throttling and the audit log; empty in this process
 /// @param credential the id of the session or token that was shown; empty when there is none
+/// @param limit of that credential. `role` and `grants` are already cut down to it
+/// @param policy of that credential, in the language of AWS. Only access keys for S3 have one
 public record Caller(
     String id,
     String name,
@@ -18,13 +23,36 @@ public record Caller(
     boolean mayRunCommands,
     List<Grant> grants,
     String address,
-    String credential) {
+    String credential,
+    Optional<KeyLimit> limit,
+    Optional<String> policy) {
   /// The holder of the home or of its token. No account can have this name.
   public static final Caller HOME =
       new Caller("home", "(home)", Role.ADMINISTRATOR, true, List.of(), "");
 
   public Caller {
     grants = List.copyOf(grants);
+  }
+
+  /// A caller with all rights of its account.
+  public Caller(
+      String id,
+      String name,
+      Role role,
+      boolean mayRunCommands,
+      List<Grant> grants,
+      String address,
+      String credential) {
+    this(
+        id,
+        name,
+        role,
+        mayRunCommands,
+        grants,
+        address,
+        credential,
+        Optional.empty(),
+        Optional.empty());
   }
 
   /// A caller that has shown no credential.
@@ -45,7 +73,24 @@ public record Caller(
 
   /// The same caller at another address.
   public Caller from(String other) {
-    return new Caller(id, name, role, mayRunCommands, grants, other, credential);
+    return new Caller(id, name, role, mayRunCommands, grants, other, credential, limit, policy);
+  }
+
+  /// The same caller with other grants.
+  public Caller withGrants(List<Grant> other) {
+    return new Caller(id, name, role, mayRunCommands, other, address, credential, limit, policy);
+  }
+
+  /// Refuses a caller whose credential has a limit.
+  ///
+  /// @param what is asked for, for the message
+  /// @throws MillraceException ACCESS_DENIED
+  public void requireUnlimited(String what) {
+    if (limit.isPresent() || policy.isPresent()) {
+      throw new MillraceException(
+          ErrorCode.ACCESS_DENIED,
+          what + ": a limited key or token works only on files: use one without a limit");
+    }
   }
 
   public boolean administrator() {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -136,6 +137,12 @@ public final class FolderZip implements AutoCloseable {
   ///
   /// @throws MillraceException as [Files#get]
   public void writeTo(OutputStream sink) {
+    writeTo(sink, _ -> {});
+  }
+
+  /// As [#writeTo(OutputStream)], and reports each file before it is read.
+  public void writeTo(OutputStream sink, Consumer<ObjectKey> next) {
+
     List<String> names = EntryNames.PORTABLE.of(members.stream().map(this::path).toList());
     Archive zip = new Archive(new BufferedOutputStream(sink, BUFFER_BYTES));
     try {
@@ -148,6 +155,7 @@ public final class FolderZip implements AutoCloseable {
         ZipEntry entry = new ZipEntry(names.get(i));
         entry.setTime(member.modifiedMillis());
         zip.putNextEntry(entry);
+        next.accept(member.key());
         files.get(
             new ObjectRef(bucket, member.key(), Optional.of(member.version())),
             ByteRange.whole(),

@@ -2,15 +2,43 @@ package dev.millrace.client.operation;
 
 import static dev.millrace.client.access.Permission.SIGNED_IN;
 
+import dev.millrace.client.access.KeyLimit;
+import dev.millrace.client.access.Permission;
 import dev.millrace.client.operation.AccountOperations.OfUser;
 import dev.millrace.client.operation.Operation.None;
 import java.util.List;
 import java.util.Optional;
 
-/// The access keys with which S3 clients sign. A key has the rights of its account.
+/// The access keys with which S3 clients sign. A key has the rights of its account, as far as its
+/// limit and its policy allow.
 public final class AccessKeyOperations {
   /// An access key, without its secret.
-  public record AccessKey(String accessKey, String user, String label, long createdMillis) {}
+  public record AccessKey(
+      String accessKey,
+      String user,
+      String label,
+      long createdMillis,
+      Optional<Long> expiresMillis,
+      Optional<KeyLimit> limit,
+      Optional<String> policy) {
+    public AccessKey(String accessKey, String user, String label, long createdMillis) {
+      this(
+          accessKey,
+          user,
+          label,
+          createdMillis,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
+    }
+
+    /// The limit, for people.
+    public String limitText() {
+      return limit
+          .map(it -> it.text() + (policy.isPresent() ? " and a policy" : ""))
+          .orElse(policy.isPresent() ? "a policy" : "none");
+    }
+  }
 
   /// The keys of an account, newest first.
   ///
@@ -18,7 +46,26 @@ public final class AccessKeyOperations {
   public record AccessKeys(List<AccessKey> keys, String endpoint) {}
 
   /// A request for a key. `user` is as in [OfUser].
-  public record CreateKey(Optional<String> user, String label) {}
+  ///
+  /// @param policy in the language of AWS, without principals. The key may do only what it allows
+  public record CreateKey(
+      Optional<String> user,
+      String label,
+      Optional<Long> lifeMillis,
+      Optional<KeyLimit> limit,
+      Optional<String> policy) {
+    public CreateKey(Optional<String> user, String label) {
+      this(user, label, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+  }
+
+  /// A request for a key with a chosen id and secret. Repeating it changes nothing.
+  public record ChosenKey(String accessKey, String secretKey, CreateKey key) {
+    @Override
+    public String toString() {
+      return "ChosenKey[" + accessKey + "]";
+    }
+  }
 
   /// A new key.
   ///
@@ -45,6 +92,15 @@ public final class AccessKeyOperations {
           CreateKey.class,
           IssuedAccessKey.class,
           "Makes an access key for S3");
+  public static final Operation<ChosenKey, IssuedAccessKey> CREATE_CHOSEN =
+      Operation.of(
+              "create-chosen-access-key",
+              "POST /chosen-access-keys",
+              Permission.ADMINISTRATOR,
+              ChosenKey.class,
+              IssuedAccessKey.class,
+              "Makes an access key with a chosen id and secret")
+          .withPassword();
   public static final Operation<RevokeKey, None> REVOKE =
       Operation.of(
           "revoke-access-key",
@@ -54,7 +110,7 @@ public final class AccessKeyOperations {
           None.class,
           "Ends an access key");
 
-  static final List<Operation<?, ?>> ALL = List.of(LIST, CREATE, REVOKE);
+  static final List<Operation<?, ?>> ALL = List.of(LIST, CREATE, CREATE_CHOSEN, REVOKE);
 
   private AccessKeyOperations() {}
 }

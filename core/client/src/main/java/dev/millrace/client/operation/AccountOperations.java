@@ -5,6 +5,7 @@ import static dev.millrace.client.access.Permission.ANYONE;
 import static dev.millrace.client.access.Permission.SIGNED_IN;
 
 import dev.millrace.client.access.Grant;
+import dev.millrace.client.access.KeyLimit;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.Operation.None;
@@ -53,7 +54,30 @@ public final class AccountOperations {
       String address,
       long createdMillis,
       Optional<Long> expiresMillis,
-      boolean current) {}
+      boolean current,
+      Optional<KeyLimit> limit) {
+    // house: release 0.2 offered this constructor.
+    public Credential(
+        String id,
+        String user,
+        boolean session,
+        String label,
+        String address,
+        long createdMillis,
+        Optional<Long> expiresMillis,
+        boolean current) {
+      this(
+          id,
+          user,
+          session,
+          label,
+          address,
+          createdMillis,
+          expiresMillis,
+          current,
+          Optional.empty());
+    }
+  }
 
   public record Credentials(List<Credential> credentials) {}
 
@@ -86,7 +110,12 @@ public final class AccountOperations {
   public record OfUser(Optional<String> user) {}
 
   /// A request for a token. `user` is as in [OfUser].
-  public record CreateToken(Optional<String> user, String label, Optional<Long> lifeMillis) {}
+  public record CreateToken(
+      Optional<String> user, String label, Optional<Long> lifeMillis, Optional<KeyLimit> limit) {
+    public CreateToken(Optional<String> user, String label, Optional<Long> lifeMillis) {
+      this(user, label, lifeMillis, Optional.empty());
+    }
+  }
 
   /// Names a session or token. `user` is as in [OfUser].
   public record RevokeCredential(Optional<String> user, String id) {}

@@ -2,9 +2,13 @@ package dev.millrace.client.operation;
 
 import static dev.millrace.client.access.Permission.ADMINISTRATOR;
 
+import dev.millrace.model.JobId;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The audit log, and the export of records.
 public final class AuditOperations {
@@ -13,15 +17,62 @@ public final class AuditOperations {
   /// @param action in lower case with hyphens: `sign-in`, `download`
   /// @param subject what it was done to
   /// @param count how often the same was done within about a second
+  /// @param sources the files that a job or a copy read
+  /// @param target where a job or a copy wrote
+  /// @param job that was started, or that made the file which was read
+  /// @param via in a search for a file: what an entry about another name has to do with it
   public record AuditEntry(
-      long timeMillis, String user, String address, String action, String subject, int count) {}
+      long timeMillis,
+      String user,
+      String address,
+      String action,
+      String subject,
+      int count,
+      List<String> sources,
+      Optional<String> target,
+      Optional<JobId> job,
+      Optional<String> via) {
+    public AuditEntry(
+        long timeMillis, String user, String address, String action, String subject, int count) {
+      this(
+          timeMillis,
+          user,
+          address,
+          action,
+          subject,
+          count,
+          List.of(),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty());
+    }
+  }
 
   /// Selects entries.
   ///
   /// @param after [AuditPage#next] of the page before
   /// @param limit a page ends soon after so many entries; 0 for 1,000
+  /// @param file `BUCKET/KEY` or `BUCKET/PREFIX/`: only entries about these files, their earlier
+  ///   names, their copies, and the results of jobs that read them
+  /// @param untilMillis only entries before this time
   public record ReadAudit(
-      Optional<String> user, Optional<Long> sinceMillis, Optional<String> after, int limit) {}
+      Optional<String> user,
+      Optional<Long> sinceMillis,
+      Optional<String> after,
+      int limit,
+      Optional<String> file,
+      Optional<Long> untilMillis) {
+    public ReadAudit(
+        Optional<String> user, Optional<Long> sinceMillis, Optional<String> after, int limit) {
+      this(user, sinceMillis, after, limit, Optional.empty(), Optional.empty());
+    }
+
+    /// The request for the page that follows `page`, if there is one.
+    public Optional<ReadAudit> following(AuditPage page) {
+      return page.next()
+          .map(_ -> new ReadAudit(user, sinceMillis, page.next(), limit, file, untilMillis));
+    }
+  }
 
   /// Entries, newest first. A page can be empty although more follow.
   public record AuditPage(List<AuditEntry> entries, Optional<String> next) {}
@@ -29,6 +80,22 @@ public final class AuditOperations {
   public record PruneAudit(long beforeMillis) {}
 
   public record Pruned(long entries) {}
+
+  /// How long entries stay. Without a time they stay until an administrator deletes them.
+  public record AuditRule(Optional<Long> keepMillis) {}
+
+  /// A request to verify the hash chain.
+  ///
+  /// @param head an earlier [Verification#head], which the chain must still contain
+  public record VerifyAudit(Optional<String> head) {}
+
+  /// What a verification has found.
+  ///
+  /// @param head `NUMBER:HASH` of the newest block, to be noted outside of Millrace
+  /// @param problems the first ones; empty when the chain is intact
+  /// @param unproven what the verification can't show
+  public record Verification(
+      boolean intact, long entries, String head, List<String> problems, List<String> unproven) {}
 
   /// Selects the records of a kind.
   ///
@@ -65,7 +132,54 @@ public final class AuditOperations {
           Rows.class,
           "Exports the records of a kind, without secrets");
 
-  static final List<Operation<?, ?>> ALL = List.of(READ_AUDIT, PRUNE_AUDIT, EXPORT_RECORDS);
+  public static final Operation<VerifyAudit, Verification> VERIFY_AUDIT =
+      Operation.of(
+          "verify-audit",
+          "GET /audit/verification",
+          ADMINISTRATOR,
+          VerifyAudit.class,
+          Verification.class,
+          "Looks for changed and missing entries of the audit log");
+  public static final Operation<Operation.None, AuditRule> GET_AUDIT_RULE =
+      Operation.of(
+          "get-audit-rule",
+          "GET /audit/rule",
+          ADMINISTRATOR,
+          Operation.None.class,
+          AuditRule.class,
+          "Shows how long entries of the audit log stay");
+  public static final Operation<AuditRule, Pruned> SET_AUDIT_RULE =
+      Operation.of(
+          "set-audit-rule",
+          "PUT /audit/rule",
+          ADMINISTRATOR,
+          AuditRule.class,
+          Pruned.class,
+          "Sets how long entries of the audit log stay, and deletes the older ones");
+
+  static final List<Operation<?, ?>> ALL =
+      List.of(
+          READ_AUDIT, PRUNE_AUDIT, VERIFY_AUDIT, GET_AUDIT_RULE, SET_AUDIT_RULE, EXPORT_RECORDS);
 
   private AuditOperations() {}
+
+  /// The entries of all pages. The first page is read at once, and the others when they are needed.
+  public static Stream<AuditEntry> entries(ReadAudit request, Function<ReadAudit, AuditPage> read) {
+    return Stream.iterate(
+            Optional.of(read.apply(request)),
+            Optional::isPresent,
+            page -> page.flatMap(request::following).map(read))
+        .flatMap(page -> page.orElseThrow().entries().stream());
+  }
+
+  /// Entries as lines of CSV, after a header. The first column has the time in UTC.
+  public static Stream<String> csv(Stream<AuditEntry> entries) {
+    List<String> columns = RecordJson.fieldNames(AuditEntry.class);
+    return Stream.concat(
+        Stream.of("time," + String.join(",", columns)),
+        entries.map(it ->
+            Instant.ofEpochMilli(it.timeMillis())
+                + ","
+                + RecordCsv.line(columns, RecordJson.fields(it))));
+  }
 }

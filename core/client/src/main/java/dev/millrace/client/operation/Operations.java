@@ -11,6 +11,7 @@ public final class Operations {
     List<Operation<?, ?>> all = new ArrayList<>();
     all.addAll(AccountOperations.ALL);
     all.addAll(AccessKeyOperations.ALL);
+    all.addAll(AccessOperations.ALL);
     all.addAll(AnalysisOperations.ALL);
     all.addAll(AuditOperations.ALL);
     all.addAll(EraseOperations.ALL);

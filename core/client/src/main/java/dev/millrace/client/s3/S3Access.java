@@ -1,11 +1,14 @@
 package dev.millrace.client.s3;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectDetails;
 import dev.millrace.model.VersionId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -15,10 +18,30 @@ import java.util.function.UnaryOperator;
 /// gateway counts at once. Thread-safe.
 public interface S3Access {
   /// An access key. Its text form leaves out the secret.
-  record Key(Caller caller, String secret) {
+  ///
+  /// @param sessionToken that its requests must have; empty unless the key is temporary
+  record Key(Caller caller, String secret, String sessionToken) {
+    public Key(Caller caller, String secret) {
+      this(caller, secret, "");
+    }
+
     @Override
     public String toString() {
       return "Key[" + caller.name() + "]";
+    }
+  }
+
+  /// A request for a temporary key.
+  ///
+  /// @param policy narrows the rights of the account
+  record Session(String name, Duration life, Optional<String> policy) {}
+
+  /// A new temporary key. Its text form leaves out the secrets.
+  record TemporaryKey(
+      String user, String accessKey, String secret, String sessionToken, long expiresMillis) {
+    @Override
+    public String toString() {
+      return "TemporaryKey[" + accessKey + "]";
     }
   }
 
@@ -51,6 +74,27 @@ public interface S3Access {
   /// @throws dev.millrace.base.MillraceException UNAUTHENTICATED when the key is unknown, or its
   ///   account is disabled
   Key key(String accessKey, String address);
+
+  /// Makes a temporary key for the caller of an access key.
+  ///
+  /// @throws MillraceException ACCESS_DENIED for a key with an end or a limit, INVALID_ARGUMENT for
+  ///   a wrong policy
+  default TemporaryKey temporaryKey(Caller caller, Session session) {
+    throw new MillraceException(ErrorCode.UNSUPPORTED, "STS: not served here: ask a gateway");
+  }
+
+  /// Makes a temporary key for the person to whom the identity provider gave a token.
+  ///
+  /// @throws MillraceException UNAUTHENTICATED for a wrong token, INVALID_ARGUMENT for a wrong
+  ///   policy
+  default TemporaryKey temporaryKeyForWebToken(String token, String address, Session session) {
+    throw new MillraceException(
+        ErrorCode.UNSUPPORTED,
+        "web identity: no identity provider is set up: ask an administrator");
+  }
+
+  /// Fails with ACCESS_DENIED when an ACL grants what is withheld from the caller.
+  default void checkAcl(Caller caller, Acl acl) {}
 
   /// Decides by the rights of the caller and by the bucket's policy and ACLs.
   ///

@@ -173,6 +173,12 @@ public sealed interface CatalogQuery<R> {
   /// is the last unless there are more. Only the leading master asks this, of its own catalog.
   record FindJobFile(JobId job) implements CatalogQuery<Page<StoredVersion>> {}
 
+  /// The versions under a prefix that have an ACL, in the order of a listing. One page looks at a
+  /// bounded number of versions. It then ends with the version at which it stopped, even if that
+  /// has no ACL. NO_SUCH_BUCKET.
+  record FindAcls(BucketName bucket, String prefix, Optional<ObjectRef> after)
+      implements CatalogQuery<Page<StoredVersion>> {}
+
   /// Versions whose data key is wrapped by a master key older than `masterKeyNumber`, in order of
   /// bucket and key.
   ///

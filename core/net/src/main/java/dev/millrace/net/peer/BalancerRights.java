@@ -118,6 +118,7 @@ final class BalancerRights {
           CatalogQuery.JobsInUse _,
           CatalogQuery.FindUnusedJobs _,
           CatalogQuery.FindJobFile _,
+          CatalogQuery.FindAcls _,
           CatalogQuery.VersionsToRewrap _,
           CatalogQuery.ListLeases _,
           CatalogQuery.CountStaleCommands _,

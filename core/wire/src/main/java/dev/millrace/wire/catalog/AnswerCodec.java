@@ -116,7 +116,10 @@ public final class AnswerCodec {
           case CatalogQuery.FindResult _ -> AnswerForm.RESULT.optional();
           case CatalogQuery.FindKin _ -> AnswerForm.KIN;
           case CatalogQuery.JobsInUse _ -> AnswerForm.JOB_IDS;
-          case CatalogQuery.VersionsToRewrap _, CatalogQuery.FindJobFile _ -> AnswerForm.VERSIONS;
+          case CatalogQuery.VersionsToRewrap _,
+              CatalogQuery.FindJobFile _,
+              CatalogQuery.FindAcls _ ->
+              AnswerForm.VERSIONS;
           case CatalogQuery.CountSessions _, CatalogQuery.CountStaleCommands _ -> AnswerForm.COUNT;
         };
   }

@@ -97,6 +97,12 @@ public final class QueryCodec {
                   .addAllJobs(used.jobs().stream().map(QueryCodec::id).toList()));
       case CatalogQuery.FindJobFile find ->
           message.setFindJobFile(Query.GetJob.newBuilder().setId(id(find.job())));
+      case CatalogQuery.FindAcls find -> {
+        var acls =
+            Query.FindAcls.newBuilder().setBucket(find.bucket().value()).setPrefix(find.prefix());
+        find.after().ifPresent(ref -> acls.setAfter(NounCodec.write(ref)));
+        message.setFindAcls(acls);
+      }
       case CatalogQuery.VersionsToRewrap old -> {
         Query.VersionsToRewrap.Builder versions =
             Query.VersionsToRewrap.newBuilder()
@@ -186,6 +192,13 @@ public final class QueryCodec {
           new CatalogQuery.JobsInUse(
               message.getJobsInUse().getJobsList().stream().map(QueryCodec::job).toList());
       case FIND_JOB_FILE -> new CatalogQuery.FindJobFile(job(message.getFindJobFile().getId()));
+      case FIND_ACLS -> {
+        Query.FindAcls find = message.getFindAcls();
+        yield new CatalogQuery.FindAcls(
+            new BucketName(find.getBucket()),
+            find.getPrefix(),
+            find.hasAfter() ? Optional.of(NounCodec.read(find.getAfter())) : Optional.empty());
+      }
       case VERSIONS_TO_REWRAP -> {
         Query.VersionsToRewrap old = message.getVersionsToRewrap();
         Optional<ObjectRefRow> after =

@@ -28,6 +28,9 @@ import java.util.Set;
 
 /// Answers queries from a view.
 public final class Queries {
+  /// The versions that one page of a search looks at.
+  private static final int SEARCHED_VERSIONS = 50_000;
+
   private final Rows rows;
 
   public Queries(CatalogView view) {
@@ -74,6 +77,7 @@ public final class Queries {
               rows.result(find.result())
                   .filter(result -> !rows.versions(result.answer()).isEmpty());
           case CatalogQuery.FindKin find -> kin(find);
+          case CatalogQuery.FindAcls find -> withAcls(find);
           case CatalogQuery.FindJobFile find -> fileOf(find.job());
           case CatalogQuery.JobsInUse used -> used(used.jobs());
           case CatalogQuery.VersionsToRewrap old -> toRewrap(old);
@@ -290,6 +294,29 @@ public final class Queries {
       }
     }
     return true;
+  }
+
+  private Page<StoredVersion> withAcls(CatalogQuery.FindAcls query) {
+    Bucket bucket = rows.requireBucket(query.bucket());
+    byte[] range = Keys.object(bucket.id(), query.prefix().getBytes(StandardCharsets.UTF_8));
+    Page.Filler<StoredVersion> page = new Page.Filler<>();
+    try (CatalogView.RowCursor cursor = rows.view().rows(Table.VERSIONS)) {
+      cursor.seek(query.after().map(ref -> after(bucket, ref)).orElse(range));
+      for (int seen = 1;
+          cursor.valid() && Keys.startsWith(cursor.key(), range);
+          seen++, cursor.next()) {
+        byte[] value = cursor.value();
+        var key =
+            new ObjectKey(new String(Keys.keyOfVersion(cursor.key()), StandardCharsets.UTF_8));
+        boolean stop = seen >= SEARCHED_VERSIONS;
+        if (RowCodec.version(bucket.name(), key, value) instanceof StoredVersion version
+            && (stop || !version.stored().details().acl().isEmpty())
+            && (!page.add(version, value.length) || stop)) {
+          return page.full();
+        }
+      }
+    }
+    return page.last();
   }
 
   /// After a version. When it is gone, before its key: looking at a version twice does no harm.

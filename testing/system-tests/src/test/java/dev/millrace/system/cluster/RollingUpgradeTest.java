@@ -62,6 +62,7 @@ final class RollingUpgradeTest {
         int format =
             Await.until("finished", cluster.client().admin().cluster()::finishUpgrade, _ -> true);
         assertThat(format).isEqualTo(FeatureFormat.newest());
+        assertThat(presentCli.run("audit", "verify").out()).contains("intact");
         load.awaitProgress();
         assertThat(load.verify()).isEmpty();
       }
@@ -99,6 +100,8 @@ final class RollingUpgradeTest {
 
   /// A leader of the release finishes at its own format. One that knows a newer format refuses.
   private static void assertFormatStays(Cluster cluster) throws Exception {
+    Cli.Result withheld = cluster.cli().run("access", "--withhold", "public");
+    assertThat(withheld.status()).as("a limit that the release would ignore").isNotZero();
     Cli.Result finish = cluster.cli().run("upgrade", "finish");
     assertThat(finish.out() + finish.err())
         .contains(

@@ -57,6 +57,8 @@ final class GoldenRecordsTest {
           // Their values are not JSON. ErasedListTest pins them.
           "SourceRecords",
           "ErasedList",
+          // It writes the kind `audit`.
+          "Audit",
           // Its value is a protobuf message. OldHomesTest finishes such an upload.
           "MultipartRows",
           // Its value is lines of text, without names of fields.
@@ -73,6 +75,7 @@ final class GoldenRecordsTest {
           "link-of-file",
           "link-of-user",
           "setup",
+          "temporary-key",
           "volunteer");
 
   record Golden(String kind, String json) {

@@ -120,7 +120,7 @@ final class S3ClientsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"boto3", "mc"})
+  @ValueSource(strings = {"boto3", "mc", "sts"})
   @Tag("full")
   void aCurrentToolGetsBackWhatItStored(String tool) throws Exception {
     assertRoundTrip(tool, Map.of("PATH", pathWith(OutsideTools.conda())));

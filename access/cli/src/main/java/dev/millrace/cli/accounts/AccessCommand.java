@@ -1,0 +1,144 @@
+package dev.millrace.cli.accounts;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.SubWords;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Table;
+import dev.millrace.client.access.Capability;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.AccessOperations;
+import dev.millrace.client.operation.AccessOperations.AccessEntry;
+import dev.millrace.client.operation.AccessOperations.AccessReport;
+import dev.millrace.client.operation.AccessOperations.EndAccess;
+import dev.millrace.client.operation.AccessOperations.ListAccess;
+import dev.millrace.client.operation.AccessOperations.Withhold;
+import dev.millrace.client.operation.AccountOperations.OfUser;
+import dev.millrace.client.operation.RecordJson;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Shows who can reach files and by what, ends such access, and withholds the means to give it.
+public final class AccessCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .value("NAME", "Only for this account", "--user")
+        .value("ID", "End the access that a policy, an ACL or a link gives there", "--end")
+        .value(
+            "WHAT",
+            "Withhold some of buckets,owning,public from all accounts, or from that of --user",
+            "--withhold")
+        .value("WHAT", "Allow them again", "--allow")
+        .words("[BUCKET[/KEY]]", 0, 1, "A bucket, a folder or a file (default: all buckets)")
+        .example("millrace access ward/bed-1/ecg.csv")
+        .example("millrace access --user anna")
+        .example("millrace access --withhold public");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    Optional<String> place = arguments.words().stream().findFirst();
+    Optional<String> user = arguments.value("--user");
+    Optional<String> end = arguments.value("--end");
+    if (arguments.flag("--withhold") || arguments.flag("--allow")) {
+      if (place.isPresent() || end.isPresent()) {
+        throw new UsageException(
+            "--withhold and --allow hold for all buckets: give only --user with them");
+      }
+      var request =
+          new Withhold(
+              user, capabilities(arguments, "--withhold"), capabilities(arguments, "--allow"));
+      var withheld = session.millrace().call(AccessOperations.WITHHOLD, request);
+      session.answer(RecordJson.fields(withheld), text(withheld, user));
+    } else if (end.isPresent()) {
+      if (place.isEmpty() || user.isPresent()) {
+        throw new UsageException(
+            "--end needs a place and no --user: write 'millrace access BUCKET --end ID'");
+      }
+      AccessEntry ended =
+          session.millrace().call(AccessOperations.END, new EndAccess(place.get(), end.get()));
+      session.answer(RecordJson.fields(ended), "ended: " + line(ended));
+    } else {
+      list(new ListAccess(place, user, false), session);
+    }
+  }
+
+  private static void list(ListAccess request, Session session) {
+    AccessReport report = session.millrace().call(AccessOperations.LIST, request);
+    if (session.json()) {
+      session.answer(RecordJson.fields(report), "");
+      return;
+    }
+    var table = new Table("WHO", "CAN", "BY", "WHERE", "ID", "DETAIL");
+    for (AccessEntry it : report.entries()) {
+      table.row(
+          it.who(),
+          Right.words(it.rights()),
+          it.by().word(),
+          where(it),
+          it.id().orElse(""),
+          it.detail() + it.suspended().map(why -> " (suspended: " + why + ")").orElse(""));
+    }
+    table.print(session.out());
+    report.denials().forEach(it -> session.out().line(Printable.of(it)));
+    if (request.place().isEmpty()) {
+      session
+          .out()
+          .line(
+              text(
+                  session.millrace().call(AccessOperations.WITHHELD, new OfUser(request.user())),
+                  request.user()));
+      request
+          .user()
+          .ifPresent(name -> {
+            AccessKeyActions.list(name, session);
+            UsersCommand.tokens(name, session);
+          });
+    }
+  }
+
+  static String line(AccessEntry entry) {
+    return Printable.of(
+        entry.who()
+            + " can "
+            + Right.words(entry.rights())
+            + " "
+            + where(entry)
+            + " ("
+            + entry.by().word()
+            + "): "
+            + entry.detail());
+  }
+
+  private static String where(AccessEntry entry) {
+    return entry.place().isEmpty() ? "all buckets" : entry.place();
+  }
+
+  private static Set<Capability> capabilities(Arguments arguments, String option) {
+    String[] known = Stream.of(Capability.values()).map(Capability::word).toArray(String[]::new);
+    return arguments.value(option).stream()
+        .flatMap(words -> Stream.of(words.split(",", -1)))
+        .map(word ->
+            Capability.valueOf(SubWords.oneOf(word.strip(), known).toUpperCase(Locale.ROOT)))
+        .collect(Collectors.toSet());
+  }
+
+  private static String text(AccessOperations.Withheld withheld, Optional<String> user) {
+    return "withheld from all: "
+        + words(withheld.fromAll())
+        + user.map(name -> "; from " + name + ": " + words(withheld.fromUser())).orElse("");
+  }
+
+  private static String words(Set<Capability> set) {
+    return set.isEmpty()
+        ? "nothing"
+        : set.stream().sorted().map(Capability::word).collect(Collectors.joining(","));
+  }
+}

@@ -1,0 +1,81 @@
+package dev.millrace.cli.accounts;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.client.operation.AccessOperations;
+import dev.millrace.client.operation.AccessOperations.AccessEntry;
+import dev.millrace.client.operation.AccessOperations.ListAccess;
+import dev.millrace.client.operation.AccountOperations.Rights;
+import dev.millrace.client.operation.RecordJson;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Adds to the answer of a command that has taken access away what still gives some.
+record RemainingAccess(
+    Session session, String heading, ListAccess request, Predicate<AccessEntry> matters) {
+  private static final int SHOWN_ENTRIES = 20;
+
+  /// What gives these accounts one of the revoked rights, and the policies and ACLs there.
+  static RemainingAccess afterRevoking(Rights revoked, List<String> accounts, Session session) {
+    return new RemainingAccess(
+        session,
+        "this access remains there:",
+        new ListAccess(
+            Optional.of(revoked.bucket() + "/" + revoked.prefix()), Optional.empty(), false),
+        entry ->
+            entry.remainsAfter(accounts)
+                && (entry.id().isPresent()
+                    || !Collections.disjoint(entry.rights(), revoked.rights())));
+  }
+
+  /// Policies and ACLs don't say who has set them, so these are all.
+  static RemainingAccess afterRemoval(Session session) {
+    return new RemainingAccess(
+        session,
+        "these policies and ACLs stay, whoever set them:",
+        new ListAccess(Optional.empty(), Optional.empty(), true),
+        entry -> entry.remainsAfter(List.of()));
+  }
+
+  /// The change is made by now, so a failed search is only a remark.
+  void answer(Map<String, ?> json, String text) {
+    Map<String, Object> fields = new LinkedHashMap<>(json);
+    List<String> lines = new ArrayList<>(List.of(text));
+    try {
+      List<AccessEntry> entries =
+          session.millrace().call(AccessOperations.LIST, request).entries().stream()
+              .filter(matters)
+              .toList();
+      fields.put("remaining", entries.stream().map(RecordJson::fields).toList());
+      if (!entries.isEmpty()) {
+        lines.add(heading);
+      }
+      entries.stream().limit(SHOWN_ENTRIES).forEach(entry -> describe(entry, lines));
+      if (entries.size() > SHOWN_ENTRIES) {
+        lines.add(
+            "  and " + (entries.size() - SHOWN_ENTRIES) + " more: 'millrace access' lists them");
+      }
+    } catch (MillraceException e) {
+      session.remark("other access may remain, see 'millrace access': " + e.getMessage());
+    }
+    session.answer(fields, String.join("\n", lines));
+  }
+
+  private static void describe(AccessEntry entry, List<String> lines) {
+    lines.add("  " + AccessCommand.line(entry));
+    String place =
+        entry.place().matches("[\\w./-]+")
+            ? entry.place()
+            : "'" + entry.place().replace("'", "'\\''") + "'";
+    entry
+        .id()
+        .ifPresent(id ->
+            lines.add("    to end it: millrace access " + Printable.of(place) + " --end " + id));
+  }
+}

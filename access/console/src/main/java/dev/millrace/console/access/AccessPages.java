@@ -1,0 +1,158 @@
+package dev.millrace.console.access;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Capability;
+import dev.millrace.client.operation.AccessKeyOperations;
+import dev.millrace.client.operation.AccessKeyOperations.RevokeKey;
+import dev.millrace.client.operation.AccessOperations;
+import dev.millrace.client.operation.AccessOperations.AccessReport;
+import dev.millrace.client.operation.AccessOperations.EndAccess;
+import dev.millrace.client.operation.AccessOperations.ListAccess;
+import dev.millrace.client.operation.AccessOperations.Withhold;
+import dev.millrace.client.operation.AccountOperations.OfUser;
+import dev.millrace.client.operation.AccountOperations.User;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.console.frame.Confirmation;
+import dev.millrace.console.frame.Form;
+import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Url;
+import dev.millrace.console.frame.Visit;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Shows who has access and by what, ends it, and withholds the means to give it.
+public final class AccessPages {
+  /// The page about a place, or about the policies and ACLs of all buckets.
+  ///
+  /// @param place empty for all buckets
+  public record View(String place, AccessReport report, AccessOperations.Withheld withheld) {}
+
+  /// What the page of a person shows in addition to the account.
+  public record OfPerson(AccessKeyOperations.AccessKeys keys, AccessOperations.Withheld withheld) {}
+
+  private AccessPages() {}
+
+  public static void addTo(Routes routes) {
+    routes.get("/access", AccessPages::show);
+    routes.get(
+        "/access/public",
+        visit ->
+            visit.fragment(
+                "access/public", visit.call(AccessOperations.LIST_PUBLIC, Operation.NONE)));
+    routes.get("/people/users/{name}/access", AccessPages::showOfPerson);
+    routes.get("/access/end", AccessPages::askToEnd);
+    routes.post("/access/end", AccessPages::end);
+    routes.post("/access/withheld", AccessPages::withhold);
+    routes.post("/people/users/{name}/access-keys/{id}/revoke", AccessPages::revokeKey);
+  }
+
+  public static OfPerson of(Visit visit, String name) {
+    var user = new OfUser(Optional.of(name));
+    return new OfPerson(
+        visit.call(AccessKeyOperations.LIST, user), visit.call(AccessOperations.WITHHELD, user));
+  }
+
+  /// Answers a change that took access away. When more remains, it leads to that list instead of to
+  /// `url`.
+  ///
+  /// @param place absent for all buckets
+  /// @param accounts those that have lost rights, and still exist
+  public static void done(
+      Visit visit, String message, Optional<String> place, List<String> accounts, String url) {
+    AccessReport report;
+    try {
+      report =
+          visit.call(
+              AccessOperations.LIST, new ListAccess(place, Optional.empty(), accounts.isEmpty()));
+    } catch (MillraceException _) {
+      visit.done(message + " Whether other access remains could not be checked.", url);
+      return;
+    }
+    if (report.entries().stream().anyMatch(it -> it.remainsAfter(accounts))) {
+      visit.done(
+          message + " Other access remains: check this list.",
+          Url.of("/access", "place", place.orElse("")));
+    } else {
+      visit.done(message, url);
+    }
+  }
+
+  /// Withholds everything from a new user.
+  ///
+  /// @return a sentence for the administrator when that is not possible yet
+  public static String makeSafe(Visit visit, User user) {
+    try {
+      visit.call(
+          AccessOperations.WITHHOLD,
+          new Withhold(Optional.of(user.name()), EnumSet.allOf(Capability.class), Set.of()));
+      return "";
+    } catch (MillraceException e) {
+      return " It may make buckets and publish files: " + e.getMessage();
+    }
+  }
+
+  private static void show(Visit visit) {
+    Optional<String> place = visit.query().optional("place");
+    visit.page(
+        "access/access",
+        new View(
+            place.orElse(""),
+            visit.call(
+                AccessOperations.LIST, new ListAccess(place, Optional.empty(), place.isEmpty())),
+            visit.call(AccessOperations.WITHHELD, new OfUser(Optional.empty()))));
+  }
+
+  /// The page of a person loads this later, because it searches all buckets.
+  private static void showOfPerson(Visit visit) {
+    visit.fragment(
+        "access/of-person",
+        visit.call(
+            AccessOperations.LIST,
+            new ListAccess(Optional.empty(), Optional.of(visit.path("name")), false)));
+  }
+
+  private static void askToEnd(Visit visit) {
+    new Confirmation(
+            "End this access?",
+            "Whoever relies on it in "
+                + visit.formats().name(visit.query().required("at"))
+                + " is refused from then on. This can’t be undone here.",
+            "/access/end?" + visit.exchange().rawQuery(),
+            "End the access")
+        .ask(visit);
+  }
+
+  private static void end(Visit visit) {
+    Form query = visit.query();
+    visit.call(AccessOperations.END, new EndAccess(query.required("at"), query.required("id")));
+    visit.done("The access has ended.", back(query));
+  }
+
+  private static void withhold(Visit visit) {
+    Set<Capability> withheld = EnumSet.allOf(Capability.class);
+    withheld.removeIf(it -> visit.form().checked(it.word()));
+    visit.call(
+        AccessOperations.WITHHOLD,
+        new Withhold(visit.query().optional("user"), withheld, EnumSet.allOf(Capability.class)));
+    visit.done("Saved what is allowed.", back(visit.query()));
+  }
+
+  private static void revokeKey(Visit visit) {
+    String name = visit.path("name");
+    visit.call(AccessKeyOperations.REVOKE, new RevokeKey(Optional.of(name), visit.path("id")));
+    visit.done("The key has ended.", personUrl(name));
+  }
+
+  private static String back(Form query) {
+    return query
+        .optional("user")
+        .map(AccessPages::personUrl)
+        .orElse(Url.of("/access", "place", query.text("place")));
+  }
+
+  private static String personUrl(String name) {
+    return "/people/users/" + Url.encode(name);
+  }
+}

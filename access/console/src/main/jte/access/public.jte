@@ -1,0 +1,14 @@
+@param dev.millrace.console.frame.Visit visit
+@param dev.millrace.client.operation.AccessOperations.AccessReport view
+!{var places = view.entries().stream().map(it -> it.place()).distinct().toList();}
+@if(!places.isEmpty())
+  <div class="page__body page__body--lead" id="public">
+    <div class="notice notice--warn">
+      <span class="notice__mark">@template.frame.icon("warning")</span>
+      <div class="notice__text job-text">
+        <p><b>There is public access in ${visit.formats().name(String.join(", ", places))}</b></p>
+        <p><a href="/access">See what is open, and end it</a></p>
+      </div>
+    </div>
+  </div>
+@endif

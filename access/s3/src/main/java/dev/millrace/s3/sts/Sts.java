@@ -1,0 +1,158 @@
+package dev.millrace.s3.sts;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.s3.S3Access;
+import dev.millrace.http.Exchange;
+import dev.millrace.http.Response;
+import dev.millrace.s3.auth.Signatures;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.S3Exception;
+import dev.millrace.s3.protocol.S3Request;
+import dev.millrace.s3.protocol.XmlWriter;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Answers `AssumeRole` and `AssumeRoleWithWebIdentity`. There are no roles: a temporary key has
+/// the present rights of an account, narrowed by the policy of the request. Thread-safe.
+public final class Sts {
+  private static final String NAMESPACE = "https://sts.amazonaws.com/doc/2011-06-15/";
+  private static final String ASSUME_ROLE = "AssumeRole";
+  private static final String WITH_WEB_IDENTITY = "AssumeRoleWithWebIdentity";
+  private static final int BODY_BYTES = 64 << 10;
+  private static final int LEAST_SECONDS = 900;
+  private static final int MOST_SECONDS = 43_200;
+
+  /// Any other parameter, such as `PolicyArns`, may be meant to narrow the key.
+  private static final Set<String> PARAMETERS =
+      Set.of(
+          "Action",
+          "Version",
+          "RoleArn",
+          "RoleSessionName",
+          "DurationSeconds",
+          "Policy",
+          "WebIdentityToken",
+          "ExternalId",
+          "ProviderId",
+          "SourceIdentity");
+
+  private final S3Access access;
+  private final Signatures signatures;
+
+  public Sts(S3Access access, Signatures signatures) {
+    this.access = access;
+    this.signatures = signatures;
+  }
+
+  /// Whether a request is one to STS. S3 itself has no POST without a bucket.
+  public static boolean isFor(S3Request request) {
+    return request.method().equals("POST") && request.bucket().isEmpty();
+  }
+
+  public void answer(Exchange exchange, S3Request request, String requestId) {
+    int status = 200;
+    XmlWriter xml;
+    try {
+      xml = serve(exchange, request).open("ResponseMetadata");
+    } catch (S3Exception e) {
+      status = e.error().status();
+      xml =
+          new XmlWriter("ErrorResponse", NAMESPACE)
+              .open("Error")
+              .add("Type", status < 500 ? "Sender" : "Receiver")
+              .add("Code", e.error().code())
+              .add("Message", String.valueOf(e.getMessage()))
+              .close();
+    }
+    exchange.respond(
+        new Response(
+            status,
+            Map.of(
+                "Content-Type",
+                "text/xml",
+                "Cache-Control",
+                "no-store",
+                "x-amzn-RequestId",
+                requestId),
+            xml.add("RequestId", requestId).bytes()));
+  }
+
+  private XmlWriter serve(Exchange exchange, S3Request request) {
+    Map<String, String> fields = new HashMap<>(request.parameters());
+    try {
+      byte[] body = exchange.body(BODY_BYTES);
+      fields.putAll(S3Request.parameters(new String(body, UTF_8).replace("+", "%20")));
+      String action = fields.getOrDefault("Action", "");
+      if (!action.equals(ASSUME_ROLE) && !action.equals(WITH_WEB_IDENTITY)) {
+        throw S3Error.INVALID_ACTION.exception();
+      }
+      if (!exchange.confidential()) {
+        throw S3Error.ACCESS_DENIED.exception("Keys are given to other machines only under HTTPS");
+      }
+      S3Access.Session session = session(fields);
+      String address = exchange.clientAddress();
+      return result(
+          action,
+          session,
+          action.equals(ASSUME_ROLE)
+              ? access.temporaryKey(signatures.verifySts(request, body, address).caller(), session)
+              : access.temporaryKeyForWebToken(
+                  fields.getOrDefault("WebIdentityToken", ""), address, session));
+    } catch (MillraceException e) {
+      String message = String.valueOf(e.getMessage());
+      throw switch (e.code()) {
+        case UNAUTHENTICATED ->
+            (ASSUME_ROLE.equals(fields.get("Action"))
+                    ? S3Error.INVALID_CLIENT_TOKEN_ID
+                    : S3Error.INVALID_IDENTITY_TOKEN)
+                .exception(message);
+        case INVALID_ARGUMENT -> S3Error.MALFORMED_POLICY_DOCUMENT.exception(message);
+        default -> S3Exception.of(e);
+      };
+    }
+  }
+
+  private static S3Access.Session session(Map<String, String> fields) {
+    fields.forEach((name, value) -> {
+      if (!PARAMETERS.contains(name) && !value.isEmpty()) {
+        throw S3Error.VALIDATION_ERROR.exception(
+            "The parameter '" + Text.printable(name) + "' is not supported");
+      }
+    });
+    String duration = fields.getOrDefault("DurationSeconds", "3600");
+    int seconds = duration.matches("\\d{1,9}") ? Integer.parseInt(duration) : 0;
+    if (seconds < LEAST_SECONDS || seconds > MOST_SECONDS) {
+      throw S3Error.VALIDATION_ERROR.exception(
+          "DurationSeconds must be " + LEAST_SECONDS + " to " + MOST_SECONDS);
+    }
+    String name = fields.getOrDefault("RoleSessionName", "session");
+    if (!name.matches("[\\w+=,.@-]{1,64}")) {
+      throw S3Error.VALIDATION_ERROR.exception(
+          "RoleSessionName must be at most 64 letters, digits and _+=,.@-");
+    }
+    return new S3Access.Session(
+        name, Duration.ofSeconds(seconds), Optional.ofNullable(fields.get("Policy")));
+  }
+
+  private static XmlWriter result(
+      String action, S3Access.Session session, S3Access.TemporaryKey key) {
+    var xml = new XmlWriter(action + "Response", NAMESPACE).open(action + "Result");
+    xml.open("Credentials")
+        .add("AccessKeyId", key.accessKey())
+        .add("SecretAccessKey", key.secret())
+        .add("SessionToken", key.sessionToken())
+        .add("Expiration", XmlWriter.time(key.expiresMillis()))
+        .close();
+    xml.open("AssumedRoleUser")
+        .add("Arn", "arn:aws:sts::000000000000:assumed-role/" + key.user() + "/" + session.name())
+        .add("AssumedRoleId", key.accessKey() + ":" + session.name())
+        .close();
+    return xml.close();
+  }
+}

@@ -1,0 +1,67 @@
+package dev.millrace.service.s3;
+
+import dev.millrace.client.Access;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.s3.BucketAccess;
+import dev.millrace.client.s3.BucketAccess.PublicAccessBlock;
+import dev.millrace.model.BucketName;
+import dev.millrace.net.Catalog;
+import dev.millrace.service.accounts.Withheld;
+import dev.millrace.service.audit.Audit;
+import dev.millrace.service.review.Finding;
+import dev.millrace.service.review.Place;
+import dev.millrace.service.review.S3Findings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/// Finds the access that the policy and the ACLs of a bucket give. Thread-safe.
+public record BucketFindings(
+    Access access, Catalog catalog, AccessRules rules, Withheld withheld, Audit audit)
+    implements S3Findings {
+  static final String EVERYONE = "(everyone)";
+
+  /// What the searches of one bucket share.
+  ///
+  /// @param accounts the name of each account, by its id
+  /// @param change changes the rules of the bucket, and logs what the text says
+  record Scope(
+      Place place,
+      AccessRules.Rules rules,
+      Map<String, String> accounts,
+      boolean publicAccessOff,
+      BiConsumer<String, UnaryOperator<BucketAccess>> change) {
+    /// Why a grant to everyone does not count at present.
+    Optional<String> suspended(Predicate<PublicAccessBlock> flag) {
+      return publicAccessOff
+          ? Optional.of("public access is off")
+          : Optional.of("the bucket blocks public access").filter(_ -> rules.access().blocks(flag));
+    }
+  }
+
+  @Override
+  public List<Finding> at(Place place, Caller reviewer, Map<String, String> accounts) {
+    BucketName bucket = place.bucket();
+    var scope =
+        new Scope(
+            place,
+            rules.latest(bucket),
+            accounts,
+            withheld.publicAccessOff(),
+            (what, change) ->
+                rules.change(
+                    bucket, change, audit.entry(reviewer, "end-access", bucket + " " + what)));
+    List<Finding> found = new ArrayList<>(PolicyFindings.allowed(scope));
+    found.addAll(new AclFindings(scope, catalog, access.as(reviewer).files()).all());
+    return found;
+  }
+
+  @Override
+  public List<String> denials(Place place, Map<String, String> accounts) {
+    return PolicyFindings.denials(place, rules.of(place.bucket()).policy(), accounts);
+  }
+}

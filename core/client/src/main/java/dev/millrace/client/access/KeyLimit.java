@@ -1,0 +1,66 @@
+package dev.millrace.client.access;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectKey;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// What a limited access key or token may do at most. Its account must have the right too.
+///
+/// @param bucket absent for all buckets
+/// @param prefix a folder of that bucket; empty for all of it
+/// @param rights never [Right#SHARE]: a link or an ACL would outlive the key
+public record KeyLimit(Optional<BucketName> bucket, String prefix, Set<Right> rights) {
+  /// Adds a missing `/` to the prefix.
+  public KeyLimit {
+    if (bucket.map(BucketName::system).orElse(!prefix.isEmpty())) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "place of a limited key: it is not in an ordinary bucket: name one of yours");
+    }
+    rights = Collections.unmodifiableSet(new TreeSet<>(rights));
+    prefix =
+        prefix.isEmpty() ? "" : new ObjectKey(prefix.endsWith("/") ? prefix : prefix + "/").value();
+  }
+
+  /// Reads a limit as people write it. Without both parts there is none.
+  ///
+  /// @param place `BUCKET` or `BUCKET/PREFIX`
+  /// @param rights as for [Right#parseAll]. All four stand for the three that a limit can have
+  public static Optional<KeyLimit> parse(Optional<String> place, Optional<String> rights) {
+    Set<Right> named = Right.parseAll(rights.orElse("all"));
+    if (named.size() == Right.values().length) {
+      named.remove(Right.SHARE);
+    }
+    Optional<String[]> parts = place.map(it -> it.replaceFirst("^(mr|s3)://", "").split("/", 2));
+    return place
+        .or(() -> rights)
+        .map(_ ->
+            new KeyLimit(
+                parts.map(it -> new BucketName(it[0])),
+                parts.map(it -> it.length > 1 ? it[1] : "").orElse(""),
+                named));
+  }
+
+  /// Whether some of this bucket is within the limit.
+  public boolean reaches(BucketName name) {
+    return !name.system() && bucket.orElse(name).equals(name);
+  }
+
+  /// Whether a right on a key, or on all keys with this prefix, is within the limit.
+  public boolean allows(Right right, BucketName name, String key) {
+    return rights.contains(right) && reaches(name) && key.startsWith(prefix);
+  }
+
+  /// For people: `lab/scans/ (read,write)`.
+  public String text() {
+    return bucket.map(it -> it + "/" + prefix).orElse("all buckets")
+        + " ("
+        + Right.words(rights)
+        + ")";
+  }
+}

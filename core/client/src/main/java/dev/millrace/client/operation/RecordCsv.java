@@ -1,0 +1,36 @@
+package dev.millrace.client.operation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Writes records as lines of CSV (RFC 4180). A list becomes JSON. A text that a spreadsheet would
+/// take for a formula gets a `'` before it.
+public final class RecordCsv {
+  private RecordCsv() {}
+
+  /// One line, without its end.
+  ///
+  /// @param fields as [RecordJson#fields] gives them
+  public static String line(List<String> columns, Map<String, Object> fields) {
+    return columns.stream()
+        .map(column -> cell(fields.get(column)))
+        .collect(Collectors.joining(","));
+  }
+
+  private static String cell(@Nullable Object value) {
+    return switch (value) {
+      case null -> "";
+      case Number _, Boolean _ -> value.toString();
+      case String text -> quoted(text.matches("(?s)\\s*[-=+@].*|[\t\r].*") ? "'" + text : text);
+      default -> quoted(new String(RecordJson.bytes(value), UTF_8));
+    };
+  }
+
+  private static String quoted(String text) {
+    return '"' + text.replace("\"", "\"\"") + '"';
+  }
+}

@@ -1,0 +1,84 @@
+package dev.millrace.node;
+
+import dev.millrace.base.Clock;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.AccessKeyOperations;
+import dev.millrace.client.operation.AccessKeyOperations.CreateKey;
+import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.http.Proxies;
+import dev.millrace.model.BucketName;
+import dev.millrace.s3.S3Server;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A [Lab] with its S3 endpoint, which the tests of one class share.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class AbstractS3LabTest {
+  static final String DENIED = "403 AccessDenied";
+  static final String UNKNOWN = "403 InvalidAccessKeyId";
+
+  Lab lab;
+  private S3Server server;
+
+  @BeforeAll
+  final void open(@TempDir Path home) {
+    lab = new Lab(home);
+    server =
+        S3Server.start(
+            new S3Server.Config("127.0.0.1", 0, List.of(), Optional.empty(), Proxies.NONE, true),
+            lab.node().service().s3(),
+            Clock.system());
+  }
+
+  @AfterAll
+  final void close() {
+    server.close();
+    lab.close();
+  }
+
+  /// Adds a user with a key, and with the files `in/a` and `out/a` in the user's bucket.
+  final IssuedAccessKey user(String name) {
+    Millrace user = lab.user(name);
+    Lab.put(lab.node(), name + "/in/a", "inside");
+    Lab.put(lab.node(), name + "/out/a", "outside");
+    return user.call(AccessKeyOperations.CREATE, new CreateKey(Optional.empty(), ""));
+  }
+
+  final S3Requests request(String line) {
+    return new S3Requests(server.port(), line);
+  }
+
+  final String outcome(IssuedAccessKey who, String line) {
+    return request(line).signed(who).outcome();
+  }
+
+  /// Sets the policy of the key's own bucket, for whose ARN `ARN` stands.
+  final String setPolicy(IssuedAccessKey owner, String... statements) {
+    return request("PUT /" + owner.user() + "?policy")
+        .signed(owner)
+        .send(policy(owner.user(), statements))
+        .outcome();
+  }
+
+  static String policy(String bucket, String... statements) {
+    return ("{'Statement':[{" + String.join("},{", statements) + "}]}")
+        .replace('\'', '"')
+        .replace("ARN", "arn:aws:s3:::" + bucket);
+  }
+
+  final void revokeAll(String name) {
+    lab.node()
+        .call(
+            AccountOperations.REVOKE,
+            new AccountOperations.Rights(
+                name, new BucketName(name), "", EnumSet.allOf(Right.class)));
+  }
+}

@@ -1,0 +1,131 @@
+package dev.millrace.node;
+
+import static dev.millrace.node.Lab.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.client.Files;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.PublicLinks;
+import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
+import dev.millrace.client.operation.AuditOperations;
+import dev.millrace.client.operation.AuditOperations.ReadAudit;
+import dev.millrace.client.operation.LinkOperations;
+import dev.millrace.client.operation.LinkOperations.CreateLink;
+import dev.millrace.model.JobId;
+import dev.millrace.model.ObjectInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// The audit log answers who saw a file, by whatever way.
+final class FileAuditTest extends AbstractS3LabTest {
+  private static final Program COUNT = new Program.Instruction("count", List.of());
+
+  /// Oldest first.
+  private List<String> history(String file) {
+    var request =
+        new ReadAudit(
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            2,
+            Optional.of(file),
+            Optional.empty());
+    Millrace home = lab.asHome();
+    return AuditOperations.entries(request, it -> home.call(AuditOperations.READ_AUDIT, it))
+        .map(it -> it.user() + " " + it.action() + it.via().map(via -> ": " + via).orElse(""))
+        .toList()
+        .reversed();
+  }
+
+  @Test
+  void readsAndRefusalsAreFoundAtEveryDoor() {
+    IssuedAccessKey anna = user("anna");
+    lab.user("bert");
+    ObjectRef file = Lab.ref("anna/in/a");
+    outcome(anna, "GET /anna/in/a");
+    outcome(anna, "PUT /anna/in/a%20b");
+    request("GET /anna/in/a").outcome();
+    Lab.get(lab.asHome(), file);
+    assertFails(ErrorCode.NO_SUCH_BUCKET, () -> Lab.get(lab.as("bert"), file));
+    String url =
+        lab.as("anna")
+            .call(
+                LinkOperations.CREATE_LINK,
+                new CreateLink(
+                    file.bucket(),
+                    "in/",
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty()))
+            .url()
+            .orElseThrow();
+    lab.node()
+        .service()
+        .links()
+        .open(
+            url.substring(url.lastIndexOf('/') + 1),
+            new PublicLinks.Visitor("", Optional.empty(), Optional.empty()))
+        .zip("", writer -> writer.accept(OutputStream.nullOutputStream()));
+    assertThat(history("anna/in/a"))
+        .containsExactlyInAnyOrder(
+            "anna download",
+            "(anonymous) refused-read",
+            "(home) download",
+            "bert refused-read",
+            "anna create-link: a folder above it",
+            "(anonymous) link-download: a folder above it",
+            "(anonymous) link-zip-file");
+    assertThat(history("anna/out/")).isEmpty();
+  }
+
+  @Test
+  void aFileIsFollowedThroughJobsAndTheirResults() {
+    Millrace cleo = lab.user("cleo");
+    ObjectRef[] inputs =
+        IntStream.range(0, 12)
+            .mapToObj(i -> Lab.put(lab.node(), "cleo/" + i + "/" + "x".repeat(900), "text").ref())
+            .toArray(ObjectRef[]::new);
+    JobId first = Lab.run(cleo, Lab.job(COUNT, inputs)).id();
+    JobId second = Lab.run(cleo, Lab.job(COUNT, Lab.ref(".results/" + first))).id();
+    cleo.jobs().output(first, OutputStream.nullOutputStream());
+    Lab.get(lab.asHome(), Lab.ref(".results/" + second));
+    assertThat(history("cleo/11/"))
+        .containsExactly(
+            "cleo run-inputs",
+            "cleo run: a result of job " + first,
+            "cleo download: a result of job " + first,
+            "(home) download: a result of job " + second);
+  }
+
+  @Test
+  void aRenamedFileKeepsItsHistoryButNotThatOfItsSuccessor() {
+    Millrace dora = lab.user("dora");
+    ObjectRef bed = Lab.ref("dora/letter to dora/bed");
+    ObjectRef first = Lab.put(lab.node(), bed.toString(), "first patient").ref();
+    Lab.get(dora, bed);
+    ObjectRef moved = dora.files().copy(first, bed.bucket(), new ObjectKey("archive")).ref();
+    Lab.put(lab.node(), bed.toString(), "next patient");
+    Lab.get(lab.asHome(), bed);
+    Lab.get(dora, moved);
+    assertThat(history("dora/archive"))
+        .containsExactly("dora download: an earlier name", "dora copy", "dora download");
+    assertThat(history(bed.toString())).contains("dora download: a copy");
+  }
+
+  @Test
+  void takingADeleteBackIsARestore() {
+    Files files = lab.user("emil").files();
+    ObjectInfo file = Lab.put(lab.node(), "emil/a", "text");
+    files.destroy(files.delete(file.bucket(), file.key()).ref());
+    files.destroy(file.ref());
+    assertThat(history("emil/a")).containsExactly("emil delete", "emil restore", "emil destroy");
+  }
+}
