@@ -5,7 +5,7 @@
   <button class="button" type="button" hx-post="/sign-out">@template.frame.icon("power")Sign out</button>
 `, content = @`
 <div class="page__body">
-  <p class="voice">You are ${caller.name()}. <span>${caller.administrator() ? "As an administrator, you can do everything." : caller.mayRunCommands() ? "You may run programs and commands." : "You may run programs."}</span></p>
+  <p class="voice">You are ${view.user().fullName().map(it -> it + " (" + caller.name() + ")").orElse(caller.name())}. <span>${caller.administrator() ? "As an administrator, you can do everything." : caller.mayRunCommands() ? "You may run programs and commands." : "You may run programs."}</span></p>
   <div class="split">
     <div class="stack stack--loose">
       @if(!caller.administrator() && !caller.grants().isEmpty())
@@ -19,6 +19,7 @@
           </dl>
         </section>
       @endif
+      @template.account.space(visit = visit, name = caller.name())
       <section class="card" aria-labelledby="sessions">
         <div class="card__head"><h2 id="sessions">Sessions</h2><p class="muted small">Where you are signed in</p></div>
         @template.account.credentials(visit = visit, credentials = view.sessions(), kind = "session")
@@ -33,13 +34,9 @@
       </section>
       @template.account.accessKeys(visit = visit, s3 = view.s3())
     </div>
-    <form class="card card--padded stack aside" method="post" action="/account/password">
-      <h2>Password</h2>
-      <input name="name" value="${caller.name()}" autocomplete="username" hidden>
-      @template.frame.field(label = "Present password", name = "password", type = "password", autocomplete = "current-password")
-      @template.account.newPassword(label = "New password")
-      <button class="button button--primary" type="submit">Change the password</button>
-    </form>
+    <div class="stack stack--loose aside">
+      @template.account.signingIn(user = view.user())
+    </div>
   </div>
 </div>
 `)

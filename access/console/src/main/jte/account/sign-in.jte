@@ -5,11 +5,19 @@
   @if(view.firstRun())
     <p>There is no administrator yet. To make one, open the link that <code>millrace up</code> has printed.</p>
   @endif
+  @if(!view.problem().isEmpty())
+    <p class="problem" role="alert">${view.problem()}</p>
+  @endif
+  @if(view.methods().openId().isPresent())
+    <a class="button button--primary button--large" href="${dev.millrace.console.frame.Url.of("/sign-in/openid", "next", view.next())}">Sign in with ${view.methods().openId().get()}</a>
+    <p class="muted small">Or with a password:</p>
+  @endif
   <form class="stack" method="post" action="/sign-in" hx-post="/sign-in">
     <input type="hidden" name="next" value="${view.next()}">
-    @template.frame.field(label = "Account", name = "name", autocomplete = "username", autofocus = true)
+    @template.frame.field(label = "Account", name = "name", autocomplete = "username", value = visit.query().text("name"), autofocus = view.methods().openId().isEmpty(), hint = view.methods().ldap() ? "Your name or e-mail address, as on your work PC." : "Its name, or your e-mail address.")
     @template.frame.field(label = "Password", name = "password", type = "password", autocomplete = "current-password")
-    <button class="button button--primary button--large" type="submit">Sign in</button>
+    <div class="stack" data-step></div>
+    <button class="button ${view.methods().openId().isEmpty() ? "button--primary" : ""} button--large" type="submit">Sign in</button>
   </form>
   <p class="muted small">No account, or forgot your password? Your administrator can give you a new one.</p>
 `)

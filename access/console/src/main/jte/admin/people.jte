@@ -4,8 +4,9 @@
 @param dev.millrace.console.frame.Visit visit
 @param PeoplePages.People view
 !{var formats = visit.formats();}
-!{var enabled = view.users().stream().filter(user -> user.enabled()).count();}
+!{var enabled = view.users().stream().filter(user -> user.active()).count();}
 @template.frame.layout(visit = visit, title = "People", actions = @`
+  <a class="button" href="/people/sign-in">Sign-in</a>
   <button class="button" type="button" hx-get="/people/new-group">New group</button>
   <button class="button button--primary" type="button" hx-get="/people/new-user">@template.frame.icon("plus")New account</button>
 `, content = @`
@@ -21,7 +22,7 @@
         <tbody>
           @for(var user : view.users())
             <tr>
-              <th scope="row"><a href="${PeoplePages.url(user.name())}">${user.name()}</a>@if(!user.enabled()) <span class="badge badge--warn">Disabled</span>@endif</th>
+              <th scope="row"><a href="${PeoplePages.url(user.name())}">${user.name()}</a>@if(!user.enabled()) <span class="badge badge--warn">Disabled</span>@elseif(!user.active()) <span class="badge badge--warn">Suspended</span>@endif@if(user.external().isPresent()) <span class="badge">Company</span>@endif@if(user.fullName().isPresent())<br><span class="muted small">${user.fullName().get()}</span>@endif</th>
               <td>${user.role() == Role.ADMINISTRATOR ? "Administrator" : user.mayRunCommands() ? "User, may run commands" : "User"}</td>
               <td>${String.join(", ", user.groups())}</td>
               <td>${user.signedInMillis().map(formats::time).orElse("Never")}</td>

@@ -11,7 +11,10 @@
 @template.frame.layout(visit = visit, title = user.name(), above = java.util.List.of(new dev.millrace.console.frame.Crumb("People", "/people")), actions = @`
   <a class="button" href="${Url.of("/audit", "user", user.name())}">@template.frame.icon("audit")Activity</a>
   @if(!user.name().equals(visit.caller().name()))
-    <button class="button" type="button" hx-get="${url}/password">@template.frame.icon("lock")New password</button>
+    @if(user.external().isEmpty())
+      <button class="button" type="button" hx-post="${url}/invite">@template.frame.icon("link")Invite</button>
+      <button class="button" type="button" hx-get="${url}/password">@template.frame.icon("lock")New password</button>
+    @endif
     <button class="button" type="button" hx-post="${url}/${user.enabled() ? "disable" : "enable"}">@template.frame.icon("power")${user.enabled() ? "Disable" : "Enable"}</button>
     <button class="button" type="button" hx-get="${url}/remove">@template.frame.icon("delete")Remove</button>
   @endif
@@ -20,6 +23,8 @@
   <p class="voice">
     @if(!user.enabled())
       ${user.name()} is disabled. <span>The account can’t sign in, and its tokens and links don’t work.</span>
+    @elseif(!user.active())
+      ${user.name()} is suspended. <span>The person has left the company’s directory, or has not signed in for too long. Keys, tokens and links work again after a sign-in.</span>
     @elseif(administrator)
       ${user.name()} is an administrator. <span>The account can read and change everything.</span>
     @else
@@ -45,18 +50,22 @@
         @if(!administrator)
           @template.access.withheld(withheld = view.access().withheld(), user = user.name())
         @endif
-        @if(!view.credentials().isEmpty())
+      @template.account.space(visit = visit, name = user.name(), action = url + "/quota")
+      @if(!view.credentials().isEmpty())
         <section class="card" aria-labelledby="credentials">
           <div class="card__head"><h2 id="credentials">Sessions and tokens</h2></div>
           @template.account.credentials(visit = visit, credentials = view.credentials(), kind = "credential", url = url)
         </section>
       @endif
     </div>
-    <form class="card card--padded stack aside" method="post" action="${url}">
-      <h2>Permissions</h2>
-      @template.admin.role(administrator = administrator, commands = user.mayRunCommands() && !administrator)
-      <button class="button button--primary" type="submit">Save the role</button>
-    </form>
+    <div class="stack stack--loose aside">
+      <form class="card card--padded stack" method="post" action="${url}">
+        <h2>Permissions</h2>
+        @template.admin.role(administrator = administrator, commands = user.mayRunCommands() && !administrator)
+        <button class="button button--primary" type="submit">Save the role</button>
+      </form>
+      @template.admin.identity(user = user, url = url)
+    </div>
   </div>
 </div>
 `)

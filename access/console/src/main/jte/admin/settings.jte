@@ -4,6 +4,7 @@
 @import dev.millrace.model.StoragePolicy
 @param dev.millrace.console.frame.Visit visit
 @param SettingsPages.View view
+!{var usages = dev.millrace.console.admin.QuotaForms.buckets(visit);}
 @template.frame.layout(visit = visit, title = "Settings", actions = @`
   <button class="button button--primary" type="button" hx-get="/new-bucket">@template.frame.icon("plus")New bucket</button>
 `, content = @`
@@ -14,7 +15,7 @@
     <div class="scroll" tabindex="0" role="group" aria-label="Buckets">
       <table class="table">
         <thead>
-          <tr><th scope="col">Name</th><th scope="col">Copies</th><th scope="col">Files stay</th><th scope="col">Old versions stay</th><th scope="col"><span class="sr-only">Actions</span></th></tr>
+          <tr><th scope="col">Name</th><th scope="col">Copies</th><th scope="col">Files stay</th><th scope="col">Old versions stay</th><th scope="col">Holds</th><th scope="col"><span class="sr-only">Actions</span></th></tr>
         </thead>
         <tbody>
           @for(var entry : view.buckets())
@@ -30,11 +31,13 @@
               @endif
               <td>${entry.rule().byRequests() ? SettingsPages.period(entry.rule().periodMillis()) + " for each download" : "For ever"}</td>
               <td>${entry.bucket().settings().versioning() == BucketSettings.Versioning.OFF ? "Not kept" : entry.rule().oldVersionsMillis().map(SettingsPages::period).orElse(entry.rule().byRequests() ? "Like files" : "For ever")}</td>
+              <td>@template.files.bucketUse(formats = visit.formats(), usage = usages.get(entry.bucket().name()))</td>
               <td class="num">
                 @if(view.domains().isPresent())
                   <button class="button" type="button" hx-get="${url}/copies" aria-label="Copies of ${name}">Copies</button>
                 @endif
                 <button class="button" type="button" hx-get="${url}/keep" aria-label="How long ${name} keeps files">How long</button>
+                <button class="button" type="button" hx-get="/settings/quotas/${name}" aria-label="Quota of ${name}">Quota</button>
                 <button class="button" type="button" hx-post="${url}/remove" aria-label="Remove if empty: ${name}">Remove if empty</button>
               </td>
             </tr>

@@ -1,6 +1,7 @@
 @param dev.millrace.console.frame.Visit visit
 @param dev.millrace.console.files.FolderPages.Roots view
 !{var administrator = visit.caller().administrator();}
+!{var usages = dev.millrace.console.admin.QuotaForms.buckets(visit);}
 @template.frame.layout(visit = visit, title = "Files", actions = @`
   @if(administrator)
     <button class="button button--primary" type="button" hx-get="/new-bucket">@template.frame.icon("plus")New bucket</button>
@@ -17,7 +18,7 @@
       <div class="section-head"><h2 id="buckets">Buckets</h2><p>Each has its own files, and its own rules for who may use them</p></div>
       <ul class="roots">
         @for(var folder : view.folders())
-          <li><a class="card card--padded file file--folder" href="${folder.url()}">@template.frame.icon("folder")<span>${folder.bucket().value()}${folder.prefix().isEmpty() ? "" : "/" + visit.formats().name(folder.prefix())}</span></a></li>
+          <li class="card card--padded"><a class="file file--folder" href="${folder.url()}">@template.frame.icon("folder")<span>${folder.bucket().value()}${folder.prefix().isEmpty() ? "" : "/" + visit.formats().name(folder.prefix())}</span></a>@template.files.bucketUse(formats = visit.formats(), usage = folder.prefix().isEmpty() ? usages.get(folder.bucket()) : null)</li>
         @endfor
       </ul>
     </section>

@@ -62,6 +62,8 @@
       <p>Sign in again to go on. What you have entered is still there.</p>
       <div class="field"><label for="session-name">Account</label><input class="input" id="session-name" name="name" value="${name}" autocomplete="username" readonly></div>
       <div class="field"><label for="session-password">Password</label><input class="input" id="session-password" name="password" type="password" autocomplete="current-password" required autofocus></div>
+      <div class="stack" data-step></div>
+      <div hx-get="/sign-in/openid-link" hx-trigger="intersect once" hx-swap="outerHTML"></div>
     </div>
     <div class="dialog__actions">
       <a class="button button--quiet" href="/sign-in">Use another account</a>

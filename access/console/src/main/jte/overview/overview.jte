@@ -4,5 +4,6 @@
   @if(visit.caller().administrator())
     <div hidden hx-get="/access/public" hx-trigger="load" hx-target="this" hx-swap="outerHTML"></div>
   @endif
+  <div hidden hx-get="/quota-warnings" hx-trigger="load" hx-target="this" hx-swap="outerHTML"></div>
   @template.overview.state(visit = visit, view = view)
 `)

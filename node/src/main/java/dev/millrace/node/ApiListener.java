@@ -24,6 +24,7 @@ import dev.millrace.http.tls.OwnCertificate;
 import dev.millrace.http.tls.ServerCertificates;
 import dev.millrace.http.tls.ServerKey;
 import dev.millrace.model.Endpoint;
+import dev.millrace.net.Registration;
 import dev.millrace.service.Service;
 import java.net.InetAddress;
 import java.net.URI;
@@ -46,6 +47,7 @@ final class ApiListener implements AutoCloseable {
   private final URI address;
   private final ServerCertificates certificates;
   private final Access access;
+  private final Registration signIn;
 
   /// Where the API is.
   ///
@@ -113,6 +115,7 @@ final class ApiListener implements AutoCloseable {
       s3.close();
       throw e;
     }
+    this.signIn = access.keepSignIn(home.node().toString(), place.web().signIn());
     LOG.info("event=up address={} home={}", address, home.folder());
   }
 
@@ -178,7 +181,8 @@ final class ApiListener implements AutoCloseable {
   @Override
   public void close() {
     try (server;
-        s3) {
+        s3;
+        signIn) {
       RunningNode.retract(home.folder());
       LOG.info("event=stopping home={}", home.folder());
     }

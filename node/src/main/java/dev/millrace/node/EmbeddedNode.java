@@ -33,6 +33,7 @@ import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.recovery.CatalogCopier;
 import dev.millrace.service.Service;
+import dev.millrace.service.ServiceAlerts;
 import dev.millrace.service.files.FileUses;
 import dev.millrace.service.guard.HomeCommand;
 import dev.millrace.storage.LocalStorageNodes;
@@ -280,10 +281,17 @@ public final class EmbeddedNode implements Millrace {
     closing.close();
   }
 
+  Catalog catalog() {
+    return records;
+  }
+
   /// Keeps the ledger, and sends the alerts that the settings ask for, until the result is closed.
   Registration startAlerts() {
     return Registration.of(
         health.start(),
-        AlertDuty.start(records, config.alerts(), told -> health.alerts(admin.nodes(), told)));
+        AlertDuty.start(
+            records,
+            config.alerts(),
+            ServiceAlerts.and(records, told -> health.alerts(admin.nodes(), told))));
   }
 }

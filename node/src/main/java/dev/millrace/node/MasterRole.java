@@ -28,6 +28,7 @@ import dev.millrace.net.peer.Procedures;
 import dev.millrace.net.storage.LeaseDuty;
 import dev.millrace.node.cluster.LeaderAdmin;
 import dev.millrace.recovery.CatalogCopier;
+import dev.millrace.service.ServiceAlerts;
 import dev.millrace.service.volunteers.DoubtedResults;
 import java.time.Duration;
 import java.util.Map;
@@ -141,8 +142,11 @@ final class MasterRole implements AutoCloseable {
           AlertDuty.start(
               begun.catalog(),
               basis.config().alerts(),
-              told ->
-                  results.addTo(AlertRules.ofCluster(admin.status().orElseThrow(), told), told)));
+              ServiceAlerts.and(
+                  begun.catalog(),
+                  told ->
+                      results.addTo(
+                          AlertRules.ofCluster(admin.status().orElseThrow(), told), told))));
       api.lead(admin);
       duties.add(api::follow);
       return duties::close;

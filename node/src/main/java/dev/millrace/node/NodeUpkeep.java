@@ -18,6 +18,7 @@ import dev.millrace.service.audit.AuditChain;
 import dev.millrace.service.audit.AuditExpiry;
 import dev.millrace.service.erase.EraseParts;
 import dev.millrace.service.erase.PendingErasures;
+import dev.millrace.service.quotas.StoredQuotas;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.retention.Expiry;
 import dev.millrace.service.retention.LifecycleExpiry;
@@ -136,6 +137,7 @@ final class NodeUpkeep {
             INDEX_PAUSE,
             new Retention(catalog, time, config.keepResults())::indexJobs),
         new Periodic("audit-chain", CHAIN_PAUSE, new AuditChain(new Records(catalog))::tryToExtend),
+        new Periodic("usage", INDEX_PAUSE, new StoredQuotas(catalog)::finishCounting),
         new Periodic("expiry", EXPIRY_PAUSE, () -> expire(catalog, time, config, ids)),
         new Periodic("retention", RETENTION_PAUSE, () -> retain(catalog, time, config, ids)));
   }

@@ -60,7 +60,8 @@ final class ConsoleAccountTest {
     ConsoleUser stranger = console.stranger();
     var guarded =
         console.routes().stream()
-            .filter(route -> !route.template().matches("/(assets/|sign-|first-run|s/).*"))
+            .filter(
+                route -> !route.template().matches("/(assets/|sign-|first-run|invitation|s/).*"))
             .toList();
     assertThat(guarded)
         .hasSizeGreaterThan(15)

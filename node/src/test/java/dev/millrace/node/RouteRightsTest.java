@@ -61,11 +61,25 @@ final class RouteRightsTest {
           "GET /openapi.json",
           "GET /setup",
           "POST /setup",
-          "POST /sign-in");
+          "POST /sign-in",
+          "GET /sign-in",
+          "POST /sign-in/openid",
+          "POST /sign-in/openid/finish",
+          "POST /sign-in/device",
+          "POST /sign-in/device/poll",
+          "POST /invitation",
+          "POST /invitation/accept",
+          "POST /second-factor",
+          "POST /second-factor/confirm");
 
   /// Routes of users whose requests can't name anything of another.
   private static final Set<String> OWN =
-      Set.of("POST /sign-out", "POST /me/password", "OPTIONS /uploads", "POST /templates");
+      Set.of(
+          "POST /sign-out",
+          "POST /me/password",
+          "POST /me/second-factor/remove",
+          "OPTIONS /uploads",
+          "POST /templates");
 
   /// Routes of users whose answers must name nothing of another.
   private static final Set<String> FILTERED =
@@ -75,6 +89,7 @@ final class RouteRightsTest {
           "GET /jobs/counts",
           "GET /instructions",
           "GET /me",
+          "GET /quotas",
           "GET /health",
           "GET /links",
           "GET /analyses",
@@ -134,6 +149,10 @@ final class RouteRightsTest {
           "POST /jobs/{job}/retry",
           "POST /jobs/{job}/again",
           "DELETE /jobs/{job}",
+          "GET /profile?user={user}",
+          "GET /profile/quota?user={user}",
+          "GET /quotas/{bucket}",
+          "PATCH /profile {'user':'{user}','fullName':'x'}",
           "GET /credentials?user={user}",
           "POST /credentials {'user':'{user}','label':'stolen'}",
           "DELETE /credentials/{id}",

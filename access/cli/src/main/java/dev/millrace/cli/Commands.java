@@ -8,6 +8,7 @@ import dev.millrace.cli.accounts.LoginCommand;
 import dev.millrace.cli.accounts.LogoutCommand;
 import dev.millrace.cli.accounts.RecordsCommand;
 import dev.millrace.cli.accounts.ShareCommand;
+import dev.millrace.cli.accounts.SignInCommand;
 import dev.millrace.cli.accounts.UsersCommand;
 import dev.millrace.cli.accounts.VolunteersCommand;
 import dev.millrace.cli.analysis.AnalyseCommand;
@@ -16,6 +17,7 @@ import dev.millrace.cli.buckets.ImportCommand;
 import dev.millrace.cli.buckets.KeepCommand;
 import dev.millrace.cli.buckets.MakeBucketCommand;
 import dev.millrace.cli.buckets.PolicyCommand;
+import dev.millrace.cli.buckets.QuotaCommand;
 import dev.millrace.cli.buckets.RemoveBucketCommand;
 import dev.millrace.cli.buckets.WhyCommand;
 import dev.millrace.cli.cluster.BalancersCommand;
@@ -114,6 +116,7 @@ final class Commands {
                   new Summary("rb", "BUCKET…", "Remove empty buckets"),
                   new Summary(
                       "policy", "BUCKET [POLICY]", "Show or change how many copies a bucket keeps"),
+                  new Summary("quota", "BUCKET", "Show or change how much a bucket may hold"),
                   new Summary("keep", "BUCKET", "Show or change how long a bucket keeps versions"),
                   new Summary("why", "BUCKET/KEY", "Show how long an object stays, and why"))),
           new Subject(
@@ -146,6 +149,10 @@ final class Commands {
                   new Summary("logout", "", "End that login"),
                   new Summary(
                       "users", "[add|grant|token …]", "List or change accounts, rights and tokens"),
+                  new Summary(
+                      "sign-in",
+                      "[set|test|ls …]",
+                      "Set up LDAP, OpenID Connect or a second factor"),
                   new Summary("groups", "[add|join|grant …]", "List or change groups of accounts"),
                   new Summary("access", "[BUCKET[/KEY]]", "Show who can read, write or delete"),
                   new Summary(
@@ -249,6 +256,7 @@ final class Commands {
       case "mb" -> new MakeBucketCommand();
       case "rb" -> new RemoveBucketCommand();
       case "policy" -> new PolicyCommand();
+      case "quota" -> new QuotaCommand();
       case "keep" -> new KeepCommand();
       case "why" -> new WhyCommand();
       case "share" -> new ShareCommand();
@@ -270,6 +278,7 @@ final class Commands {
       case "down" -> new DownCommand();
       case "status" -> new StatusCommand();
       case "users" -> new UsersCommand();
+      case "sign-in" -> new SignInCommand();
       case "groups" -> new GroupsCommand();
       case "access" -> new AccessCommand();
       case "audit" -> new AuditCommand();

@@ -9,6 +9,7 @@ import dev.millrace.console.admin.AuditPages;
 import dev.millrace.console.admin.GroupPages;
 import dev.millrace.console.admin.MachinePages;
 import dev.millrace.console.admin.PeoplePages;
+import dev.millrace.console.admin.QuotaForms;
 import dev.millrace.console.admin.SettingsPages;
 import dev.millrace.console.admin.VolunteerPages;
 import dev.millrace.console.analyses.ListPages;
@@ -65,6 +66,7 @@ public final class Console {
     MachinePages.addTo(admin);
     VolunteerPages.addTo(admin);
     PeoplePages.addTo(admin);
+    QuotaForms.addTo(routes);
     GroupPages.addTo(admin);
     AccessPages.addTo(admin);
     AuditPages.addTo(admin);

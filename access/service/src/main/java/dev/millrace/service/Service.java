@@ -17,6 +17,7 @@ import dev.millrace.client.s3.S3Access;
 import dev.millrace.content.ContentStore;
 import dev.millrace.content.SharedReads;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.Registration;
 import dev.millrace.service.accounts.Accounts;
 import dev.millrace.service.accounts.Passwords;
 import dev.millrace.service.accounts.RightCheck;
@@ -37,6 +38,7 @@ import dev.millrace.service.files.Trash;
 import dev.millrace.service.guard.Guard;
 import dev.millrace.service.links.LinkVisits;
 import dev.millrace.service.links.Links;
+import dev.millrace.service.quotas.Quotas;
 import dev.millrace.service.records.Exports;
 import dev.millrace.service.records.Handlers;
 import dev.millrace.service.records.Records;
@@ -55,6 +57,7 @@ import dev.millrace.wire.seal.MasterKeys;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -150,6 +153,7 @@ public final class Service implements Access, AutoCloseable {
                 random),
             handlers,
             exports,
+            () -> parts.publicUrl().get().orElse(""),
             () -> s3Endpoint,
             accessRules);
     this.s3 = new S3Guard(this, accounts, accessRules, audit, parts.clock());
@@ -191,6 +195,7 @@ public final class Service implements Access, AutoCloseable {
             engine::jobs,
             shared);
     erasures.addTo(handlers);
+    new Quotas(parts.catalog(), accounts::user, s3, audit, parts.clock()).addTo(handlers);
     new TemplateRecords(records, audit).addTo(handlers);
     this.volunteers =
         new VolunteerAdmin(
@@ -215,6 +220,16 @@ public final class Service implements Access, AutoCloseable {
   @Override
   public Caller authenticateConfidential(String token, String address) {
     return accounts.authenticateConfidential(token, address);
+  }
+
+  @Override
+  public Caller authenticateInBackground(String token, String address, boolean confidential) {
+    return accounts.authenticateInBackground(token, address, confidential);
+  }
+
+  /// As [Accounts#keepSignIn].
+  public Registration keepSignIn(String node, Map<String, String> file) {
+    return accounts.keepSignIn(node, file);
   }
 
   @Override

@@ -78,8 +78,14 @@ public enum ErrorCode {
   NO_SUCH_RECORD(1050, Kind.USER),
   /// An account, group or other record with this name exists already.
   RECORD_EXISTS(1051, Kind.USER),
-  /// The share link has ended. Ask its sender for a new one.
+  /// The share link or the invitation has ended. Ask its sender for a new one.
   LINK_ENDED(1055, Kind.USER),
+  /// The password is right, and the account also needs the code of its second factor.
+  SECOND_FACTOR_NEEDED(1070, Kind.USER),
+  /// The password is right, but the account must set up a second factor in the console first.
+  SECOND_FACTOR_MISSING(1071, Kind.USER),
+  /// The quota of a bucket or an account has no room for the file.
+  QUOTA_EXCEEDED(1072, Kind.USER),
   /// A node that is needed does not answer, or the masters have no majority.
   UNAVAILABLE(2001, Kind.RETRYABLE),
   /// No answer came in time. A change may have been made: check before you repeat it.

@@ -22,6 +22,12 @@ public interface Access {
     return authenticate(token, address);
   }
 
+  /// One of the two, for a request that a page makes by itself. It does not keep an idle session
+  /// alive.
+  default Caller authenticateInBackground(String token, String address, boolean confidential) {
+    return confidential ? authenticateConfidential(token, address) : authenticate(token, address);
+  }
+
   /// Millrace with the rights of this caller. Cheap: make one for each request. It need not be
   /// closed.
   Millrace as(Caller caller);

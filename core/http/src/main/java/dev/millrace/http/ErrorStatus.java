@@ -15,7 +15,7 @@ public final class ErrorStatus {
     return switch (code) {
       case INVALID_ARGUMENT, INVALID_BUCKET_NAME, INVALID_KEY, DIGEST_MISMATCH, INCOMPLETE_BODY ->
           400;
-      case UNAUTHENTICATED -> 401;
+      case UNAUTHENTICATED, SECOND_FACTOR_NEEDED, SECOND_FACTOR_MISSING -> 401;
       case ACCESS_DENIED, OBJECT_LOCKED -> 403;
       case NO_SUCH_BUCKET,
           NO_SUCH_KEY,
@@ -35,7 +35,7 @@ public final class ErrorStatus {
           RECORD_EXISTS ->
           409;
       case PRECONDITION_FAILED -> 412;
-      case TOO_LARGE -> 413;
+      case TOO_LARGE, QUOTA_EXCEEDED -> 413;
       case INVALID_RANGE -> 416;
       case BAD_INPUT, JOB_FAILED, PROGRAM_FAILED, PLUGIN_FAILED, LIMIT_HIT -> 422;
       case LINK_ENDED -> 410;

@@ -33,7 +33,8 @@ public final class FeatureFormat {
   public static final int RECORDS = 8;
 
   /// From this format on the catalog counts jobs, and has an index of them by owner and of those
-  /// that have not ended. It also keeps the sources of each job, and can redact a job.
+  /// that have not ended. It also keeps the sources of each job, can redact a job, and counts and
+  /// limits what buckets and accounts hold.
   public static final int INDEXES = 9;
 
   private FeatureFormat() {}

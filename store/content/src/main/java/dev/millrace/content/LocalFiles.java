@@ -142,6 +142,7 @@ public final class LocalFiles implements Files {
 
   /// A put that requires all copies is never inline: the catalog may have fewer than the policy.
   WriteOrder order(PutRequest request) {
+    QuotaCheck.requireRoom(catalog, request.bucket(), request.key(), request.expectedBytes());
     return new WriteOrder(
         request.bucket(),
         request.key(),

@@ -88,6 +88,7 @@ record LocalObjects(
 
   @Override
   public ObjectInfo put(NewObject object, Body body, ObjectCondition condition) {
+    QuotaCheck.requireRoom(catalog, object.bucket(), object.key(), body.lengthBytes());
     VersionId id = newId();
     Stored empty = describe(object);
     var order = new WriteOrder(object.bucket(), object.key(), id, empty.key(), 0, true, true);

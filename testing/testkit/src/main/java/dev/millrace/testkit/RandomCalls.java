@@ -169,6 +169,7 @@ public final class RandomCalls {
         ifCurrent(),
         replaceChunks(),
         new CatalogCommand.IndexJobs(),
+        new CatalogCommand.CountUsage(),
         new CatalogCommand.RedactJob(nouns.jobId()));
   }
 
@@ -327,7 +328,8 @@ public final class RandomCalls {
           case CatalogCommand.RetryJob _ -> jobs.job();
           case CatalogCommand.ForgetJob _, CatalogCommand.RedactJob _ -> Done.DONE;
           case CatalogCommand.ImportVersion _ -> nouns.storedVersion();
-          case CatalogCommand.Touch _, CatalogCommand.IndexJobs _ -> Done.DONE;
+          case CatalogCommand.Touch _, CatalogCommand.IndexJobs _, CatalogCommand.CountUsage _ ->
+              Done.DONE;
         };
   }
 

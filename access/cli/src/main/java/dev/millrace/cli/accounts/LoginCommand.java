@@ -4,7 +4,6 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
-import dev.millrace.cli.command.Passwords;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.command.UsageException;
@@ -29,7 +28,11 @@ public final class LoginCommand implements Command {
   public void define(Syntax syntax) {
     syntax
         .words("URL", 1, 1, "Address of the server, such as https://files.example.org")
-        .value("NAME", "Name of your account", "--user")
+        .value(
+            "NAME",
+            "Name or e-mail address of your account (default: sign in with a browser, by OpenID Connect)",
+            "--user")
+        .value("CODE", "Code of your second factor, or a recovery code", "--code")
         .flag("Read the password from standard input", "--password-stdin")
         .value("SHA256", "Accept the certificate with this fingerprint", "--fingerprint")
         .example("millrace login https://10.0.0.1:9001 --user ada");
@@ -37,10 +40,10 @@ public final class LoginCommand implements Command {
 
   @Override
   public void run(Arguments arguments, Session session) {
-    String user =
-        arguments
-            .value("--user")
-            .orElseThrow(() -> new UsageException("no account is named: add --user NAME"));
+    Optional<String> named = arguments.value("--user");
+    if (named.isEmpty() && (arguments.flag("--password-stdin") || arguments.flag("--code"))) {
+      throw LoginFlows.noAccount();
+    }
     URI server;
     Optional<Fingerprint> expected;
     try {
@@ -60,13 +63,15 @@ public final class LoginCommand implements Command {
     if (secure) {
       known.put(server, accept(server, expected, known.find(server), session));
     }
-    var request =
-        new AccountOperations.SignIn(
-            user, Passwords.read(arguments, session), Optional.of("millrace login"));
+
     AccountOperations.Issued issued;
     try (Millrace remote = RemoteMillrace.anonymous(server, known.tls(server))) {
-      issued = remote.call(AccountOperations.SIGN_IN, request);
+      issued =
+          named
+              .map(name -> LoginFlows.byPassword(remote, name, arguments, session))
+              .orElseGet(() -> LoginFlows.inBrowser(remote, session));
     }
+    String user = issued.credential().user();
     new Login(server, user, BearerToken.parse(issued.token())).save(home);
     previous
         .flatMap(login -> LogoutCommand.endSession(login, home))

@@ -3,6 +3,7 @@ package dev.millrace.cli.accounts;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.Passwords;
+import dev.millrace.cli.command.QuotaWords;
 import dev.millrace.cli.command.RecordList;
 import dev.millrace.cli.command.Session;
 import dev.millrace.cli.command.SubWords;
@@ -23,7 +24,13 @@ import dev.millrace.client.operation.AccountOperations.RevokeCredential;
 import dev.millrace.client.operation.AccountOperations.SetPassword;
 import dev.millrace.client.operation.AccountOperations.User;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.QuotaOperations;
+import dev.millrace.client.operation.QuotaOperations.AccountUsage;
+import dev.millrace.client.operation.QuotaOperations.SetAccountQuota;
 import dev.millrace.client.operation.RecordJson;
+import dev.millrace.client.operation.SignInOperations;
+import dev.millrace.client.operation.SignInOperations.InvitationLink;
+import dev.millrace.client.operation.SignInOperations.SetProfile;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,8 +41,10 @@ public final class UsersCommand implements Command {
   private static final List<String> USAGES =
       List.of(
           "ls",
-          "add NAME --role --commands --password-stdin",
-          "set NAME --role --commands",
+          "add NAME --role --full-name --email --commands --password-stdin",
+          "set NAME --role --commands --full-name --email --quota --slots",
+          "invite NAME",
+          "reset-second-factor NAME",
           "disable NAME",
           "enable NAME",
           "password NAME --password-stdin",
@@ -57,6 +66,10 @@ public final class UsersCommand implements Command {
             "yes|no",
             "add, set: whether its jobs may run shell commands (default: no)",
             "--commands")
+        .value("TEXT", "add, set: the full name of the person", "--full-name")
+        .value("ADDRESS", "add, set: an e-mail address, which also works for signing in", "--email")
+        .value("SIZE|none", "set: the most bytes of its buckets and results", "--quota")
+        .value("N|none", "set: the most tasks that its jobs run at once", "--slots")
         .flag("add, password: read the password from standard input", "--password-stdin")
         .value("TEXT", "token, key: what it is for", "--label")
         .value(
@@ -89,10 +102,15 @@ public final class UsersCommand implements Command {
     String name = arguments.word(1);
     switch (action) {
       case "add" -> add(name, arguments, session);
-      case "set" ->
-          change(
-              new ChangeUser(name, role(arguments), Optional.empty(), commands(arguments)),
-              session);
+      case "set" -> set(name, arguments, session);
+      case "invite" -> {
+        InvitationLink link = session.millrace().call(SignInOperations.INVITE, new Named(name));
+        session.answer(RecordJson.fields(link), link.url());
+      }
+      case "reset-second-factor" -> {
+        User user = session.millrace().call(SignInOperations.RESET_SECOND_FACTOR, new Named(name));
+        session.answer(RecordJson.fields(user), "turned off the second factor of " + name);
+      }
       case "disable", "enable" ->
           change(
               new ChangeUser(
@@ -155,7 +173,9 @@ public final class UsersCommand implements Command {
             arguments.flag("--password-stdin")
                 ? Optional.of(Passwords.read(arguments, session))
                 : Optional.empty(),
-            commands(arguments).orElse(false));
+            commands(arguments).orElse(false),
+            arguments.value("--full-name"),
+            arguments.value("--email"));
     User user = session.millrace().call(AccountOperations.ADD_USER, request);
     session.answer(
         RecordJson.fields(user),
@@ -167,8 +187,41 @@ public final class UsersCommand implements Command {
               + "' exists already, so the account has no right on it: see 'millrace users grant'");
     }
     if (!user.hasPassword()) {
-      session.remark("it can sign in after 'millrace users password " + name + "'");
+      session.remark(
+          "it can sign in after 'millrace users password "
+              + name
+              + "', or by the link of 'millrace users invite "
+              + name
+              + "'");
     }
+  }
+
+  private static void set(String name, Arguments arguments, Session session) {
+    var change = new ChangeUser(name, role(arguments), Optional.empty(), commands(arguments));
+    var profile =
+        new SetProfile(
+            Optional.of(name), arguments.value("--full-name"), arguments.value("--email"));
+    var limits =
+        new SetAccountQuota(
+            name, QuotaWords.size(arguments, "--quota"), QuotaWords.count(arguments, "--slots"));
+    if (profile.fullName().isPresent() || profile.email().isPresent()) {
+      var _ = session.millrace().call(SignInOperations.SET_PROFILE, profile);
+    }
+    if (limits.limitBytes().isEmpty() && limits.slots().isEmpty()) {
+      change(change, session);
+      return;
+    }
+    AccountUsage usage = QuotaWords.call(session, QuotaOperations.SET_ACCOUNT, limits);
+    Map<String, Object> fields =
+        RecordJson.fields(session.millrace().call(AccountOperations.CHANGE_USER, change));
+    fields.put("quota", RecordJson.fields(usage));
+    session.answer(
+        fields,
+        name
+            + ": uses "
+            + QuotaWords.used(usage.usedBytes(), usage.limitBytes())
+            + "; slots: "
+            + usage.slots().map(Object::toString).orElse("no limit"));
   }
 
   private static void change(ChangeUser request, Session session) {
@@ -191,7 +244,7 @@ public final class UsersCommand implements Command {
     RecordList.print(
         session,
         users,
-        new Table("NAME", "ROLE", "STATE", "COMMANDS", "GROUPS", "RIGHTS"),
+        new Table("NAME", "ROLE", "STATE", "COMMANDS", "GROUPS", "RIGHTS", "PERSON"),
         user ->
             List.of(
                 user.name(),
@@ -199,7 +252,9 @@ public final class UsersCommand implements Command {
                 state(user),
                 user.mayRunCommands() ? "yes" : "no",
                 String.join(",", user.groups()),
-                rights(user)));
+                rights(user),
+                (user.fullName().orElse("") + user.email().map(it -> " <" + it + ">").orElse(""))
+                    .strip()));
   }
 
   private static void token(String name, Arguments arguments, Session session) {
@@ -239,8 +294,11 @@ public final class UsersCommand implements Command {
                 it.label()));
   }
 
-  private static String state(User user) {
-    return user.enabled() ? "enabled" : "disabled";
+  static String state(User user) {
+    if (!user.enabled()) {
+      return "disabled";
+    }
+    return user.active() ? "enabled" : "suspended";
   }
 
   private static String rights(User user) {

@@ -28,7 +28,7 @@ public final class SubWords {
   /// that is the first one.
   ///
   /// @param usages each has the action, its arguments, and the options that it takes. An argument
-  ///   in brackets may be left out
+  ///   in brackets may be left out, and one with `…` may be repeated
   public static String action(String command, List<String> usages, Arguments arguments) {
     List<String> actions = usages.stream().map(usage -> usage.split(" ", 2)[0]).toList();
     List<String> words =
@@ -37,7 +37,11 @@ public final class SubWords {
     String usage = usages.get(actions.indexOf(action));
     List<String> parts = List.of(withoutOptions(usage).split(" ", -1));
     int needed = (int) parts.stream().filter(part -> !part.startsWith("[")).count();
-    count(words, needed, parts.size(), command + " " + withoutOptions(usage));
+    count(
+        words,
+        needed,
+        usage.contains("…") ? Integer.MAX_VALUE : parts.size(),
+        command + " " + withoutOptions(usage));
     for (String option : String.join(" ", usages).split(" ", -1)) {
       if (option.startsWith("--") && arguments.flag(option) && !usage.contains(option)) {
         throw new UsageException(option + " does not work with '" + action + "': leave it out");

@@ -1,6 +1,7 @@
 package dev.millrace.cli.files;
 
 import dev.millrace.base.ByteUnits;
+import dev.millrace.base.MillraceException;
 import dev.millrace.cli.buckets.PolicyWords;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
@@ -12,6 +13,9 @@ import dev.millrace.cli.command.Syntax;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.client.Files;
+import dev.millrace.client.operation.QuotaOperations;
+import dev.millrace.client.operation.QuotaOperations.BucketUsage;
+import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.model.KeySelection;
 import dev.millrace.model.KeySelection.Reach;
 import dev.millrace.model.Listed;
@@ -27,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class DiskUseCommand implements Command {
   private static final int SIZE_COLUMNS = 9;
   private static final int COUNT_COLUMNS = 9;
+
+  /// A whole bucket with more files is not listed further: the catalog has its total.
+  private static final int LISTED_FILES = 1000;
 
   @Override
   public void define(Syntax syntax) {
@@ -58,7 +65,10 @@ public final class DiskUseCommand implements Command {
           names,
           name ->
               sums.add(
-                  files, name, Selected.of(files, name, options, arguments.flag("--versions"))));
+                  files,
+                  name,
+                  Selected.of(files, name, options, arguments.flag("--versions")),
+                  name.path().isEmpty() && !options.filtered() && !arguments.flag("--versions")));
     }
     if (!session.json()) {
       PolicyWords.striped(session).stream()
@@ -96,7 +106,8 @@ public final class DiskUseCommand implements Command {
       this.json = session.json() ? JsonOut.array(session.out()) : null;
     }
 
-    void add(Files files, ObjectName name, Selected selected) {
+    /// @param whole whether all current files of a bucket are selected
+    void add(Files files, ObjectName name, Selected selected, boolean whole) {
       KeySelection selection = selected.selection();
       Iterator<Listed> listing = selected.list(files);
       if (!listing.hasNext() && !name.path().isEmpty()) {
@@ -119,9 +130,27 @@ public final class DiskUseCommand implements Command {
           open.forEach(folder -> count(folder, listed));
         }
         count(root, listed);
+        if (whole && only && root.count == LISTED_FILES && takeTotal(name, root)) {
+          break;
+        }
       }
       close(name, open, "");
       line(name, root);
+    }
+
+    /// False for a user who may read only some folders, and for a server without these totals.
+    private boolean takeTotal(ObjectName name, Open root) {
+      try {
+        BucketUsage usage =
+            session
+                .millrace()
+                .call(QuotaOperations.GET_BUCKET, new RetentionOperations.OfBucket(name.bucket()));
+        root.bytes = usage.currentBytes();
+        root.count = usage.currentFiles();
+        return true;
+      } catch (MillraceException _) {
+        return false;
+      }
     }
 
     // The position in a key where the folders under the named one begin.

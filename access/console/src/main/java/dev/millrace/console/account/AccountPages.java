@@ -3,6 +3,8 @@ package dev.millrace.console.account;
 import dev.millrace.client.operation.AccessKeyOperations;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.Credential;
+import dev.millrace.client.operation.SignInOperations;
+import dev.millrace.client.operation.SignInOperations.SetProfile;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Visit;
@@ -13,13 +15,17 @@ import java.util.concurrent.TimeUnit;
 /// The page "My account": a person's password, tokens, access keys and sessions.
 public final class AccountPages {
   public record View(
-      List<Credential> sessions, List<Credential> tokens, AccessKeyOperations.AccessKeys s3) {}
+      List<Credential> sessions,
+      List<Credential> tokens,
+      AccessKeyOperations.AccessKeys s3,
+      AccountOperations.User user) {}
 
   private AccountPages() {}
 
   public static void addTo(Routes routes) {
     routes.get("/account", AccountPages::show);
     routes.post("/account/password", AccountPages::changePassword);
+    routes.post("/account/name", AccountPages::setName);
     routes.get("/account/new-token", visit -> visit.dialog("account/new-token", ""));
     routes.post("/account/tokens", AccountPages::createToken);
     routes.post("/account/credentials/{id}/revoke", AccountPages::revoke);
@@ -34,7 +40,8 @@ public final class AccountPages {
         new View(
             all.stream().filter(Credential::session).toList(),
             all.stream().filter(credential -> !credential.session()).toList(),
-            visit.call(AccessKeyOperations.LIST, own)));
+            visit.call(AccessKeyOperations.LIST, own),
+            visit.call(SignInOperations.GET_PROFILE, own)));
   }
 
   private static void changePassword(Visit visit) {
@@ -43,6 +50,14 @@ public final class AccountPages {
         AccountOperations.CHANGE_PASSWORD,
         new AccountOperations.ChangePassword(form.text("password"), SignInPages.newPassword(form)));
     visit.done("Changed your password. Your other sessions have ended.", "/account");
+  }
+
+  private static void setName(Visit visit) {
+    visit.call(
+        SignInOperations.SET_PROFILE,
+        new SetProfile(
+            Optional.empty(), Optional.of(visit.form().text("full-name")), Optional.empty()));
+    visit.done("Saved your name.", "/account");
   }
 
   private static void createToken(Visit visit) {

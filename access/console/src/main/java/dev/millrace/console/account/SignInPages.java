@@ -4,10 +4,14 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.SignInOperations;
+import dev.millrace.client.operation.SignInOperations.SignInMethods;
 import dev.millrace.console.frame.Form;
+import dev.millrace.console.frame.Problem;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.console.frame.Visit;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -17,7 +21,8 @@ public final class SignInPages {
   ///
   /// @param next the page to show afterwards
   /// @param firstRun whether there is no administrator yet
-  public record View(String next, boolean firstRun) {}
+  /// @param problem why the person is back at this page; usually empty
+  public record View(String next, boolean firstRun, SignInMethods methods, String problem) {}
 
   private SignInPages() {}
 
@@ -28,18 +33,20 @@ public final class SignInPages {
     routes.open(
         "POST",
         "/sign-in",
-        visit -> {
-          signIn(visit);
-          visit.reload(Url.local(visit.form().text("next")));
-        });
+        visit ->
+            SecondFactorForms.signIn(
+                visit, () -> visit.reload(Url.local(visit.form().text("next")))));
     routes.open(
         "POST",
         "/sign-in/again",
-        visit -> {
-          signIn(visit);
-          visit.done("Signed in. If you were sending a form, send it again.", "");
-        });
+        visit ->
+            SecondFactorForms.signIn(
+                visit,
+                () -> visit.done("Signed in. If you were sending a form, send it again.", "")));
     routes.open("POST", "/sign-out", SignInPages::signOut);
+    OpenIdPages.addTo(routes);
+    InvitationPages.addTo(routes);
+    SecondFactorForms.addTo(routes);
   }
 
   private static void showFirstRun(Visit visit) {
@@ -56,21 +63,37 @@ public final class SignInPages {
     Form form = confidentialForm(visit);
     var request =
         new AccountOperations.FirstRun(
-            form.text("code"), form.required("name").strip(), newPassword(form), browser(visit));
+            form.text("code"),
+            form.required("name").strip().toLowerCase(Locale.ROOT),
+            newPassword(form),
+            browser(visit));
     visit.beginSession(visit.call(AccountOperations.FIRST_RUN, request).token());
     visit.reload("/");
   }
 
   private static void showSignIn(Visit visit) {
     if (visit.exchange().confidential()) {
-      String next = Url.local(visit.query().text("next"));
-      visit.page("account/sign-in", new View(next, needsAdministrator(visit)));
+      visit.page("account/sign-in", view(visit, ""));
     } else {
       showHttps(visit);
     }
   }
 
-  private static void showHttps(Visit visit) {
+  /// Answers with the form for signing in, and says what has failed.
+  static void showProblem(Visit visit, MillraceException failure) {
+    Problem problem = Problem.of(failure);
+    visit.page(problem.status(), "account/sign-in", view(visit, problem.text()));
+  }
+
+  private static View view(Visit visit, String problem) {
+    return new View(
+        Url.local(visit.query().text("next")),
+        needsAdministrator(visit),
+        visit.call(SignInOperations.METHODS, Operation.NONE),
+        problem);
+  }
+
+  static void showHttps(Visit visit) {
     String host = visit.exchange().header("Host").orElse("");
     String query = visit.exchange().rawQuery();
     visit.page(
@@ -78,11 +101,11 @@ public final class SignInPages {
         "https://" + host + visit.exchange().path() + (query.isEmpty() ? "" : "?" + query));
   }
 
-  private static void signIn(Visit visit) {
+  /// What a form for signing in has sent.
+  static AccountOperations.SignIn request(Visit visit) {
     Form form = confidentialForm(visit);
-    var request =
-        new AccountOperations.SignIn(form.required("name"), form.text("password"), browser(visit));
-    visit.beginSession(visit.call(AccountOperations.SIGN_IN, request).token());
+    return new AccountOperations.SignIn(
+        form.required("name"), form.text("password"), browser(visit), form.optional("code"));
   }
 
   private static void signOut(Visit visit) {
@@ -106,7 +129,7 @@ public final class SignInPages {
     return form.text("new-password");
   }
 
-  private static Form confidentialForm(Visit visit) {
+  static Form confidentialForm(Visit visit) {
     if (!visit.exchange().confidential()) {
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED, "password: this connection is not encrypted: use HTTPS");
@@ -120,7 +143,7 @@ public final class SignInPages {
 
   /// Such as `Firefox on Windows`. Browsers also name those that they descend from, so the order
   /// matters.
-  private static Optional<String> browser(Visit visit) {
+  static Optional<String> browser(Visit visit) {
     String agent = visit.exchange().header("User-Agent").orElse("").replace("Edg/", "Edge/");
     String browser = first(agent, "Edge", "Firefox", "Chrome", "Safari").orElse("A browser");
     Optional<String> system = first(agent, "Android", "iPhone", "iPad", "Windows", "Mac", "Linux");

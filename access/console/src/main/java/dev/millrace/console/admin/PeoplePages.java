@@ -56,6 +56,8 @@ public final class PeoplePages {
     routes.get(one + "/remove", PeoplePages::askToRemove);
     routes.post(one + "/remove", PeoplePages::remove);
     routes.post(one + "/credentials/{id}/revoke", PeoplePages::revokeCredential);
+    PersonForms.addTo(routes, one);
+    SignInSettingsPages.addTo(routes);
     GrantForms.addTo(routes, PATH + "/users/", AccountOperations.GRANT, AccountOperations.REVOKE);
   }
 
@@ -97,15 +99,25 @@ public final class PeoplePages {
     String name = form.required("name").strip().toLowerCase(Locale.ROOT);
     var request =
         new AddUser(
-            name, role(form), Optional.of(SignInPages.newPassword(form)), form.checked("commands"));
+            name,
+            role(form),
+            Optional.of(SignInPages.newPassword(form)).filter(it -> !it.isEmpty()),
+            form.checked("commands"),
+            form.optional("full-name"),
+            form.optional("email"));
     User user = visit.call(AccountOperations.ADD_USER, request);
+    String withheld = AccessPages.makeSafe(visit, user);
+    if (!user.hasPassword()) {
+      PersonForms.invite(visit, name);
+      return;
+    }
     visit.done(
         "Made the account "
             + name
             + (user.grants().isEmpty()
                 ? ". A bucket of this name exists already, so it got no right on it."
                 : " and its bucket.")
-            + AccessPages.makeSafe(visit, user),
+            + withheld,
         url(name));
   }
 

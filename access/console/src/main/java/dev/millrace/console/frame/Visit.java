@@ -70,12 +70,19 @@ public final class Visit {
             .cookie(Access.SESSION_COOKIE)
             .orElseThrow(() ->
                 new MillraceException(ErrorCode.UNAUTHENTICATED, "session: none given: sign in"));
-    Caller found =
-        exchange.confidential()
-            ? access.authenticateConfidential(token, exchange.clientAddress())
-            : access.authenticate(token, exchange.clientAddress());
+    Caller found = callerOf(token, exchange.clientAddress());
     found.requireUnlimited("console");
     caller = found;
+  }
+
+  private Caller callerOf(String token, String address) {
+    // A page makes these requests by itself, also while the person is away.
+    if (exchange.path().equals("/events") || exchange.header("Millrace-Background").isPresent()) {
+      return access.authenticateInBackground(token, address, exchange.confidential());
+    }
+    return exchange.confidential()
+        ? access.authenticateConfidential(token, address)
+        : access.authenticate(token, address);
   }
 
   public boolean signedIn() {

@@ -76,6 +76,10 @@ onHtmx("beforeSend", ({ xhr, requestConfig }) => {
   if (requestConfig.verb === "get" && requestConfig.headers["HX-Boosted"]) {
     latest = xhr;
   }
+  // Polling must not keep an idle session alive.
+  if (requestConfig.elt.matches("[hx-trigger^=every]")) {
+    xhr.setRequestHeader("Millrace-Background", "true");
+  }
 });
 
 onHtmx("historyCacheMissLoadError", () => location.reload());

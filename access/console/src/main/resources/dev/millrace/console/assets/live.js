@@ -51,7 +51,7 @@ function showState() {
 /** @param {HTMLElement} element */
 async function fetchInto(element) {
   const options = { redirect: /** @type {const} */ ("error"), signal: AbortSignal.timeout(FETCH_MILLIS) };
-  const answer = await fetch(element.dataset.live ?? "", options);
+  const answer = await fetch(element.dataset.live ?? "", { ...options, headers: { "Millrace-Background": "true" } });
   const model = new DOMParser().parseFromString(await answer.text(), "text/html").getElementById(element.id);
   if (!answer.ok || !model) {
     throw new Error(`status ${answer.status}`);

@@ -17,6 +17,8 @@ import dev.millrace.cluster.alert.Webhook;
 import dev.millrace.gateway.Site;
 import dev.millrace.http.Proxies;
 import dev.millrace.http.tls.KeyFiles;
+import dev.millrace.signin.SignInKey;
+import dev.millrace.signin.SignInSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -27,12 +29,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Reads `millrace.toml`. An unknown key, a wrong type or a value out of range is a failure, so the
 /// node does not start. The message names the key and its expected value.
@@ -41,6 +45,7 @@ public final class ConfigReader {
 
   private final Path file;
   private final Map<ConfigKey, JsonNode> values = new EnumMap<>(ConfigKey.class);
+  private final Map<String, String> signIn = new HashMap<>();
 
   private ConfigReader(Path file) {
     this.file = file;
@@ -74,6 +79,10 @@ public final class ConfigReader {
   }
 
   private void set(String path, String text) {
+    if (isOfSignIn(path)) {
+      takeSignIn(path, TextNode.valueOf(text));
+      return;
+    }
     ConfigKey key = known(path);
     values.put(
         key,
@@ -129,6 +138,10 @@ public final class ConfigReader {
 
   /// Descends into tables, and reads each value by its dotted path.
   private void take(String path, JsonNode node) {
+    if (!node.isObject() && isOfSignIn(path)) {
+      takeSignIn(path, node);
+      return;
+    }
     if (!node.isObject()) {
       values.put(known(path), node);
       return;
@@ -136,6 +149,25 @@ public final class ConfigReader {
     for (Map.Entry<String, JsonNode> field : node.properties()) {
       take(path.isEmpty() ? field.getKey() : path + "." + field.getKey(), field.getValue());
     }
+  }
+
+  private static boolean isOfSignIn(String path) {
+    return ConfigKey.ofPath(path).isEmpty() && SignInKey.ofPath(path).isPresent();
+  }
+
+  private void takeSignIn(String path, JsonNode node) {
+    List<JsonNode> lines = node.isArray() ? node.valueStream().toList() : List.of(node);
+    if (!lines.stream().allMatch(line -> line.isTextual() || line.isIntegralNumber())) {
+      throw wrong(path + " is not text, a whole number or a list of texts", "write it in quotes");
+    }
+    String text = lines.stream().map(JsonNode::asText).collect(Collectors.joining("\n"));
+    try {
+      var _ = SignInSettings.DEFAULTS.with(Map.of(path, text));
+    } catch (MillraceException e) {
+      throw new MillraceException(
+          ErrorCode.CONFIGURATION, "configuration " + file + ": " + e.getMessage(), e);
+    }
+    signIn.put(path, text);
   }
 
   private NodeConfig config() {
@@ -209,7 +241,8 @@ public final class ConfigReader {
     return new SiteConfig(
         new Site(names, url, proxies, plain.equals("on")),
         certificate.map(chain -> new KeyFiles(chain, key.orElse(chain))),
-        s3());
+        s3(),
+        Map.copyOf(signIn));
   }
 
   private S3Config s3() {

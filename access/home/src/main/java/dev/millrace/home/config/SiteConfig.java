@@ -6,12 +6,15 @@ import dev.millrace.http.tls.KeyFiles;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /// The settings for how people reach a gateway.
 ///
 /// @param certificate absent for the node's self-signed one
-public record SiteConfig(Site site, Optional<KeyFiles> certificate, S3Config s3) {
+/// @param signIn the checked values of the `SignInKey`s that are set, by path; some are secret
+public record SiteConfig(
+    Site site, Optional<KeyFiles> certificate, S3Config s3, Map<String, String> signIn) {
   /// The URL of the S3 endpoint that listens at this host and port.
   public URI s3Url(String host, int port) {
     return new Site(site.names(), s3.url(), site.proxies(), site.plainHttp()).publicUrl(host, port);

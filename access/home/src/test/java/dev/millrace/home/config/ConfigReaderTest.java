@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.MillraceException;
+import dev.millrace.signin.SignInKey;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -174,6 +175,24 @@ final class ConfigReaderTest {
               key.defaultText(),
               range,
               key.sentence()));
+    }
+    page.append(
+"""
+
+## Signing in
+
+A gateway copies these keys into the catalog when it starts ([sign-in.md](sign-in.md#settings)).
+
+| key | default | what | meaning |
+|---|---|---|---|
+""");
+    for (SignInKey key : SignInKey.values()) {
+      String choices =
+          key.choices().isEmpty() ? "" : " One of `" + String.join("`, `", key.choices()) + "`.";
+      String fallback = key.defaultText().isEmpty() ? "" : "`" + key.defaultText() + "`";
+      page.append(
+          "| `%s` | %s | %s | %s%s |\n"
+              .formatted(key.path(), fallback, key.label(), key.sentence(), choices));
     }
     Path file = Path.of("..", "..", "docs", "configuration.md");
     if (Boolean.getBoolean("millrace.write-docs")) {

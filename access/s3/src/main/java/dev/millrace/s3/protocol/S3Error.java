@@ -82,6 +82,7 @@ public enum S3Error {
   PRECONDITION_FAILED(412, "PreconditionFailed", "A condition of the request does not hold"),
   REQUEST_HEADER_SECTION_TOO_LARGE(
       400, "RequestHeaderSectionTooLarge", "The headers are too large"),
+  QUOTA_EXCEEDED(403, "QuotaExceeded", "A quota has no room for the object"),
   REQUEST_TIMEOUT(400, "RequestTimeout", "The body did not arrive in time"),
   REQUEST_TIME_TOO_SKEWED(
       403,
@@ -98,7 +99,7 @@ public enum S3Error {
   UNRESOLVABLE_GRANT_BY_EMAIL(
       400,
       "UnresolvableGrantByEmailAddress",
-      "Accounts have no email address: name the account by its ID");
+      "Grants take no email address: name the account by its ID");
 
   private final int status;
   private final String code;
@@ -131,9 +132,11 @@ public enum S3Error {
   public static S3Error of(ErrorCode code) {
     return switch (code) {
       case INVALID_ARGUMENT, INVALID_KEY, BAD_INPUT -> INVALID_ARGUMENT;
-      case ACCESS_DENIED, LINK_ENDED, OBJECT_LOCKED -> ACCESS_DENIED;
+      case ACCESS_DENIED, LINK_ENDED, SECOND_FACTOR_NEEDED, SECOND_FACTOR_MISSING, OBJECT_LOCKED ->
+          ACCESS_DENIED;
       case UNAUTHENTICATED -> INVALID_ACCESS_KEY_ID;
       case PRECONDITION_FAILED -> PRECONDITION_FAILED;
+      case QUOTA_EXCEEDED -> QUOTA_EXCEEDED;
       case NO_SUCH_BUCKET -> NO_SUCH_BUCKET;
       case BUCKET_EXISTS -> BUCKET_ALREADY_EXISTS;
       case BUCKET_NOT_EMPTY -> BUCKET_NOT_EMPTY;

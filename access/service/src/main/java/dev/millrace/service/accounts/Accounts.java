@@ -5,10 +5,12 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.s3.S3Access;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.Registration;
 import dev.millrace.service.audit.Audit;
 import dev.millrace.service.records.Exports;
 import dev.millrace.service.records.FreshCache;
@@ -19,6 +21,7 @@ import dev.millrace.service.records.Row;
 import dev.millrace.wire.seal.MasterKeys;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -43,9 +46,15 @@ public final class Accounts {
     Supplier<Bytes> secret() {
       return keys::apiToken;
     }
+
+    byte[] randomBytes(int count) {
+      byte[] bytes = new byte[count];
+      random.nextBytes(bytes);
+      return bytes;
+    }
   }
 
-  private record Shown(String token, boolean confidential) {}
+  private record Shown(String token, boolean confidential, boolean used) {}
 
   private final Directory directory;
   private final Credentials credentials;
@@ -55,13 +64,17 @@ public final class Accounts {
   private final Withheld withheld;
   private final PolicyRules policies;
   private final FreshCache<Shown, Caller> byToken;
+  private final ExternalSignIn external;
+  private final SignInAdmin signInAdmin;
   private final FreshCache<String, S3Access.Key> byAccessKey;
 
+  /// @param publicUrl of this gateway, for invitations
   /// @param s3Endpoint the URL that is shown with access keys
   public Accounts(
       Parts parts,
       Handlers handlers,
       Exports exports,
+      Supplier<String> publicUrl,
       Supplier<String> s3Endpoint,
       PolicyRules policies) {
     this.policies = policies;
@@ -69,20 +82,39 @@ public final class Accounts {
     this.byAccessKey = new FreshCache<>(parts.clock());
     this.directory = new Directory(parts.records(), parts.catalog());
     var limits = new KeyLimits(parts.catalog(), parts.records());
+    var settings = new StoredSettings(parts);
+    var rules = new SessionRules(settings::get);
     this.credentials =
         new Credentials(
-            parts.records(), directory, limits, parts.audit(), parts.clock(), parts.random());
+            parts.records(),
+            directory,
+            limits,
+            parts.audit(),
+            parts.clock(),
+            parts.random(),
+            rules);
     this.accessKeys = new AccessKeys(parts, directory, limits, policies);
     this.temporaryKeys = new TemporaryKeys(parts, directory);
     this.withheld = new Withheld(parts, directory);
     this.users = new Users(parts, directory, credentials);
-    var signIn = new SignIn(parts, directory, credentials, users);
+    var groups = new Groups(parts.records(), directory, parts.audit());
+    var externalAccounts = new ExternalAccounts(parts, directory, users, groups);
+    this.external = new ExternalSignIn(parts, settings, externalAccounts);
+    var departures = new DepartureCheck(parts, directory, settings, externalAccounts);
+    this.signInAdmin = new SignInAdmin(parts, directory, settings, credentials, groups, departures);
+    var signIn = new SignIn(parts, directory, credentials, users, rules, external);
     credentials.addTo(handlers, exports);
     withheld.addTo(handlers);
     accessKeys.addTo(handlers, exports, s3Endpoint);
     users.addTo(handlers, exports);
     signIn.addTo(handlers);
-    new Groups(parts.records(), directory, parts.audit()).addTo(handlers, exports);
+    groups.addTo(handlers, exports);
+    external.addTo(handlers, signIn);
+    signInAdmin.addTo(handlers);
+    new AccountLinks(parts, directory, users, settings).addTo(handlers);
+    new Profiles(parts.records(), directory, users).addTo(handlers);
+    new Invitations(parts, directory, users, publicUrl).addTo(handlers);
+    new SecondFactors(parts, directory, users, signIn).addTo(handlers);
     new FirstRun(parts, directory, users, signIn).addTo(handlers);
   }
 
@@ -90,6 +122,10 @@ public final class Accounts {
     return List.of(
         Account.KIND,
         Account.Name.KIND,
+        Account.Name.ALIAS,
+        Invitations.KIND,
+        StoredSettings.KIND,
+        DepartureCheck.KIND,
         StoredGroup.KIND,
         Credentials.KIND,
         StoredKey.LASTING,
@@ -100,17 +136,39 @@ public final class Accounts {
 
   /// As [dev.millrace.client.Access#authenticate].
   public Caller authenticate(String token, String address) {
-    return byToken.get(new Shown(token, false), this::withToken).from(address);
+    return byToken.get(new Shown(token, false, true), this::withToken).from(address);
   }
 
   /// As [dev.millrace.client.Access#authenticateConfidential].
   public Caller authenticateConfidential(String token, String address) {
-    return byToken.get(new Shown(token, true), this::withToken).from(address);
+    return byToken.get(new Shown(token, true, true), this::withToken).from(address);
+  }
+
+  /// As [dev.millrace.client.Access#authenticateInBackground].
+  public Caller authenticateInBackground(String token, String address, boolean confidential) {
+    return byToken.get(new Shown(token, confidential, false), this::withToken).from(address);
+  }
+
+  /// The caller for a token of the OpenID provider, with the rights that it has in S3. Showing a
+  /// token counts as a sign-in, so it makes or updates the account.
+  ///
+  /// @throws MillraceException UNAUTHENTICATED
+  public Caller withWebToken(String token, String address) {
+    return directory
+        .caller(external.byWebToken(token, address).id(), "")
+        .orElseThrow(SignIn::refusal)
+        .from(address);
+  }
+
+  /// Stores the settings for signing in that a node's file has. Then it checks who has left, until
+  /// the result is closed.
+  public Registration keepSignIn(String node, Map<String, String> file) {
+    return signInAdmin.start(node, file);
   }
 
   private Caller withToken(Shown shown) {
     return credentials
-        .caller(shown.token)
+        .caller(shown.token, shown.used)
         .map(caller -> policies.outsideS3(caller, shown.confidential))
         .orElseThrow(() ->
             new MillraceException(
@@ -155,6 +213,11 @@ public final class Accounts {
       throw AccessKeys.unknown();
     }
     return latest.from(caller.address());
+  }
+
+  /// The caller's own account, or for administrators any.
+  public AccountOperations.User user(Caller caller, Optional<String> name) {
+    return directory.view(directory.named(caller, name, "details").value());
   }
 
   /// The id of the account with this name, also when it is disabled.

@@ -22,7 +22,6 @@ import dev.millrace.service.records.Kind;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -34,7 +33,6 @@ import java.util.stream.Collectors;
 /// hexadecimal digits in all. Its record lies under `ACCOUNT/SHA-256`, so one read finds a secret,
 /// and one listing finds those of an account. Thread-safe.
 final class Credentials {
-  static final Duration SESSION_LIFE = Duration.ofDays(30);
 
   /// Of one account. A further session ends the oldest one. A further token is refused.
   private static final int MOST_SESSIONS = 100;
@@ -52,7 +50,15 @@ final class Credentials {
       String address,
       long createdMillis,
       Optional<Long> expiresMillis,
-      Optional<KeyLimit> limit) {}
+      Optional<KeyLimit> limit) {
+    long endMillis() {
+      return expiresMillis.orElse(Long.MAX_VALUE);
+    }
+
+    Stored endingAt(long millis) {
+      return new Stored(user, session, label, address, createdMillis, Optional.of(millis), limit);
+    }
+  }
 
   static final Kind<Stored> KIND = new Kind<>("credential", Stored.class, Kind.Access.GRANTS);
 
@@ -62,6 +68,7 @@ final class Credentials {
   private final Audit audit;
   private final Clock clock;
   private final SecureRandom random;
+  private final SessionRules rules;
 
   Credentials(
       Records records,
@@ -69,13 +76,15 @@ final class Credentials {
       KeyLimits limits,
       Audit audit,
       Clock clock,
-      SecureRandom random) {
+      SecureRandom random,
+      SessionRules rules) {
     this.records = records;
     this.directory = directory;
     this.limits = limits;
     this.audit = audit;
     this.clock = clock;
     this.random = random;
+    this.rules = rules;
   }
 
   void addTo(Handlers handlers, Exports exports) {
@@ -88,17 +97,55 @@ final class Credentials {
   }
 
   /// The caller that has this secret, if it is valid.
-  Optional<Caller> caller(String secret) {
+  ///
+  /// @param used whether the request keeps a session alive
+  Optional<Caller> caller(String secret, boolean used) {
     if (!SECRET.matcher(secret).matches()) {
       return Optional.empty();
     }
     return records
         .get(KIND, keyOf(secret))
         .filter(this::valid)
+        .filter(row -> !row.value().session() || goesOn(row, used))
         .flatMap(row ->
             directory
                 .caller(secret.substring(0, ID_CHARS), idOf(row.key()))
                 .map(it -> limits.apply(it, row.value().limit(), Optional.empty())));
+  }
+
+  private boolean goesOn(Row<Stored> session, boolean used) {
+    Optional<Account> account =
+        records
+            .get(Account.KIND, session.key().substring(0, ID_CHARS))
+            .map(Row::value)
+            .filter(it -> !rules.lacksSecondFactor(it));
+    if (account.isPresent() && used) {
+      moveEnd(
+          session,
+          rules.endMillis(account.get(), session.value().createdMillis(), clock.currentMillis()));
+    }
+    return account.isPresent();
+  }
+
+  /// Applies the idle limit to the sessions that began without it.
+  void shortenSessions() {
+    long latest = rules.idleEndMillis(clock.currentMillis());
+    records.all(KIND, "").stream()
+        .filter(row -> row.value().session() && row.value().endMillis() > latest)
+        .forEach(row -> moveEnd(row, latest));
+  }
+
+  private void moveEnd(Row<Stored> session, long endMillis) {
+    try {
+      if (Math.abs(endMillis - session.value().endMillis()) > SessionRules.SLACK_MILLIS) {
+        records.change(KIND.replace(session, session.value().endingAt(endMillis)));
+      }
+    } catch (MillraceException e) {
+      // Another request was first. And a person must be able to delete files from a full disk.
+      if (e.code() != ErrorCode.PRECONDITION_FAILED && e.code() != ErrorCode.DISK_FULL) {
+        throw e;
+      }
+    }
   }
 
   /// Makes a session, and adds the changes that store it to `changes`.
@@ -106,10 +153,16 @@ final class Credentials {
     List<Row<Stored>> sessions =
         current(account, changes).stream().filter(row -> row.value().session()).toList();
     sessions.stream().skip(MOST_SESSIONS - 1).forEach(row -> changes.add(KIND.delete(row.key())));
+    long now = clock.currentMillis();
     return issue(
         account,
         stored(
-            account, true, label, address, Optional.of(SESSION_LIFE.toMillis()), Optional.empty()),
+            account,
+            true,
+            label,
+            address,
+            Optional.of(rules.endMillis(account, now, now) - now),
+            Optional.empty()),
         changes);
   }
 
@@ -243,7 +296,7 @@ final class Credentials {
   }
 
   private boolean valid(Row<Stored> row) {
-    return row.value().expiresMillis().orElse(Long.MAX_VALUE) > clock.currentMillis();
+    return row.value().endMillis() > clock.currentMillis();
   }
 
   private static Credential view(String key, Stored stored, String current) {

@@ -7,6 +7,7 @@ import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Grant;
 import dev.millrace.client.access.Permission;
 import dev.millrace.client.access.Role;
+import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.Group;
 import dev.millrace.client.operation.AccountOperations.User;
 import dev.millrace.model.BucketName;
@@ -58,6 +59,20 @@ final class Directory {
             .get(Account.Name.KIND, name)
             .flatMap(row -> records.get(Account.KIND, row.value().id()))
         : Optional.empty();
+  }
+
+  /// The account with this name or e-mail address, in any letter case.
+  Optional<Account> bySignInName(String typed) {
+    String name = Profiles.folded(typed);
+    return (name.contains("@") ? byAlias(name) : find(name)).map(Row::value);
+  }
+
+  /// The account with this [Account#alias].
+  Optional<Row<Account>> byAlias(String alias) {
+    return records
+        .get(Account.Name.ALIAS, alias)
+        .flatMap(row -> records.get(Account.KIND, row.value().id()))
+        .filter(row -> row.value().alias().equals(Optional.of(alias)));
   }
 
   Row<Account> account(String name) {
@@ -113,12 +128,12 @@ final class Directory {
     return records.all(StoredGroup.KIND, "").stream().map(Row::value).toList();
   }
 
-  /// The caller that an account is at present. Empty when it is disabled or removed.
+  /// The caller that an account is at present. Empty when it is disabled, suspended or removed.
   Optional<Caller> caller(String id, String credential) {
     return records
         .get(Account.KIND, id)
         .map(Row::value)
-        .filter(Account::enabled)
+        .filter(Account::active)
         .map(account -> {
           List<StoredGrant> grants = new ArrayList<>(account.grants());
           groups().stream()
@@ -167,6 +182,10 @@ final class Directory {
         .toList();
   }
 
+  User view(Account account) {
+    return view(account, groups());
+  }
+
   User view(Account account, List<StoredGroup> groups) {
     return new User(
         account.id(),
@@ -181,7 +200,15 @@ final class Directory {
             .map(StoredGroup::name)
             .toList(),
         account.createdMillis(),
-        account.signedInMillis());
+        account.signedInMillis(),
+        account.fullName(),
+        account.email(),
+        account.hasSecondFactor(),
+        account
+            .external()
+            .map(link ->
+                new AccountOperations.ExternalIdentity(
+                    link.issuer(), link.subject(), link.suspended())));
   }
 
   Group view(StoredGroup group, List<Account> accounts) {

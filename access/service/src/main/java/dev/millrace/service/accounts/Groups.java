@@ -7,20 +7,23 @@ import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.Group;
 import dev.millrace.client.operation.AccountOperations.Membership;
 import dev.millrace.client.operation.AccountOperations.Rights;
+import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.service.audit.Audit;
 import dev.millrace.service.records.Exports;
 import dev.millrace.service.records.Handlers;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
 import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// The operations with which administrators manage groups.
 final class Groups {
   /// Every check of a caller reads all groups.
   private static final int MOST_GROUPS = 1000;
 
-  private static final int MOST_MEMBERS = 1000;
+  private static final int MOST_MEMBERS = 10_000;
 
   private final Records records;
   private final Directory directory;
@@ -89,23 +92,45 @@ final class Groups {
         request.name(),
         member ? "add-member" : "remove-member",
         request.name() + " " + request.user(),
-        group -> {
-          List<String> members =
-              directory.accounts().stream()
-                  .map(Account::id)
-                  .filter(other -> other.equals(id) ? member : group.members().contains(other))
-                  .toList();
-          if (members.size() > MOST_MEMBERS) {
-            throw new MillraceException(
-                ErrorCode.TOO_LARGE,
-                "group '"
-                    + group.name()
-                    + "': more than "
-                    + MOST_MEMBERS
-                    + " members: make a second group");
-          }
-          return new StoredGroup(group.name(), members, group.grants());
-        });
+        group -> withMember(group, id, member));
+  }
+
+  void addUnlessPresent(Caller caller, String name) {
+    if (records.get(StoredGroup.KIND, name).isEmpty()) {
+      var _ = add(caller, name);
+    }
+  }
+
+  /// The changes by which an account is in the groups `after`, and in no other one of `before`. A
+  /// group that does not exist is left out.
+  List<RecordChange> move(String id, List<String> before, List<String> after) {
+    return Stream.concat(before.stream(), after.stream())
+        .distinct()
+        .flatMap(name -> records.get(StoredGroup.KIND, name).stream())
+        .filter(row -> row.value().members().contains(id) != after.contains(row.key()))
+        .map(row ->
+            StoredGroup.KIND.replace(row, withMember(row.value(), id, after.contains(row.key()))))
+        .toList();
+  }
+
+  /// It also drops the members that were removed.
+  private StoredGroup withMember(StoredGroup group, String id, boolean member) {
+    Set<String> present = Set.copyOf(group.members());
+    List<String> members =
+        directory.accounts().stream()
+            .map(Account::id)
+            .filter(other -> other.equals(id) ? member : present.contains(other))
+            .toList();
+    if (members.size() > MOST_MEMBERS) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "group '"
+              + group.name()
+              + "': more than "
+              + MOST_MEMBERS
+              + " members: make a second group");
+    }
+    return new StoredGroup(group.name(), members, group.grants());
   }
 
   private Group setRights(Caller caller, Rights request, boolean granted) {

@@ -8,26 +8,36 @@ import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.ChangePassword;
 import dev.millrace.client.operation.AccountOperations.Issued;
 import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.service.audit.Audit;
 import dev.millrace.service.records.Handlers;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
-/// The operations that check the password of an account.
+/// The operations that check a password and a second factor, and begin sessions.
 final class SignIn {
   private final Accounts.Parts parts;
   private final Directory directory;
   private final Credentials credentials;
   private final Users users;
+  private final SessionRules rules;
+  private final ExternalSignIn external;
 
-  SignIn(Accounts.Parts parts, Directory directory, Credentials credentials, Users users) {
+  SignIn(
+      Accounts.Parts parts,
+      Directory directory,
+      Credentials credentials,
+      Users users,
+      SessionRules rules,
+      ExternalSignIn external) {
     this.parts = parts;
     this.directory = directory;
     this.credentials = credentials;
     this.users = users;
+    this.rules = rules;
+    this.external = external;
   }
 
   void addTo(Handlers handlers) {
@@ -41,22 +51,35 @@ final class SignIn {
   }
 
   private Issued signIn(Caller caller, AccountOperations.SignIn request) {
-    String name = request.name().strip().toLowerCase(Locale.ROOT);
-    Account account =
-        verified(name, request.password(), caller.address()).orElseThrow(SignIn::refusal);
+    Optional<Account> known = directory.bySignInName(request.name());
+    // The password of a local account never goes to the directory, and does not depend on it.
+    Optional<Account> verified =
+        known.flatMap(Account::passwordHash).isEmpty() && external.hasDirectory()
+            ? external.byPassword(request.name(), known, request.password(), caller.address())
+            : local(request.name(), request.password(), caller.address());
+    Account account = verified.orElseThrow(SignIn::refusal);
+    if (account.hasSecondFactor()) {
+      String code =
+          request
+              .code()
+              .filter(it -> !it.isBlank())
+              .orElseThrow(() ->
+                  new MillraceException(
+                      ErrorCode.SECOND_FACTOR_NEEDED,
+                      "sign-in: the account has a second factor: also give the code of your app, or a recovery code"));
+      requireCode(account, code, caller.address());
+    } else if (rules.lacksSecondFactor(account)) {
+      throw new MillraceException(
+          ErrorCode.SECOND_FACTOR_MISSING,
+          "sign-in: the account needs a second factor: sign in with a browser once, to set it up");
+    }
     return beginSession(account, request.label().orElse(""), caller.address());
   }
 
   /// Begins a session, unless the account was disabled or got another password in the meantime.
   Issued beginSession(Account verified, String label, String address) {
     return Records.retrying(() -> {
-      Row<Account> row =
-          parts
-              .records()
-              .get(Account.KIND, verified.id())
-              .filter(it ->
-                  it.value().enabled() && it.value().passwordHash().equals(verified.passwordHash()))
-              .orElseThrow(SignIn::refusal);
+      Row<Account> row = unchanged(verified);
       List<RecordChange> changes = new ArrayList<>();
       changes.add(Account.KIND.replace(row, row.value().signedInAt(parts.clock().currentMillis())));
       changes.add(
@@ -67,14 +90,42 @@ final class SignIn {
     });
   }
 
+  /// Uses a code up, or counts it as wrong and fails. The outcome is committed before it is told.
+  ///
+  /// @return the factor after the code
+  SecondFactor requireCode(Account verified, String code, String address) {
+    SecondFactor next =
+        Records.retrying(() -> {
+          Row<Account> row = unchanged(verified);
+          SecondFactor tried =
+              row.value()
+                  .secondFactor()
+                  .orElseThrow(SignIn::wrongCode)
+                  .after(code, parts.keys(), parts.clock().currentMillis());
+          parts
+              .records()
+              .change(Account.KIND.replace(row, row.value().withSecondFactor(Optional.of(tried))));
+          return tried;
+        });
+    if (next.failures() > 0) {
+      parts
+          .audit()
+          .record(claimed(verified.name(), address), "second-factor-failed", verified.name());
+      throw wrongCode();
+    }
+    return next;
+  }
+
+  private Row<Account> unchanged(Account verified) {
+    return parts
+        .records()
+        .get(Account.KIND, verified.id())
+        .filter(row -> row.value().active() && row.value().signsInLike(verified))
+        .orElseThrow(SignIn::refusal);
+  }
+
   private void changePassword(Caller caller, ChangePassword request) {
-    Account account =
-        verified(caller.name(), request.password(), caller.address())
-            .filter(it -> it.id().equals(caller.id()))
-            .orElseThrow(() ->
-                new MillraceException(
-                    ErrorCode.ACCESS_DENIED,
-                    "present password: it is wrong: type it again, or ask an administrator for a new one"));
+    Account account = own(caller, request.password());
     Optional<String> hash = Optional.of(parts.passwords().hashOfAccount(request.newPassword()));
     var _ =
         users.update(
@@ -90,27 +141,51 @@ final class SignIn {
             });
   }
 
+  /// The caller's account, if it has this password.
+  Account own(Caller caller, String password) {
+    directory.find(caller.name()).map(Row::value).ifPresent(Users::requireLocal);
+    return local(caller.name(), password, caller.address())
+        .filter(it -> it.id().equals(caller.id()))
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.ACCESS_DENIED,
+                "present password: it is wrong: type it again, or ask an administrator for a new one"));
+  }
+
   /// The account, if it is enabled and has this password. An unknown name takes the same time.
-  private Optional<Account> verified(String name, String password, String address) {
-    Optional<Account> known = directory.find(name).map(Row::value);
+  Optional<Account> local(String typed, String password, String address) {
+    Optional<Account> known = directory.bySignInName(typed);
     Optional<String> hash = known.filter(Account::enabled).flatMap(Account::passwordHash);
-    if (parts.throttle().attempt(name, address, () -> parts.passwords().matches(password, hash))) {
+    String counted = known.map(Account::name).orElse(Profiles.folded(typed));
+    if (parts
+        .throttle()
+        .attempt(counted, address, () -> parts.passwords().matches(password, hash))) {
       return known;
     }
-    // An unknown name may be a password in the wrong field, so it is not logged.
-    String shown = known.map(Account::name).orElse("(unknown)");
-    parts.audit().record(claimed(shown, address), "sign-in-failed", shown);
+    logFailure(parts.audit(), known.map(Account::name), address);
     return Optional.empty();
   }
 
+  /// An unknown name may be a password in the wrong field, so it is not logged.
+  static void logFailure(Audit audit, Optional<String> known, String address) {
+    String shown = known.orElse("(unknown)");
+    audit.record(claimed(shown, address), "sign-in-failed", shown);
+  }
+
   /// A name for the audit log.
-  private static Caller claimed(String name, String address) {
+  static Caller claimed(String name, String address) {
     return new Caller("", name, Role.USER, false, List.of(), address);
   }
 
-  private static MillraceException refusal() {
+  static MillraceException refusal() {
     return new MillraceException(
         ErrorCode.UNAUTHENTICATED,
         "sign-in: wrong name or password, or the account is disabled: try again, or ask an administrator");
+  }
+
+  private static MillraceException wrongCode() {
+    return new MillraceException(
+        ErrorCode.UNAUTHENTICATED,
+        "code: it is wrong, or was used already: enter the next one, and check the clock of your phone");
   }
 }

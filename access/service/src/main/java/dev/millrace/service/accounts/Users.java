@@ -15,10 +15,12 @@ import dev.millrace.client.operation.AccountOperations.User;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.service.quotas.StoredQuotas;
 import dev.millrace.service.records.Exports;
 import dev.millrace.service.records.Handlers;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
+import dev.millrace.wire.catalog.QuotaRecords;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -65,21 +67,29 @@ final class Users {
   Account add(Caller caller, AddUser request, List<RecordChange> with) {
     String name = Directory.checkedName("account", request.name());
     Account account =
-        new Account(
-            Text.hex(parts.random().nextLong()),
-            name,
-            request.role(),
-            true,
-            request.mayRunCommands(),
-            request.password().map(parts.passwords()::hashOfAccount),
-            List.of(),
-            parts.clock().currentMillis(),
-            Optional.empty());
+        Profiles.with(blank(name), request.fullName(), request.email())
+            .with(request.role(), true, request.mayRunCommands())
+            .withPassword(request.password().map(parts.passwords()::hashOfAccount));
+    if (account.fullName().isPresent() || account.email().isPresent()) {
+      records.requireUpgraded();
+    }
+    return create(caller, account, with);
+  }
+
+  /// An account with a new id, which is not stored yet.
+  Account blank(String name) {
+    return Account.of(Text.hex(parts.random().nextLong()), name, parts.clock().currentMillis());
+  }
+
+  /// As [#add]. RECORD_EXISTS when the name or the alias is taken.
+  Account create(Caller caller, Account account, List<RecordChange> with) {
+    String name = account.name();
     List<RecordChange> changes = new ArrayList<>(with);
     changes.add(Account.KIND.create(account.id(), account));
     changes.add(Account.Name.KIND.create(name, new Account.Name(account.id())));
-    changes.add(parts.audit().entry(caller, "add-user", name + " " + request.role().word()));
-    if (with.isEmpty() && request.role() == Role.ADMINISTRATOR) {
+    changes.addAll(claimAlias(account));
+    changes.add(parts.audit().entry(caller, "add-user", name + " " + account.role().word()));
+    if (with.isEmpty() && account.role() == Role.ADMINISTRATOR) {
       changes.add(FirstRun.close());
     }
     try {
@@ -91,6 +101,7 @@ final class Users {
             "account '" + name + "': it exists already: choose another name",
             e);
       }
+      var _ = claimAlias(account); // It fails with the cause when that was taken meanwhile.
       throw e;
     }
     return withOwnBucket(caller, account);
@@ -112,6 +123,7 @@ final class Users {
               + e.getMessage(),
           e);
     }
+    new StoredQuotas(parts.catalog()).noteMaker(bucket.name(), account.id());
     return grantAll(caller, account.name(), bucket);
   }
 
@@ -152,7 +164,11 @@ final class Users {
     Optional<String> hash = Optional.of(parts.passwords().hashOfAccount(request.password()));
     return view(
         update(
-            caller, request.name(), "set-password", request.name(), it -> it.withPassword(hash)));
+            caller,
+            request.name(),
+            "set-password",
+            request.name(),
+            it -> requireLocal(it).withPassword(hash)));
   }
 
   private User grant(Caller caller, Rights request) {
@@ -178,25 +194,69 @@ final class Users {
             it -> it.withGrants(StoredGrant.remove(directory.inForce(it.grants()), request))));
   }
 
-  /// Changes an account. Its sessions end when it is disabled or gets another password, except the
-  /// caller's own.
+  /// Changes an account, with the consequences of [#replacing].
   Account update(
       Caller caller, String name, String action, String subject, UnaryOperator<Account> change) {
     return Records.retrying(() -> {
       Row<Account> row = directory.account(name);
       Account next = change.apply(row.value());
-      List<RecordChange> changes = new ArrayList<>();
-      changes.add(Account.KIND.replace(row, next));
+      List<RecordChange> changes = new ArrayList<>(replacing(caller, row, next));
       changes.add(parts.audit().entry(caller, action, subject));
-      if (!next.enabled() || !next.passwordHash().equals(row.value().passwordHash())) {
-        changes.addAll(credentials.endSessions(next, caller.credential()));
-      }
       if (next.role() == Role.ADMINISTRATOR) {
         changes.add(FirstRun.close());
       }
       records.change(changes);
       return next;
     });
+  }
+
+  /// The changes that store an account. When it stops being active or gets another way to sign in,
+  /// its invitation and its sessions end, except the caller's own.
+  List<RecordChange> replacing(Caller caller, Row<Account> row, Account next) {
+    List<RecordChange> changes = new ArrayList<>(List.of(Account.KIND.replace(row, next)));
+    if (!next.alias().equals(row.value().alias())) {
+      row.value().alias().map(Account.Name.ALIAS::delete).ifPresent(changes::add);
+      changes.addAll(claimAlias(next));
+    }
+    if (!next.active() || !next.signsInLike(row.value())) {
+      changes.addAll(credentials.endSessions(next, caller.credential()));
+      changes.add(Invitations.KIND.delete(next.id()));
+    }
+    return changes;
+  }
+
+  private List<RecordChange> claimAlias(Account account) {
+    account
+        .alias()
+        .flatMap(directory::byAlias)
+        .filter(other -> !other.key().equals(account.id()))
+        .ifPresent(other -> {
+          throw new MillraceException(
+              ErrorCode.RECORD_EXISTS,
+              (account.external().isPresent() ? "person" : "e-mail address")
+                  + " for '"
+                  + account.name()
+                  + "': it belongs to the account '"
+                  + other.value().name()
+                  + "': change or remove that account first");
+        });
+    return account
+        .alias()
+        .map(alias -> Account.Name.ALIAS.create(alias, new Account.Name(account.id())))
+        .stream()
+        .toList();
+  }
+
+  /// Returns the account, unless it belongs to a directory or a provider.
+  static Account requireLocal(Account account) {
+    if (account.external().isPresent()) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "account '"
+              + account.name()
+              + "': its password and details come from the company sign-in: change them there");
+    }
+    return account;
   }
 
   private void remove(Caller caller, String name) {
@@ -207,8 +267,11 @@ final class Users {
           List<RecordChange> changes = new ArrayList<>(credentials.endAll(row.value()));
           changes.addAll(AccessKeys.endAll(records, row.value()));
           changes.add(Withheld.KIND.delete(row.key()));
+          changes.addAll(QuotaRecords.forget(row.key()));
           changes.add(Account.KIND.delete(row));
           changes.add(Account.Name.KIND.delete(name));
+          row.value().alias().map(Account.Name.ALIAS::delete).ifPresent(changes::add);
+          changes.add(Invitations.KIND.delete(row.key()));
           changes.add(parts.audit().entry(caller, "remove-user", name));
           records.change(changes);
           return row;
@@ -225,6 +288,6 @@ final class Users {
   }
 
   private User view(Account account) {
-    return directory.view(account, directory.groups());
+    return directory.view(account);
   }
 }

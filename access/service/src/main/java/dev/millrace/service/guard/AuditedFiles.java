@@ -39,7 +39,7 @@ final class AuditedFiles implements Files {
   @Override
   public Bucket createBucket(BucketName name, Optional<StoragePolicy> policy) {
     Bucket bucket = files.createBucket(name, policy);
-    trail.administered("make-bucket", name.value());
+    trail.madeBucket(name);
     return bucket;
   }
 

@@ -30,7 +30,7 @@ record AuditedObjects(ObjectStore objects, Trail trail, AuditFacts facts) implem
   @Override
   public Bucket createBucket(BucketName name, BucketSettings settings) {
     Bucket bucket = objects.createBucket(name, settings);
-    trail.administered("make-bucket", name.value());
+    trail.madeBucket(name);
     return bucket;
   }
 

@@ -15,6 +15,7 @@ import dev.millrace.client.operation.HealthOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.net.Catalog;
 import dev.millrace.service.audit.Audit;
+import dev.millrace.service.quotas.StoredQuotas;
 import dev.millrace.service.records.Handlers;
 import java.util.function.Supplier;
 
@@ -27,6 +28,7 @@ public final class Guard {
   private final Millrace backend;
   private final Audit audit;
   private final IdSource ids;
+  private final StoredQuotas quotas;
   private final JobOwners owners;
   private final AuditFacts facts;
 
@@ -36,6 +38,7 @@ public final class Guard {
     this.audit = audit;
     this.ids = ids;
     this.facts = new AuditFacts(catalog);
+    this.quotas = new StoredQuotas(catalog);
     this.owners = new JobOwners(backend::jobs);
   }
 
@@ -101,6 +104,6 @@ public final class Guard {
   }
 
   private Trail trail(Caller caller) {
-    return new Trail(caller, audit);
+    return new Trail(caller, audit, quotas);
   }
 }

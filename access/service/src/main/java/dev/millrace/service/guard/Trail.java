@@ -9,11 +9,20 @@ import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ReadStats;
 import dev.millrace.service.audit.Audit;
 import dev.millrace.service.audit.Event;
+import dev.millrace.service.quotas.StoredQuotas;
 import java.io.OutputStream;
 import java.util.Optional;
 
 /// The audit log, for the calls of one caller.
-record Trail(Caller caller, Audit audit) {
+record Trail(Caller caller, Audit audit, StoredQuotas quotas) {
+  /// A new bucket. It also counts for the quota of its maker.
+  void madeBucket(BucketName name) {
+    administered("make-bucket", name.value());
+    if (!caller.home()) {
+      quotas.noteMaker(name, caller.id());
+    }
+  }
+
   /// A change to the buckets, the machines or their keys.
   void administered(String action, String subject) {
     audit.record(caller, action, subject);

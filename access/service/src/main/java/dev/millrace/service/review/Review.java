@@ -112,7 +112,8 @@ final class Review {
 
   private static Finding of(User user, Basis by, Set<Right> rights, String where, String detail) {
     Optional<String> suspended =
-        Optional.of("the account is disabled").filter(_ -> !user.enabled());
+        Optional.of("the account is " + (user.enabled() ? "suspended" : "disabled"))
+            .filter(_ -> !user.active());
     return new Finding(
         new AccessEntry(Optional.empty(), user.name(), by, rights, where, detail, suspended),
         user.name()::equals,

@@ -19,6 +19,7 @@ import dev.millrace.client.operation.UploadOperations.ListUploads;
 import dev.millrace.client.operation.UploadOperations.Upload;
 import dev.millrace.client.operation.UploadOperations.UploadPage;
 import dev.millrace.content.ContentStore;
+import dev.millrace.content.QuotaCheck;
 import dev.millrace.content.ResumableMd5;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Missing;
@@ -154,6 +155,7 @@ public final class ResumableUploads {
       requireRight(bucket, request.key());
       checkLimits(request);
       withoutSuggestion(bucket, () -> catalog.query(new CatalogQuery.GetBucket(bucket)));
+      QuotaCheck.requireRoom(catalog, bucket, request.key(), Optional.of(request.lengthBytes()));
       var upload =
           new Upload(
               ids.timeOrdered().toString(),

@@ -118,6 +118,7 @@ final class AccountsTest {
               handlers,
               exports,
               () -> "",
+              () -> "",
               new AccessRules(catalog, clock));
     }
   }

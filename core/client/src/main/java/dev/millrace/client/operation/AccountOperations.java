@@ -22,6 +22,7 @@ public final class AccountOperations {
   ///
   /// @param mayRunCommands whether it may run shell commands in jobs. Administrators always may
   /// @param grants its own, without those of its groups
+  /// @param external absent for a local account
   public record User(
       String id,
       String name,
@@ -32,7 +33,52 @@ public final class AccountOperations {
       List<Grant> grants,
       List<String> groups,
       long createdMillis,
-      Optional<Long> signedInMillis) {}
+      Optional<Long> signedInMillis,
+      Optional<String> fullName,
+      Optional<String> email,
+      boolean secondFactor,
+      Optional<ExternalIdentity> external) {
+    /// A local account without further details.
+    public User(
+        String id,
+        String name,
+        Role role,
+        boolean enabled,
+        boolean mayRunCommands,
+        boolean hasPassword,
+        List<Grant> grants,
+        List<String> groups,
+        long createdMillis,
+        Optional<Long> signedInMillis) {
+      this(
+          id,
+          name,
+          role,
+          enabled,
+          mayRunCommands,
+          hasPassword,
+          grants,
+          groups,
+          createdMillis,
+          signedInMillis,
+          Optional.empty(),
+          Optional.empty(),
+          false,
+          Optional.empty());
+    }
+
+    /// Whether its sessions, tokens, keys and links work.
+    public boolean active() {
+      return enabled && external.filter(ExternalIdentity::suspended).isEmpty();
+    }
+  }
+
+  /// The person in a directory or at an OpenID provider to whom an account belongs.
+  ///
+  /// @param issuer the provider's URL, or `ldap`
+  /// @param suspended whether the person has left, or has not signed in at the provider for too
+  ///   long
+  public record ExternalIdentity(String issuer, String subject, boolean suspended) {}
 
   public record Users(List<User> users) {}
 
@@ -96,8 +142,15 @@ public final class AccountOperations {
 
   /// A request for a session.
   ///
+  /// @param name or e-mail address, in any letter case
   /// @param label the program that signs in
-  public record SignIn(String name, String password, Optional<String> label) {}
+  /// @param code of the second factor, or a recovery code
+  public record SignIn(
+      String name, String password, Optional<String> label, Optional<String> code) {
+    public SignIn(String name, String password, Optional<String> label) {
+      this(name, password, label, Optional.empty());
+    }
+  }
 
   /// The caller.
   ///
@@ -122,7 +175,16 @@ public final class AccountOperations {
 
   /// A new account. Without a password it can only use tokens.
   public record AddUser(
-      String name, Role role, Optional<String> password, boolean mayRunCommands) {}
+      String name,
+      Role role,
+      Optional<String> password,
+      boolean mayRunCommands,
+      Optional<String> fullName,
+      Optional<String> email) {
+    public AddUser(String name, Role role, Optional<String> password, boolean mayRunCommands) {
+      this(name, role, password, mayRunCommands, Optional.empty(), Optional.empty());
+    }
+  }
 
   /// Changes what is present.
   public record ChangeUser(

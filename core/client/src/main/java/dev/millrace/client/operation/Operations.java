@@ -20,8 +20,11 @@ public final class Operations {
     all.addAll(ImportOperations.ALL);
     all.addAll(LinkOperations.ALL);
     all.addAll(MoveOperations.ALL);
+    all.addAll(QuotaOperations.ALL);
     all.addAll(RetentionOperations.ALL);
     all.addAll(TrashOperations.ALL);
+    all.addAll(SignInOperations.ALL);
+    all.addAll(SignInAdminOperations.ALL);
     all.addAll(UploadOperations.ALL);
     all.addAll(UseOperations.ALL);
     all.addAll(VolunteerOperations.ALL);

@@ -65,12 +65,17 @@ public final class ServerTrust extends X509ExtendedTrustManager {
 
   /// A context that trusts the certificates in a PEM file, in place of the authorities of the JDK.
   public static SSLContext ofBundle(Path file) throws IOException, GeneralSecurityException {
+    try (InputStream pem = Files.newInputStream(file)) {
+      return ofBundle(pem);
+    }
+  }
+
+  /// The same for the text of such a file.
+  public static SSLContext ofBundle(InputStream pem) throws IOException, GeneralSecurityException {
     KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
     store.load(null, null);
-    try (InputStream pem = Files.newInputStream(file)) {
-      for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
-        store.setCertificateEntry(Integer.toString(store.size()), one);
-      }
+    for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+      store.setCertificateEntry(Integer.toString(store.size()), one);
     }
     if (store.size() == 0) {
       throw new CertificateException("it is empty");

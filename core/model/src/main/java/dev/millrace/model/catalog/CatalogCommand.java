@@ -75,6 +75,7 @@ public sealed interface CatalogCommand<R>
         CatalogCommand.ForgetJob,
         CatalogCommand.RedactJob,
         CatalogCommand.IndexJobs,
+        CatalogCommand.CountUsage,
         CatalogCommand.ImportVersion,
         CatalogCommand.Touch,
         CatalogCommand.SetRegistry {
@@ -523,6 +524,9 @@ public sealed interface CatalogCommand<R>
   /// Adds further jobs from before format 9 to the index of jobs. Repeat it until
   /// [CatalogQuery.CountJobs] has an answer.
   record IndexJobs() implements CatalogCommand<Done> {}
+
+  /// Adds the next versions from before format 9 to the totals for quotas, if any are left.
+  record CountUsage() implements CatalogCommand<Done> {}
 
   /// Restores a version whose record was lost. It works like [CommitVersion] without a
   /// precondition, and with the original time. The version becomes the newest of its key, so import

@@ -68,6 +68,7 @@ final class BalancerRights {
           CatalogCommand.ForgetJob _,
           CatalogCommand.RedactJob _,
           CatalogCommand.IndexJobs _,
+          CatalogCommand.CountUsage _,
           CatalogCommand.SetLease _,
           CatalogCommand.SetRegistry _,
           CatalogCommand.Fenced<?> _,

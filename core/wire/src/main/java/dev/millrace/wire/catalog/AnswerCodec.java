@@ -85,6 +85,7 @@ public final class AnswerCodec {
               CatalogCommand.ForgetJob _,
               CatalogCommand.RedactJob _,
               CatalogCommand.IndexJobs _,
+              CatalogCommand.CountUsage _,
               CatalogCommand.Touch _ ->
               AnswerForm.DONE;
         };

@@ -69,17 +69,7 @@ public final class CommandCodec {
                   .setBucket(destroy.bucket().value())
                   .setKey(destroy.key().value())
                   .setId(NounCodec.write(destroy.id().value())));
-      case CatalogCommand.CopyVersion copy -> {
-        Command.CopyVersion.Builder row =
-            Command.CopyVersion.newBuilder()
-                .setSource(NounCodec.write(copy.source()))
-                .setBucket(copy.bucket().value())
-                .setKey(copy.key().value())
-                .setId(NounCodec.write(copy.id().value()));
-        copy.file().ifPresent(file -> row.setFile(FileCodec.message(file)));
-        copy.shortfall().ifPresent(shortfall -> row.setShortfall(NounCodec.write(shortfall)));
-        message.setCopyVersion(row);
-      }
+      case CatalogCommand.CopyVersion copy -> message.setCopyVersion(message(copy));
       case CatalogCommand.CreateVolume create -> {
         Command.CreateVolume.Builder volume =
             Command.CreateVolume.newBuilder().setPolicy(NounCodec.write(create.policy()));
@@ -155,6 +145,8 @@ public final class CommandCodec {
               Command.RetryJob.newBuilder().setId(NounCodec.write(retry.id().value())));
       case CatalogCommand.ForgetJob forget -> message.setForgetJob(message(forget));
       case CatalogCommand.RedactJob redact -> message.setRedactJob(message(redact));
+      case CatalogCommand.CountUsage _ ->
+          message.setCountUsage(Command.CountUsage.getDefaultInstance());
       case CatalogCommand.IndexJobs _ ->
           message.setIndexJobs(Command.IndexJobs.getDefaultInstance());
       case CatalogCommand.Touch touch -> message.setTouch(message(touch));
@@ -200,6 +192,18 @@ public final class CommandCodec {
     publish.nodes().forEach(node -> message.addNodes(NounCodec.write(node.value())));
     VolunteerCodec.write(publish.volunteers()).ifPresent(message::setVolunteers);
     return message.setHistory(HistoryCodec.field(publish.history())).build();
+  }
+
+  private static Command.CopyVersion.Builder message(CatalogCommand.CopyVersion copy) {
+    Command.CopyVersion.Builder row =
+        Command.CopyVersion.newBuilder()
+            .setSource(NounCodec.write(copy.source()))
+            .setBucket(copy.bucket().value())
+            .setKey(copy.key().value())
+            .setId(NounCodec.write(copy.id().value()));
+    copy.file().ifPresent(file -> row.setFile(FileCodec.message(file)));
+    copy.shortfall().ifPresent(shortfall -> row.setShortfall(NounCodec.write(shortfall)));
+    return row;
   }
 
   private static Command.CommitVersion message(CatalogCommand.CommitVersion commit) {
@@ -387,6 +391,7 @@ public final class CommandCodec {
           new CatalogCommand.ForgetJob(new JobId(NounCodec.read(message.getForgetJob().getId())));
       case REDACT_JOB ->
           new CatalogCommand.RedactJob(new JobId(NounCodec.read(message.getRedactJob().getId())));
+      case COUNT_USAGE -> new CatalogCommand.CountUsage();
       case INDEX_JOBS -> new CatalogCommand.IndexJobs();
       case TOUCH ->
           new CatalogCommand.Touch(

@@ -141,14 +141,18 @@ final class JobTable {
   }
 
   JobProgress progress(LiveJob live, long now) {
-    int slots = pool.slots(live.program);
+    int slots = Math.min(pool.slots(live.program), live.ownerSlots.orElse(Integer.MAX_VALUE));
     int share = Math.min(slots, Math.max(1, pool.slots() / Math.max(1, jobs.size())));
     JobProgress progress = live.run.progress(now, share);
     return clustered()
         ? progress.with(
             live.run
                 .attempts()
-                .spread(live.run.ended() ? 0 : share, WaitReason.of(live, pool, now))
+                .spread(
+                    live.run.ended() ? 0 : share,
+                    new SlotLimits(jobs.values())
+                        .waitReason(live)
+                        .or(() -> WaitReason.of(live, pool, now)))
                 .withRestriction(pool.restriction(live.program)))
         : progress;
   }
@@ -270,7 +274,11 @@ final class JobTable {
     }
     startAll(() -> nextWaiting(now), now);
     if (review) {
-      startAll(() -> SecondAttempts.forStraggler(attempts.all(), pool, now), now);
+      startAll(
+          () ->
+              SecondAttempts.forStraggler(attempts.all(), pool, now)
+                  .filter(choice -> !new SlotLimits(jobs.values()).reached(choice.live())),
+          now);
     }
   }
 
@@ -282,10 +290,16 @@ final class JobTable {
 
   private Optional<Choice> nextWaiting(long now) {
     int slots = pool.slots();
+    var limits = new SlotLimits(jobs.values());
     for (WorkerLoad worker : pool.withRoom()) {
       Optional<Choice> choice =
           new FairShare(worker, slots, now)
-              .next(jobs.sequencedValues(), live -> live.placement.choose(worker, pool, now));
+              .next(
+                  jobs.sequencedValues(),
+                  live ->
+                      limits.reached(live)
+                          ? Optional.empty()
+                          : live.placement.choose(worker, pool, now));
       if (choice.isPresent()) {
         return choice;
       }

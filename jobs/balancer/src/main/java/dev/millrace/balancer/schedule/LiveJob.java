@@ -87,6 +87,9 @@ final class LiveJob {
   /// Set when it is added to the table.
   PieceChecks checks = new PieceChecks(VolunteerUse.NONE, new VolunteerTrust(() -> 0));
 
+  /// The most attempts that all jobs of its owner may run at once.
+  Optional<Integer> ownerSlots = Optional.empty();
+
   /// The workers that have had an attempt.
   final Set<NodeId> workers = new HashSet<>();
 

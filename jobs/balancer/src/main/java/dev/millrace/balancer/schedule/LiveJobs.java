@@ -58,6 +58,7 @@ public final class LiveJobs implements AutoCloseable {
   private final Map<NodeId, Worker> present = new ConcurrentHashMap<>();
   private final Registration watch;
   private final VolumeWatch volumes;
+  private final SlotWatch slotLimits;
   private final VolunteerWatch volunteers;
   private final long epoch;
   private final IdSource ids;
@@ -78,6 +79,7 @@ public final class LiveJobs implements AutoCloseable {
     this.epoch = epoch;
     this.clock = clock;
     this.volumes = new VolumeWatch(catalog, clock, this::outputVolumes);
+    this.slotLimits = new SlotWatch(catalog, clock);
     this.volunteers = new VolunteerWatch(this::withTrust, clock);
     this.table =
         new JobTable(
@@ -283,6 +285,7 @@ public final class LiveJobs implements AutoCloseable {
     PieceSizes sizes = locked(jobs -> jobs.sizes(OwnedProgram.of(job.spec())));
     LiveJob live =
         new LiveJob(job, run, admitted, clock.nanoTime(), lock.newCondition(), sizes, later);
+    live.ownerSlots = slotLimits.of(job);
     if (epoch > 0) {
       live.locality.use(volumes.read(live.locality.locate(live.layout, admitted.contents())));
     }
@@ -463,7 +466,9 @@ public final class LiveJobs implements AutoCloseable {
       volunteers.refreshIfDue();
     }
     VolumeSites sites = epoch > 0 ? volumes.read(List.of()) : VolumeSites.NONE;
+    Optional<Integer> ownerSlots = slotLimits.of(live.job);
     return locked(jobs -> {
+      live.ownerSlots = ownerSlots;
       if (jobs.closed()) {
         return Optional.empty();
       }

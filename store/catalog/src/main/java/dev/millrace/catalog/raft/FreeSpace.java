@@ -261,6 +261,7 @@ final class FreeSpace {
       case CatalogCommand.ForgetJob c -> true;
       case CatalogCommand.RedactJob c -> true;
       case CatalogCommand.IndexJobs c -> false;
+      case CatalogCommand.CountUsage c -> false;
       case ObjectCommand.Put c -> false;
       case ObjectCommand.MakeBucket c -> false;
       case ObjectCommand.Amend c -> !(c.amendment() instanceof Amendment.Tags);

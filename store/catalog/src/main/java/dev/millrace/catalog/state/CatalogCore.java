@@ -62,26 +62,29 @@ public final class CatalogCore {
     }
     Overlay overlay = new Overlay(tables);
     long timeMillis = time(entry, overlay);
+    var usage = new UsageCounter(overlay);
     if (entry.format() >= FeatureFormat.IDS
         && entry.format() > new Rows(overlay).last(Rows.Counter.FORMAT)) {
       overlay.put(Table.META, Rows.Counter.FORMAT.key(), Keys.number(entry.format()));
       if (entry.format() >= FeatureFormat.INDEXES) {
         JobIndex.extend(overlay); // A catalog with few jobs needs no further step.
+        usage.extend();
       }
     }
-    Replay replay = new Replay(overlay, entry.format());
+    Replay replay = new Replay(overlay, entry.format(), usage);
     Sessions sessions = new Sessions(overlay);
     List<Outcome> outcomes = new ArrayList<>(entry.commands().size());
     for (int i = 0; i < entry.commands().size(); i++) {
       CatalogCommand<?> command = entry.commands().get(i);
       Supplier<Outcome> execution =
-          () -> execute(command, timeMillis, entry.format(), overlay, replay);
+          () -> execute(command, timeMillis, entry.format(), overlay, replay, usage);
       outcomes.add(
           entry.ids().isEmpty()
               ? execution.get()
               : sessions.once(entry.ids().get(i), command, execution));
     }
     sessions.write();
+    usage.write();
     tables.write(overlay, at);
     return outcomes;
   }
@@ -104,14 +107,23 @@ public final class CatalogCore {
   }
 
   private static Outcome execute(
-      CatalogCommand<?> command, long timeMillis, int format, Overlay overlay, Replay replay) {
+      CatalogCommand<?> command,
+      long timeMillis,
+      int format,
+      Overlay overlay,
+      Replay replay,
+      UsageCounter usage) {
     if (command instanceof CatalogCommand.Fenced<?> fenced
         && fenced.epoch() != LeaseRows.epoch(overlay, Lease.BALANCER)) {
       return refuseStale(fenced.epoch(), overlay);
     }
     List<CatalogRecord> records = new ArrayList<>();
     Outcome outcome =
-        outcome(() -> new Decider(overlay, timeMillis, format, records).decide(command));
+        outcome(() -> {
+          Object result = new Decider(overlay, timeMillis, format, records).decide(command);
+          usage.admit(records);
+          return result;
+        });
     if (outcome instanceof Outcome.Executed) {
       records.forEach(replay::replay);
     }

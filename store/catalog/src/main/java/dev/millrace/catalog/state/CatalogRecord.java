@@ -28,6 +28,9 @@ sealed interface CatalogRecord {
 
   record BucketRemoved(Bucket bucket) implements CatalogRecord {}
 
+  /// The totals for quotas cover the next older versions, too.
+  record UsageCounted() implements CatalogRecord {}
+
   /// A version is its key's newest; its chunks are named once more.
   record VersionAdded(long bucketId, ObjectVersion version) implements CatalogRecord {}
 

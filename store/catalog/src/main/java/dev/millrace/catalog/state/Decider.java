@@ -103,6 +103,10 @@ final class Decider {
         records.add(new CatalogRecord.JobsIndexed());
         yield Done.DONE;
       }
+      case CatalogCommand.CountUsage _ -> {
+        records.add(new CatalogRecord.UsageCounted());
+        yield Done.DONE;
+      }
       case CatalogCommand.Touch touch -> Done.DONE;
     };
   }

@@ -70,7 +70,8 @@ public final class EntryCodec {
           FeatureFormat.CLUSTER;
       case CatalogCommand.ChangeRecords _, CatalogCommand.ReplaceChunks _, ObjectCommand<?> _ ->
           FeatureFormat.RECORDS;
-      case CatalogCommand.IndexJobs _, CatalogCommand.RedactJob _ -> FeatureFormat.INDEXES;
+      case CatalogCommand.IndexJobs _, CatalogCommand.CountUsage _, CatalogCommand.RedactJob _ ->
+          FeatureFormat.INDEXES;
       case CatalogCommand.WithRecords<?> with ->
           Math.max(FeatureFormat.RECORDS, formatOf(with.command()));
       case CatalogCommand.IfCurrent<?> condition ->

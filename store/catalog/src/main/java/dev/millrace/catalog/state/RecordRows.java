@@ -44,6 +44,13 @@ final class RecordRows {
     }
   }
 
+  /// Writes or deletes a record for the catalog itself, without a new revision.
+  static void writeOwn(Overlay tables, String kind, String key, Optional<byte[]> value) {
+    value.ifPresentOrElse(
+        bytes -> tables.put(Table.META, key(kind, key), Keys.join(Keys.number(1), bytes)),
+        () -> tables.remove(Table.META, key(kind, key)));
+  }
+
   /// Notes a new version in the [ChangeFeed], if its bucket is watched.
   static void feed(Overlay tables, ObjectVersion added) {
     if (tables.get(Table.META, key(ChangeFeed.WATCHED, added.bucket().value())) != null) {

@@ -47,11 +47,13 @@ final class Replay {
 
   private final Overlay tables;
   private final Rows rows;
+  private final UsageCounter usage;
   private final boolean noteDescendants;
   private final boolean notePardons;
 
   /// @param format of the log entry that the records come from
-  Replay(Overlay tables, int format) {
+  Replay(Overlay tables, int format, UsageCounter usage) {
+    this.usage = usage;
     this.tables = tables;
     this.rows = new Rows(tables);
     this.noteDescendants = format >= FeatureFormat.DESCENDANTS;
@@ -66,10 +68,15 @@ final class Replay {
       }
       case CatalogRecord.BucketChanged(Bucket bucket) ->
           tables.put(Table.BUCKETS, Keys.bucket(bucket.name()), RowCodec.write(bucket));
-      case CatalogRecord.BucketRemoved removed ->
-          tables.remove(Table.BUCKETS, Keys.bucket(removed.bucket().name()));
-      case CatalogRecord.VersionAdded added -> add(added.bucketId(), added.version());
-      case CatalogRecord.VersionRemoved removed -> remove(removed.bucketId(), removed.version());
+      case CatalogRecord.BucketRemoved removed -> {
+        tables.remove(Table.BUCKETS, Keys.bucket(removed.bucket().name()));
+        usage.forget(removed.bucket().name());
+      }
+      case CatalogRecord.UsageCounted _ -> usage.extend();
+      case CatalogRecord.VersionAdded(long bucketId, ObjectVersion version) ->
+          usage.count(bucketId, version, true, () -> add(bucketId, version));
+      case CatalogRecord.VersionRemoved(long bucketId, ObjectVersion version) ->
+          usage.count(bucketId, version, false, () -> remove(bucketId, version));
       case CatalogRecord.VersionChanged changed ->
           tables.put(
               Table.VERSIONS,
@@ -88,7 +95,10 @@ final class Replay {
       case CatalogRecord.ChunksOffered offered -> offered.chunks().forEach(this::offer);
       case CatalogRecord.LeaseSet set -> LeaseRows.put(tables, set.lease());
       case CatalogRecord.RegistrySet set -> RegistryRow.write(tables, set.registry());
-      case CatalogRecord.RecordsChanged changed -> RecordRows.write(tables, changed.changes());
+      case CatalogRecord.RecordsChanged changed -> {
+        usage.follow(changed.changes());
+        RecordRows.write(tables, changed.changes());
+      }
       case CatalogRecord.JobSet set -> {
         JobIndex.set(tables, set.job());
         tables.put(Table.JOBS, Keys.job(set.job().id()), RowCodec.write(set.job()));

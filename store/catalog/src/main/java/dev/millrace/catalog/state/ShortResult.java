@@ -102,6 +102,7 @@ record ShortResult(long number, long millis) {
           CatalogCommand.SetLease _,
           CatalogCommand.ChangeRecords _,
           CatalogCommand.IndexJobs _,
+          CatalogCommand.CountUsage _,
           CatalogCommand.ForgetJob _,
           CatalogCommand.RedactJob _,
           CatalogCommand.Touch _ ->

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Id128;
 import dev.millrace.base.Text;
+import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.Job;
@@ -19,14 +20,18 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.SourceRecords;
+import dev.millrace.model.quota.QuotaScope;
+import dev.millrace.model.quota.StorageUse;
 import dev.millrace.wire.catalog.ListingRow;
 import dev.millrace.wire.catalog.ProvenanceCodec;
+import dev.millrace.wire.catalog.QuotaRecords;
 import dev.millrace.wire.catalog.RowCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -76,6 +81,38 @@ public final class Invariants {
     checkCounts(view, named);
     checkDescent(view);
     checkJobIndex(view);
+    checkUsage(view);
+  }
+
+  /// Complete totals say the same as the tables of versions and objects.
+  private static void checkUsage(CatalogView view) {
+    Queries queries = new Queries(view);
+    var records = new QuotaRecords(queries::answer);
+    for (Bucket bucket : queries.answer(new CatalogQuery.ListBuckets()).entries()) {
+      if (records.counted() && !bucket.name().system()) {
+        StorageUse counted = records.use(QuotaScope.of(bucket.name()));
+        LongSummaryStatistics all = sizes(view, Table.VERSIONS, bucket);
+        LongSummaryStatistics current = sizes(view, Table.OBJECTS, bucket);
+        assertThat(counted)
+            .isEqualTo(
+                new StorageUse(
+                        all.getSum(), all.getCount(), current.getSum(), current.getCount(), 0)
+                    .plus(StorageUse.ofUpload(counted.uploadBytes())));
+      }
+    }
+  }
+
+  private static LongSummaryStatistics sizes(CatalogView view, Table table, Bucket bucket) {
+    var sizes = new LongSummaryStatistics();
+    try (CatalogView.RowCursor rows = view.range(table, Keys.number(bucket.id()))) {
+      for (; rows.valid(); rows.next()) {
+        ListingRow row = ListingRow.read(rows.value());
+        if (!row.deleteMarker()) {
+          sizes.accept(row.sizeBytes());
+        }
+      }
+    }
+    return sizes;
   }
 
   /// A complete index says the same as the table of jobs.

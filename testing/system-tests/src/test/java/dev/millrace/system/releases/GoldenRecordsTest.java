@@ -61,6 +61,8 @@ final class GoldenRecordsTest {
           "Audit",
           // Its value is a protobuf message. OldHomesTest finishes such an upload.
           "MultipartRows",
+          // Its values are protobuf messages. UsageCounterTest has their bytes.
+          "QuotaRecords",
           // Its value is lines of text, without names of fields.
           "AlertDuty");
 
@@ -69,6 +71,7 @@ final class GoldenRecordsTest {
           "access-key",
           "bucket-access",
           "credential",
+          "invitation-link",
           "job-volunteer",
           "job-volunteer-bucket",
           "link",

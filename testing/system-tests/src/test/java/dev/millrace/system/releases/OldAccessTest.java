@@ -7,6 +7,11 @@ import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.EraseOperations;
 import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.QuotaOperations;
+import dev.millrace.client.operation.QuotaOperations.AccountUsage;
+import dev.millrace.client.operation.QuotaOperations.BucketUsage;
+import dev.millrace.client.operation.QuotaOperations.SetAccountQuota;
+import dev.millrace.client.operation.RetentionOperations;
 import dev.millrace.client.operation.UseOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
@@ -49,6 +54,20 @@ final class OldAccessTest {
       Millrace writer = service.as(service.authenticate(old.fact("session"), "127.0.0.1"));
       assertThat(writer.call(AccountOperations.ME, new Operation.None()).name())
           .isEqualTo("writer");
+
+      // Its buckets count, with the part that the earlier build has stored.
+      BucketUsage own =
+          writer.call(
+              QuotaOperations.GET_BUCKET,
+              new RetentionOperations.OfBucket(new BucketName("writer")));
+      assertThat(own.uploadBytes()).isGreaterThanOrEqualTo(5_000);
+      AccountUsage before =
+          writer.call(QuotaOperations.GET_ACCOUNT, new AccountOperations.OfUser(Optional.empty()));
+      assertThat(before.buckets()).contains(own.bucket()).hasSizeGreaterThan(1);
+      var exact =
+          new SetAccountQuota("writer", Optional.of(before.usedBytes() + 4_000), Optional.empty());
+      assertThat(node.call(QuotaOperations.SET_ACCOUNT, exact).usedBytes())
+          .isEqualTo(before.usedBytes());
 
       byte[] rest = "b".repeat(4_000).getBytes(StandardCharsets.UTF_8);
       var _ =

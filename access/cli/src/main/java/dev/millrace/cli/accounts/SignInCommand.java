@@ -1,0 +1,198 @@
+package dev.millrace.cli.accounts;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.ExitStatus;
+import dev.millrace.cli.command.RecordList;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.SubWords;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Table;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.AccountOperations.Named;
+import dev.millrace.client.operation.AccountOperations.User;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.RecordJson;
+import dev.millrace.client.operation.SignInAdminOperations;
+import dev.millrace.client.operation.SignInAdminOperations.ChangeSignIn;
+import dev.millrace.client.operation.SignInAdminOperations.LinkAccount;
+import dev.millrace.client.operation.SignInAdminOperations.MoveIssuer;
+import dev.millrace.client.operation.SignInAdminOperations.SignInReport;
+import dev.millrace.client.operation.SignInAdminOperations.SignInState;
+import dev.millrace.client.operation.SignInAdminOperations.TestSignIn;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// Shows, changes and tests how people sign in.
+public final class SignInCommand implements Command {
+  private static final int FILE_BYTES = 1 << 20;
+  private static final List<String> USAGES =
+      List.of(
+          "show",
+          "set KEY=VALUE…",
+          "test [KEY=VALUE…] --user",
+          "check",
+          "ls",
+          "link NAME ldap|oidc PERSON",
+          "unlink NAME",
+          "move-issuer OLD-ISSUER");
+
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .value("NAME", "test: look this person up in the directory", "--user")
+        .words(
+            "[ACTION …]",
+            0,
+            Syntax.ANY,
+            SubWords.describe(USAGES)
+                + ". An empty VALUE is the default, @FILE is read from a file, and @- from standard input. Repeat a KEY for a list")
+        .example(
+            "millrace sign-in set ldap.url=ldaps://dc1.example.org ldap.bind-password=@secret.txt")
+        .example("millrace sign-in test --user anna")
+        .example("millrace sign-in set sign-in.second-factor=everyone sign-in.idle-minutes=30");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    switch (SubWords.action("sign-in", USAGES, arguments)) {
+      case "show" ->
+          show(session.millrace().call(SignInAdminOperations.SHOW, Operation.NONE), session);
+      case "set" -> {
+        var request = new ChangeSignIn(values(arguments, session));
+        session.answer(
+            RecordJson.fields(session.millrace().call(SignInAdminOperations.CHANGE, request)),
+            "saved " + String.join(", ", request.values().keySet()));
+      }
+      case "test" ->
+          test(new TestSignIn(values(arguments, session), arguments.value("--user")), session);
+      case "check" -> {
+        SignInState state = session.millrace().call(SignInAdminOperations.CHECK, Operation.NONE);
+        session.answer(
+            RecordJson.fields(state),
+            state.problems().isEmpty()
+                ? "checked who has left; 'millrace sign-in ls' shows it"
+                : "the check is not complete");
+        state
+            .problems()
+            .forEach(
+                problem -> session.report(new MillraceException(ErrorCode.CONFIGURATION, problem)));
+      }
+      case "ls" ->
+          list(
+              session.millrace().call(AccountOperations.LIST_USERS, Operation.NONE).users(),
+              session);
+      case "link" -> {
+        boolean ldap = SubWords.oneOf(arguments.word(2), "ldap", "oidc").equals("ldap");
+        Optional<String> person = Optional.of(arguments.word(3));
+        User user =
+            session
+                .millrace()
+                .call(
+                    SignInAdminOperations.LINK,
+                    new LinkAccount(
+                        arguments.word(1), person.filter(_ -> ldap), person.filter(_ -> !ldap)));
+        session.answer(
+            RecordJson.fields(user), "linked " + user.name() + ", and removed its local password");
+      }
+      case "unlink" -> {
+        User user =
+            session.millrace().call(SignInAdminOperations.UNLINK, new Named(arguments.word(1)));
+        session.answer(
+            RecordJson.fields(user),
+            user.name()
+                + " is a local account, and "
+                + UsersCommand.state(user)
+                + "; it can sign in after 'millrace users invite "
+                + user.name()
+                + "'");
+      }
+      default ->
+          list(
+              session
+                  .millrace()
+                  .call(SignInAdminOperations.MOVE_ISSUER, new MoveIssuer(arguments.word(1)))
+                  .users(),
+              session);
+    }
+  }
+
+  private static void show(SignInState state, Session session) {
+    session.answer(
+        RecordJson.fields(state),
+        state.settings().stream()
+            .map(it ->
+                it.key()
+                    + " = "
+                    + (it.secret() && it.changed()
+                        ? "(secret)"
+                        : Text.printable(it.value().replace("\n", "; ")))
+                    + (it.fromFile() ? "  (in millrace.toml)" : ""))
+            .collect(Collectors.joining("\n")));
+    state.problems().forEach(session::remark);
+  }
+
+  private static void test(TestSignIn request, Session session) {
+    SignInReport report = session.millrace().call(SignInAdminOperations.TEST, request);
+    session.answer(
+        RecordJson.fields(report),
+        report.findings().stream()
+            .map(it -> (it.ok() ? "ok     " : "WRONG  ") + Printable.of(it.text()))
+            .collect(Collectors.joining("\n")));
+    if (!report.ok()) {
+      session.status(ExitStatus.FAILED);
+    }
+  }
+
+  private static void list(List<User> users, Session session) {
+    RecordList.print(
+        session,
+        users.stream().filter(user -> user.external().isPresent()).toList(),
+        new Table("NAME", "STATE", "ISSUER", "SUBJECT"),
+        user ->
+            List.of(
+                user.name(),
+                UsersCommand.state(user),
+                user.external().orElseThrow().issuer(),
+                Printable.of(user.external().orElseThrow().subject())));
+  }
+
+  private static Map<String, String> values(Arguments arguments, Session session) {
+    Map<String, String> values = new LinkedHashMap<>();
+    for (String word : arguments.words().subList(1, arguments.words().size())) {
+      String[] pair = word.split("=", 2);
+      if (pair.length < 2) {
+        throw new UsageException("an argument has no '=': write KEY=VALUE");
+      }
+      values.merge(
+          pair[0],
+          pair[1].startsWith("@") ? read(pair[0], pair[1].substring(1), session) : pair[1],
+          (first, next) -> first + "\n" + next);
+    }
+    return values;
+  }
+
+  private static String read(String key, String file, Session session) {
+    try (InputStream in =
+        file.equals("-") ? session.terminal().in() : Files.newInputStream(session.path(file))) {
+      return new String(in.readNBytes(FILE_BYTES), UTF_8).replaceAll("^\uFEFF|\\R\\z", "");
+    } catch (IOException e) {
+      // The name is left out, because it may be a password that begins with @.
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_FILE, key + ": the file after @ can't be read: check its name", e);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package dev.millrace.cli.buckets;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.QuotaWords;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.client.operation.QuotaOperations;
+import dev.millrace.client.operation.QuotaOperations.BucketUsage;
+import dev.millrace.client.operation.QuotaOperations.SetBucketQuota;
+import dev.millrace.client.operation.RecordJson;
+import dev.millrace.client.operation.RetentionOperations;
+import dev.millrace.model.BucketName;
+
+/// Shows or changes how much a bucket may hold.
+public final class QuotaCommand implements Command {
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .words("BUCKET", 1, 1, "The bucket")
+        .value(
+            "SIZE|none",
+            "The most bytes of its files, old versions and unfinished uploads",
+            "--size")
+        .value("N|none", "The most files, with their old versions", "--files")
+        .example("millrace quota lab --size 500GiB")
+        .example("millrace quota lab --files none");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    BucketName bucket = BucketWords.buckets(arguments.words()).getFirst();
+    var change =
+        new SetBucketQuota(
+            bucket, QuotaWords.size(arguments, "--size"), QuotaWords.count(arguments, "--files"));
+    BucketUsage usage =
+        change.limitBytes().isEmpty() && change.limitFiles().isEmpty()
+            ? QuotaWords.call(
+                session, QuotaOperations.GET_BUCKET, new RetentionOperations.OfBucket(bucket))
+            : QuotaWords.call(session, QuotaOperations.SET_BUCKET, change);
+    session.answer(
+        RecordJson.fields(usage),
+        String.join(
+            "\n",
+            "size                " + QuotaWords.used(usage.usedBytes(), usage.limitBytes()),
+            "files               "
+                + usage.usedFiles()
+                + usage.limitFiles().map(most -> " of " + most).orElse(", no limit"),
+            "old versions        "
+                + (usage.usedFiles() - usage.currentFiles())
+                + " of these, with "
+                + ByteUnits.format(usage.usedBytes() - usage.currentBytes() - usage.uploadBytes()),
+            "unfinished uploads  " + ByteUnits.format(usage.uploadBytes())));
+    if (usage.usedShare() > 1) {
+      session.remark(
+          "bucket '"
+              + bucket
+              + "' is above its quota: nothing is deleted, and nothing more can be stored");
+    }
+  }
+}

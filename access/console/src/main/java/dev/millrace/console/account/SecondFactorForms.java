@@ -1,0 +1,101 @@
+package dev.millrace.console.account;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.SignInOperations;
+import dev.millrace.client.operation.SignInOperations.BeginSecondFactor;
+import dev.millrace.client.operation.SignInOperations.RemoveSecondFactor;
+import dev.millrace.client.operation.SignInOperations.SecondFactorConfirmed;
+import dev.millrace.client.operation.SignInOperations.SecondFactorSecret;
+import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Url;
+import dev.millrace.console.frame.Visit;
+import io.nayuki.qrcodegen.QrCode;
+import java.util.List;
+
+/// The second step of each form that signs in. The step appears in the form's element `data-step`,
+/// and is sent together with the name and the password, so the gateway remembers nothing.
+public final class SecondFactorForms {
+  /// A secret with its QR code.
+  ///
+  /// @param path of an SVG picture that is `size` units wide and high
+  public record Enrolment(String secret, int size, String path) {
+    private static final int MARGIN = 4;
+
+    static Enrolment of(SecondFactorSecret secret) {
+      QrCode code = QrCode.encodeText(secret.uri(), QrCode.Ecc.MEDIUM);
+      var path = new StringBuilder();
+      for (int y = 0; y < code.size; y++) {
+        for (int x = 0; x < code.size; x++) {
+          if (code.getModule(x, y)) {
+            path.append('M').append(x + MARGIN).append(' ').append(y + MARGIN).append("h1v1h-1z");
+          }
+        }
+      }
+      return new Enrolment(
+          secret.secret().replaceAll("(.{4})(?!$)", "$1 "),
+          code.size + 2 * MARGIN,
+          path.toString());
+    }
+  }
+
+  /// The recovery codes, and the page that follows.
+  public record Recovery(List<String> codes, String next) {}
+
+  private SecondFactorForms() {}
+
+  static void addTo(Routes routes) {
+    String path = "/account/second-factor";
+    routes.get(path, visit -> visit.dialog("account/second-factor", ""));
+    routes.post(path, visit -> enrol(visit, SignInPages.request(visit)));
+    routes.get(path + "/remove", visit -> visit.dialog("account/remove-second-factor", ""));
+    routes.post(
+        path + "/remove",
+        visit -> {
+          visit.call(
+              SignInOperations.REMOVE_SECOND_FACTOR,
+              new RemoveSecondFactor(visit.form().text("password"), visit.form().text("code")));
+          visit.done("Turned the second factor off.", "/account");
+        });
+  }
+
+  /// Signs in and then answers by `signedIn`, or answers with the step that is missing.
+  static void signIn(Visit visit, Runnable signedIn) {
+    AccountOperations.SignIn request = SignInPages.request(visit);
+    try {
+      visit.beginSession(visit.call(AccountOperations.SIGN_IN, request).token());
+    } catch (MillraceException e) {
+      switch (e.code()) {
+        case SECOND_FACTOR_NEEDED -> show(visit, "find [data-step]", "account/code", "");
+        case SECOND_FACTOR_MISSING -> enrol(visit, request);
+        default -> throw e;
+      }
+      return;
+    }
+    signedIn.run();
+  }
+
+  private static void enrol(Visit visit, AccountOperations.SignIn request) {
+    if (visit.form().checked("enrolling")) {
+      SecondFactorConfirmed confirmed = visit.call(SignInOperations.CONFIRM_SECOND_FACTOR, request);
+      visit.beginSession(confirmed.session().token());
+      show(
+          visit,
+          "closest form",
+          "account/recovery-codes",
+          new Recovery(confirmed.recoveryCodes(), Url.local(visit.form().text("next"))));
+    } else {
+      SecondFactorSecret secret =
+          visit.call(
+              SignInOperations.BEGIN_SECOND_FACTOR,
+              new BeginSecondFactor(request.name(), request.password()));
+      show(visit, "find [data-step]", "account/enrolment", Enrolment.of(secret));
+    }
+  }
+
+  private static void show(Visit visit, String target, String template, Object view) {
+    visit.header("HX-Retarget", target);
+    visit.header("HX-Reswap", "innerHTML");
+    visit.fragment(template, view);
+  }
+}

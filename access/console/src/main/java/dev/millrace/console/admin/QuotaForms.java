@@ -1,0 +1,104 @@
+package dev.millrace.console.admin;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.QuotaOperations;
+import dev.millrace.client.operation.QuotaOperations.AccountUsage;
+import dev.millrace.client.operation.QuotaOperations.BucketUsage;
+import dev.millrace.client.operation.QuotaOperations.SetAccountQuota;
+import dev.millrace.client.operation.QuotaOperations.SetBucketQuota;
+import dev.millrace.client.operation.RetentionOperations;
+import dev.millrace.console.frame.Form;
+import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Visit;
+import dev.millrace.model.BucketName;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/// The sizes of buckets and accounts for all pages, and the dialogs that set their quotas.
+public final class QuotaForms {
+  private QuotaForms() {}
+
+  public static void addTo(Routes all) {
+    all.get("/quota-warnings", visit -> visit.fragment("overview/quotas", warnings(visit)));
+    Routes routes = all.forAdministrators();
+    routes.get(
+        "/settings/quotas/{bucket}",
+        visit ->
+            visit.dialog(
+                "admin/bucket-quota",
+                visit.call(
+                    QuotaOperations.GET_BUCKET,
+                    new RetentionOperations.OfBucket(new BucketName(visit.path("bucket"))))));
+    routes.post(
+        "/settings/quotas/{bucket}",
+        visit -> {
+          var bucket = new BucketName(visit.path("bucket"));
+          visit.call(
+              QuotaOperations.SET_BUCKET,
+              new SetBucketQuota(bucket, size(visit.form()), count(visit.form(), "files")));
+          visit.done("Saved the quota of " + bucket + ".", "/settings");
+        });
+    routes.post(
+        PeoplePages.PATH + "/users/{name}/quota",
+        visit -> {
+          String name = visit.path("name");
+          visit.call(
+              QuotaOperations.SET_ACCOUNT,
+              new SetAccountQuota(name, size(visit.form()), count(visit.form(), "slots")));
+          visit.done("Saved the limits of " + name + ".", PeoplePages.url(name));
+        });
+  }
+
+  /// The buckets whose sizes the caller may see.
+  public static Map<BucketName, BucketUsage> buckets(Visit visit) {
+    return visit.call(QuotaOperations.LIST_USAGE, Operation.NONE).buckets().stream()
+        .collect(Collectors.toMap(BucketUsage::bucket, it -> it));
+  }
+
+  /// The quotas that are nearly used up. None while the catalog does not answer.
+  private static List<String> warnings(Visit visit) {
+    try {
+      return visit.call(QuotaOperations.LIST_USAGE, Operation.NONE).warnings();
+    } catch (MillraceException _) {
+      return List.of();
+    }
+  }
+
+  /// Absent while the catalog of an earlier release is not counted.
+  public static Optional<AccountUsage> account(Visit visit, String name) {
+    try {
+      return Optional.of(
+          visit.call(QuotaOperations.GET_ACCOUNT, new AccountOperations.OfUser(Optional.of(name))));
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.UNSUPPORTED && e.code().kind() != ErrorCode.Kind.EXHAUSTED) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /// A limit for a field. It is not rounded, so that sending it back changes nothing.
+  public static String exact(long bytes) {
+    List<String> units = List.of("B", "KiB", "MiB", "GiB", "TiB");
+    int power = Math.min(Long.numberOfTrailingZeros(bytes) / 10, units.size() - 1);
+    return (bytes >> (10 * power)) + " " + units.get(power);
+  }
+
+  private static Optional<Long> size(Form form) {
+    String text = form.text("size").strip();
+    if (text.matches("[\\d.,]+")) {
+      throw Form.invalid("size: it has no unit: write one such as 500 GiB");
+    }
+    return Optional.of(text.isEmpty() ? QuotaOperations.NO_LIMIT : ByteUnits.parse(text));
+  }
+
+  private static Optional<Long> count(Form form, String name) {
+    return Optional.of(form.number(name).orElse(QuotaOperations.NO_LIMIT));
+  }
+}

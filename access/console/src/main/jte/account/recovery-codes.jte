@@ -1,0 +1,12 @@
+@param dev.millrace.console.frame.Visit visit
+@param dev.millrace.console.account.SecondFactorForms.Recovery view
+<div class="stack recovery">
+  <h2 id="dialog-title">Your recovery codes</h2>
+  <p>The second factor is on. If you lose your phone, each of these codes lets you in once. Print them or write them down: they are not shown again.</p>
+  <ul>
+    @for(var code : view.codes())
+      <li><code>${code}</code></li>
+    @endfor
+  </ul>
+  <a class="button button--primary" href="${view.next()}" hx-boost="false">I have saved them</a>
+</div>

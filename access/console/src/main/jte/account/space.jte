@@ -1,0 +1,25 @@
+<%-- The card with the use and the limits of an account. With an action, it can change the limits. --%>
+@import dev.millrace.console.admin.QuotaForms
+@param dev.millrace.console.frame.Visit visit
+@param String name
+@param String action = null
+!{var usage = QuotaForms.account(visit, name).orElse(null);}
+@if(usage != null)
+  <section class="card card--padded stack" aria-labelledby="space">
+    <h2 id="space">Space</h2>
+    <p>${visit.formats().size(usage.usedBytes())}${usage.limitBytes().map(most -> " of " + visit.formats().size(most)).orElse("")} used</p>
+    @if(usage.limitBytes().isPresent())
+      <meter value="${(double) usage.usedBytes() / Math.max(1, usage.limitBytes().get())}" high="0.899" aria-label="Used share of the quota"></meter>
+    @endif
+    <p class="muted small">This counts results and inputs of jobs@if(!usage.buckets().isEmpty()), and all files in ${String.join(", ", usage.buckets().stream().map(Object::toString).toList())}, with old and deleted versions@endif.</p>
+    @if(action != null)
+      <form class="stack" method="post" action="${action}">
+        <div class="columns">
+          @template.frame.field(label = "Quota", name = "size", value = usage.limitBytes().map(QuotaForms::exact).orElse(""), required = false, hint = "Such as 500 GiB. Empty for no limit.")
+          @template.frame.field(label = "Slots", name = "slots", value = usage.slots().map(Object::toString).orElse(""), required = false, hint = "How many processors its jobs use at once.")
+        </div>
+        <div class="row"><button class="button" type="submit">Save the limits</button></div>
+      </form>
+    @endif
+  </section>
+@endif

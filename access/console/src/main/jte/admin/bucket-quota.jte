@@ -1,0 +1,14 @@
+@import dev.millrace.console.admin.QuotaForms
+@param dev.millrace.console.frame.Visit visit
+@param dev.millrace.client.operation.QuotaOperations.BucketUsage view
+!{var formats = visit.formats();}
+@template.frame.dialog(title = "Quota of " + view.bucket(), action = "/settings/quotas/" + view.bucket(), submit = "Save", content = @`
+  <dl class="facts">
+    <dt>${formats.count(view.currentFiles(), "file")}</dt><dd>${formats.size(view.currentBytes())}</dd>
+    <dt>${formats.count(view.usedFiles() - view.currentFiles(), "old or deleted version")}</dt><dd>${formats.size(view.usedBytes() - view.currentBytes() - view.uploadBytes())}</dd>
+    <dt>Unfinished uploads</dt><dd>${formats.size(view.uploadBytes())}</dd>
+  </dl>
+  <p>All of these count. At the limit nothing more can be stored, and nothing is deleted.</p>
+  @template.frame.field(label = "Size", name = "size", value = view.limitBytes().map(QuotaForms::exact).orElse(""), required = false, hint = "Such as 500 GiB. Empty for no limit.")
+  @template.frame.field(label = "Number of files", name = "files", value = view.limitFiles().map(Object::toString).orElse(""), required = false)
+`)

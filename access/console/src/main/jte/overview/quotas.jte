@@ -1,0 +1,16 @@
+@param dev.millrace.console.frame.Visit visit
+@param java.util.List<String> view
+@if(!view.isEmpty())
+  <div class="page__body quota-warnings">
+    <div class="notice notice--warn">
+      <span class="notice__mark">@template.frame.icon("space")</span>
+      <div class="notice__text">
+        <h2>Space is running out</h2>
+        @for(var warning : view)
+          <p>The ${warning}.</p>
+        @endfor
+        <p>Delete files and their old versions for good, or have the quota raised.</p>
+      </div>
+    </div>
+  </div>
+@endif

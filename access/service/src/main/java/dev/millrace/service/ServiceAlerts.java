@@ -1,0 +1,31 @@
+package dev.millrace.service;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.net.Catalog;
+import dev.millrace.service.accounts.DepartureCheck;
+import dev.millrace.service.quotas.StoredQuotas;
+import dev.millrace.service.records.Records;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+
+/// The alerts about quotas and signing in, for the node that sends alerts.
+public final class ServiceAlerts {
+  private ServiceAlerts() {}
+
+  /// Adds them to other rules. While the catalog does not answer they stay as they were told, so
+  /// that the other alerts are still sent.
+  public static UnaryOperator<Map<String, String>> and(
+      Catalog catalog, UnaryOperator<Map<String, String>> rules) {
+    return told -> {
+      Map<String, String> alerts = new TreeMap<>(rules.apply(told));
+      try {
+        alerts.putAll(new StoredQuotas(catalog).alerts(told));
+        alerts.putAll(DepartureCheck.alerts(new Records(catalog)));
+      } catch (MillraceException _) {
+        told.forEach(alerts::putIfAbsent);
+      }
+      return alerts;
+    };
+  }
+}

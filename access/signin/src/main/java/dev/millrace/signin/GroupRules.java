@@ -1,0 +1,72 @@
+package dev.millrace.signin;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.BucketName;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// What the groups of a directory or a provider mean in Millrace. Pure.
+///
+/// @param users the groups that may sign in, beside `administrators`; empty for everyone
+/// @param administrators empty when groups don't decide the role
+public record GroupRules(List<String> users, List<String> administrators, List<Mapping> mappings) {
+  /// The members of the group `external` join Millrace's group `local`.
+  public record Mapping(String external, String local) {
+    private static final String ARROW = "->";
+
+    static Optional<Mapping> parse(String line) {
+      int arrow = line.lastIndexOf(ARROW);
+      if (arrow <= 0) {
+        return Optional.empty();
+      }
+      try {
+        return Optional.of(new BucketName(line.substring(arrow + ARROW.length()).strip()))
+            .filter(name -> !name.system())
+            .map(name -> new Mapping(line.substring(0, arrow).strip(), name.value()));
+      } catch (MillraceException _) {
+        return Optional.empty();
+      }
+    }
+  }
+
+  static GroupRules of(List<String> users, List<String> administrators, List<String> mappings) {
+    return new GroupRules(
+        users,
+        administrators,
+        mappings.stream().map(line -> Mapping.parse(line).orElseThrow()).toList());
+  }
+
+  /// All external groups that a rule names.
+  List<String> named() {
+    return Stream.of(users, administrators, mappings.stream().map(Mapping::external).toList())
+        .flatMap(List::stream)
+        .distinct()
+        .toList();
+  }
+
+  public boolean admits(ExternalPerson person) {
+    return person.enabled()
+        && (users.isEmpty()
+            || !Collections.disjoint(users, person.groups())
+            || isAdministrator(person).orElse(false));
+  }
+
+  /// Absent when groups don't decide the role.
+  public Optional<Boolean> isAdministrator(ExternalPerson person) {
+    return administrators.isEmpty()
+        ? Optional.empty()
+        : Optional.of(!Collections.disjoint(administrators, person.groups()));
+  }
+
+  /// The groups of Millrace to which a person belongs, in order.
+  public List<String> localGroups(ExternalPerson person) {
+    return mappings.stream()
+        .filter(it -> person.groups().contains(it.external()))
+        .map(Mapping::local)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+}

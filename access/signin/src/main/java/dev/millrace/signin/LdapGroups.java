@@ -1,0 +1,141 @@
+package dev.millrace.signin;
+
+import com.unboundid.ldap.sdk.DN;
+import com.unboundid.ldap.sdk.Entry;
+import com.unboundid.ldap.sdk.Filter;
+import com.unboundid.ldap.sdk.LDAPConnection;
+import com.unboundid.ldap.sdk.LDAPException;
+import com.unboundid.ldap.sdk.SearchResultEntry;
+import com.unboundid.ldap.sdk.SearchScope;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Finds which of the groups in the settings a person belongs to. Nested and primary groups count,
+/// so `memberOf` is of no use. A short name must name one group: otherwise anyone who may make a
+/// group somewhere in the directory could make a second "Admins". Not thread-safe.
+final class LdapGroups {
+  private static final int MOST_LEVELS = 16;
+  private static final List<String> GROUP_CLASSES =
+      List.of("group", "groupOfNames", "groupOfUniqueNames", "groupOfMembers", "posixGroup");
+
+  private final LDAPConnection connection;
+  private final boolean activeDirectory;
+  private final String base;
+
+  /// The SID or the normalized DN of each group, by its name in the settings.
+  private final Map<String, String> ids = new HashMap<>();
+
+  private final List<String> warnings = new ArrayList<>();
+
+  /// Looks the groups up. It fails when one that may sign in is not found, because all of its
+  /// members would seem to have left.
+  LdapGroups(LDAPConnection connection, boolean activeDirectory, String base, GroupRules rules)
+      throws LDAPException {
+    this.connection = connection;
+    this.activeDirectory = activeDirectory;
+    this.base = base;
+    for (String name : rules.named()) {
+      List<SearchResultEntry> found =
+          DN.isValidDN(name)
+              ? Optional.ofNullable(connection.getEntry(name, "objectSid")).stream().toList()
+              : search(
+                  Filter.createEqualityFilter(activeDirectory ? "sAMAccountName" : "cn", name));
+      if (found.size() == 1) {
+        ids.put(name, idOf(found.getFirst()));
+        continue;
+      }
+      MillraceException problem =
+          ProviderFailures.of(
+              "group '" + Text.printable(name) + "'",
+              "the directory has "
+                  + (found.isEmpty() ? "no group" : "several groups")
+                  + " of this name",
+              "correct the name, or write the group's DN");
+      if (rules.users().contains(name)) {
+        throw problem;
+      }
+      warnings.add(String.valueOf(problem.getMessage()));
+    }
+  }
+
+  List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  Set<String> of(Entry person) throws LDAPException {
+    if (ids.isEmpty()) {
+      return Set.of();
+    }
+    Set<String> all = activeDirectory ? tokenGroups(person) : ancestors(person);
+    return ids.keySet().stream()
+        .filter(name -> all.contains(ids.get(name)))
+        .collect(Collectors.toSet());
+  }
+
+  /// Everyone has a primary group, so the attribute is missing only when it is hidden.
+  private Set<String> tokenGroups(Entry person) throws LDAPException {
+    Entry entry = connection.getEntry(person.getDN(), "tokenGroups");
+    if (entry == null || !entry.hasAttribute("tokenGroups")) {
+      throw LdapDirectory.hidden(person, "tokenGroups");
+    }
+    return Stream.of(entry.getAttributeValueByteArrays("tokenGroups"))
+        .map(Text::hex)
+        .collect(Collectors.toSet());
+  }
+
+  private Set<String> ancestors(Entry person) throws LDAPException {
+    List<Filter> next = new ArrayList<>(withMember(person));
+    LdapDirectory.values(person, "uid")
+        .forEach(uid -> next.add(Filter.createEqualityFilter("memberUid", uid)));
+    LdapDirectory.values(person, "gidNumber")
+        .forEach(gid -> next.add(Filter.createEqualityFilter("gidNumber", gid)));
+    Set<String> all = new HashSet<>();
+    for (int level = 0; level < MOST_LEVELS && !next.isEmpty(); level++) {
+      List<SearchResultEntry> found = search(Filter.createORFilter(next));
+      next.clear();
+      for (Entry group : found) {
+        if (all.add(idOf(group))) {
+          next.addAll(withMember(group));
+        }
+      }
+    }
+    return all;
+  }
+
+  private static List<Filter> withMember(Entry member) {
+    return Stream.of("member", "uniqueMember")
+        .map(name -> Filter.createEqualityFilter(name, member.getDN()))
+        .toList();
+  }
+
+  private List<SearchResultEntry> search(Filter wanted) throws LDAPException {
+    Filter group =
+        Filter.createORFilter(
+            GROUP_CLASSES.stream()
+                .map(name -> Filter.createEqualityFilter("objectClass", name))
+                .toList());
+    return LdapDirectory.entries(
+        connection.search(
+            base, SearchScope.SUB, Filter.createANDFilter(wanted, group), "objectSid"));
+  }
+
+  private String idOf(Entry group) throws LDAPException {
+    if (!activeDirectory) {
+      return DN.normalize(group.getDN());
+    }
+    byte[] sid = group.getAttributeValueBytes("objectSid");
+    if (sid == null) {
+      throw LdapDirectory.hidden(group, "objectSid");
+    }
+    return Text.hex(sid);
+  }
+}

@@ -1,0 +1,124 @@
+package dev.millrace.signin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.nimbusds.jose.util.JSONObjectUtils;
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Bytes;
+import dev.millrace.http.Hosts;
+import dev.millrace.http.client.OutsideClient;
+import dev.millrace.http.client.ProxyChoice;
+import dev.millrace.http.client.RetryPolicy;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URLEncoder;
+import java.text.ParseException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+
+/// The HTTP requests to an OpenID provider. They fail as [ProviderFailures] says. Thread-safe.
+final class OpenIdCalls {
+  private static final Duration SILENCE = Duration.ofSeconds(10);
+  private static final int ANSWER_BYTES = (int) ByteUnits.MIB;
+
+  /// A JSON object from the provider.
+  record Fields(Map<String, Object> values) {
+    /// Empty when the field is missing, or is not text.
+    String text(String name) {
+      return values.get(name) instanceof String text ? text : "";
+    }
+
+    long number(String name, long otherwise) {
+      return values.get(name) instanceof Number number ? number.longValue() : otherwise;
+    }
+
+    /// The texts of a list, or the one text. Dots in the name lead into objects, unless a field has
+    /// the whole name.
+    List<String> texts(String name) {
+      Object value = values;
+      for (String step :
+          values.containsKey(name) ? List.of(name) : List.of(name.split("\\.", -1))) {
+        value = value instanceof Map<?, ?> object ? object.get(step) : null;
+      }
+      Stream<?> entries = value instanceof List<?> list ? list.stream() : Stream.ofNullable(value);
+      return entries.filter(String.class::isInstance).map(String.class::cast).toList();
+    }
+  }
+
+  private final Optional<SSLContext> trust;
+
+  OpenIdCalls(SignInSettings settings) {
+    this.trust = settings.trust(SignInKey.OIDC_AUTHORITY);
+  }
+
+  /// Whether a text is a URL with HTTPS, or one of this machine.
+  static boolean isSecure(String text) {
+    try {
+      String host = new URI(text).getHost();
+      return host != null
+          && (text.startsWith("https://")
+              || (text.startsWith("http://") && Hosts.isLoopback(host)));
+    } catch (URISyntaxException _) {
+      return false;
+    }
+  }
+
+  static String form(Map<String, String> fields) {
+    return fields.entrySet().stream()
+        .map(field -> field.getKey() + "=" + URLEncoder.encode(field.getValue(), UTF_8))
+        .collect(Collectors.joining("&"));
+  }
+
+  Fields get(String url, Map<String, String> headers) {
+    return send(new OutsideClient.Request("GET", URI.create(url), headers, Optional.empty()));
+  }
+
+  /// Sends a form. A refusal of OAuth is an answer with the field `error`.
+  Fields post(String url, Map<String, String> headers, Map<String, String> fields) {
+    Map<String, String> all = new HashMap<>(headers);
+    all.put("Content-Type", "application/x-www-form-urlencoded");
+    return send(
+        new OutsideClient.Request(
+            "POST", URI.create(url), all, Optional.of(Bytes.copyOf(form(fields).getBytes(UTF_8)))));
+  }
+
+  private Fields send(OutsideClient.Request request) {
+    var client =
+        new OutsideClient(
+            ProxyChoice.forRequests(
+                request.url(), name -> Optional.ofNullable(System.getenv(name))),
+            trust);
+    String what = "provider " + request.url() + client.through();
+    try {
+      OutsideClient.Reply reply = client.send(() -> request, SILENCE, RetryPolicy.NEVER);
+      try (InputStream body = reply.body()) {
+        return parse(body.readNBytes(ANSWER_BYTES))
+            .filter(fields ->
+                reply.success() || (request.body().isPresent() && !fields.text("error").isEmpty()))
+            .orElseThrow(() ->
+                ProviderFailures.of(
+                    what,
+                    "its answer with status " + reply.status() + " is not one of OpenID Connect",
+                    "check oidc.issuer, and the provider"));
+      }
+    } catch (IOException e) {
+      throw ProviderFailures.ofConnection(what, e, SignInKey.OIDC_ISSUER, SignInKey.OIDC_AUTHORITY);
+    }
+  }
+
+  private static Optional<Fields> parse(byte[] json) {
+    try {
+      return Optional.ofNullable(JSONObjectUtils.parse(new String(json, UTF_8))).map(Fields::new);
+    } catch (ParseException _) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,43 @@
+package dev.millrace.signin;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
+
+/// Describes why a directory or a provider gave no usable answer. Such a failure has the code
+/// CONFIGURATION, is meant for an administrator, and says nothing about a person.
+final class ProviderFailures {
+  private static final int REASON_CHARS = 300;
+
+  private ProviderFailures() {}
+
+  static MillraceException of(String what, String why, String remedy) {
+    return new MillraceException(
+        ErrorCode.CONFIGURATION, what + ": " + Text.printable(why, REASON_CHARS) + ": " + remedy);
+  }
+
+  /// For a connection that could not be made.
+  static MillraceException ofConnection(
+      String what, Exception failure, SignInKey address, SignInKey authority) {
+    Throwable cause = failure;
+    boolean certificate = false;
+    while (cause.getCause() != null) {
+      cause = cause.getCause();
+      certificate |= cause instanceof CertificateException;
+    }
+    String reason = cause instanceof UnknownHostException ? "no such host" : cause.getMessage();
+    // The LDAP library reports a wrong host name only in words.
+    return certificate || String.valueOf(reason).startsWith("Hostname verification")
+        ? of(
+            what,
+            "its certificate is not accepted (" + reason + ")",
+            "use a host name that the certificate has, and put the certificate of its authority into "
+                + authority.path())
+        : of(
+            what,
+            "no connection (" + reason + ")",
+            "check " + address.path() + ", and that the server runs");
+  }
+}

@@ -1,0 +1,169 @@
+package dev.millrace.signin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.http.tls.ServerTrust;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+
+/// Checked values of [SignInKey]s. Immutable. It holds secrets, so it has no text of its own.
+public final class SignInSettings {
+  public static final SignInSettings DEFAULTS = new SignInSettings(Map.of());
+  private static final int VALUE_CHARS = 32_000;
+
+  private final Map<SignInKey, String> values;
+
+  private SignInSettings(Map<SignInKey, String> values) {
+    this.values = Map.copyOf(values);
+  }
+
+  /// The same with other values for some paths. An empty value stands for the default.
+  ///
+  /// @throws MillraceException INVALID_ARGUMENT, naming the key
+  public SignInSettings with(Map<String, String> changes) {
+    Map<SignInKey, String> next = new HashMap<>(values);
+    changes.forEach((path, given) -> {
+      SignInKey key =
+          SignInKey.ofPath(path)
+              .orElseThrow(() ->
+                  invalid(
+                      "setting '" + Text.printable(path) + "'",
+                      "unknown: 'millrace sign-in show' lists the settings"));
+      String value = key.secret() ? given : trimmed(given);
+      if (value.isEmpty() || value.equals(key.defaultText())) {
+        next.remove(key);
+      } else {
+        problem(key, value)
+            .ifPresent(problem -> {
+              throw invalid(path, problem);
+            });
+        next.put(key, value);
+      }
+    });
+    return new SignInSettings(next);
+  }
+
+  /// The values that differ from their defaults.
+  public Map<SignInKey, String> changed() {
+    return values;
+  }
+
+  public String text(SignInKey key) {
+    return values.getOrDefault(key, key.defaultText());
+  }
+
+  public boolean has(SignInKey key) {
+    return !text(key).isEmpty();
+  }
+
+  public int number(SignInKey key) {
+    return Integer.parseInt(text(key));
+  }
+
+  List<String> list(SignInKey key) {
+    return text(key).lines().toList();
+  }
+
+  /// Absent for the authorities of the JDK.
+  Optional<SSLContext> trust(SignInKey key) {
+    return has(key) ? Optional.of(trustOf(text(key)).orElseThrow()) : Optional.empty();
+  }
+
+  public GroupRules ldapGroups() {
+    return GroupRules.of(
+        list(SignInKey.LDAP_USERS),
+        list(SignInKey.LDAP_ADMINISTRATORS),
+        list(SignInKey.LDAP_GROUPS));
+  }
+
+  public GroupRules openIdGroups() {
+    return GroupRules.of(
+        list(SignInKey.OIDC_USERS),
+        list(SignInKey.OIDC_ADMINISTRATORS),
+        list(SignInKey.OIDC_GROUPS));
+  }
+
+  public boolean demandsSecondFactor(boolean administrator) {
+    String from = text(SignInKey.SECOND_FACTOR);
+    return from.equals("everyone") || (administrator && from.equals("administrators"));
+  }
+
+  private static String trimmed(String text) {
+    return text.replace("\uFEFF", "")
+        .lines()
+        .map(String::strip)
+        .filter(line -> !line.isEmpty())
+        .collect(Collectors.joining("\n"));
+  }
+
+  private static Optional<String> problem(SignInKey key, String value) {
+    if (value.length() > VALUE_CHARS) {
+      return Optional.of("longer than " + VALUE_CHARS + " characters: shorten it");
+    }
+    if (!key.multiline() && value.contains("\n")) {
+      return Optional.of("it has several lines: write one");
+    }
+    return switch (key.type()) {
+      case NUMBER -> unless(value.matches("\\d{1,5}"), "not valid: write a number from 0 to 99999");
+      case POSITIVE ->
+          unless(value.matches("[1-9]\\d{0,4}"), "not valid: write a number from 1 to 99999");
+      case CHOICE ->
+          unless(
+              key.choices().contains(value),
+              "not valid: write one of " + String.join(", ", key.choices()));
+      case PEM ->
+          unless(
+              trustOf(value).isPresent(),
+              "not a certificate: give the text that begins with -----BEGIN CERTIFICATE-----");
+      case MAPPING ->
+          unless(
+              value.lines().allMatch(line -> GroupRules.Mapping.parse(line).isPresent()),
+              "not valid: write lines such as 'Ward 3 Nurses -> nurses', with 3 to 63 of a-z, 0-9, '-' and '.' after the arrow");
+      case TEXT, SECRET, LIST -> problemOfText(key, value);
+    };
+  }
+
+  private static Optional<String> problemOfText(SignInKey key, String value) {
+    return switch (key) {
+      case LDAP_URL ->
+          unless(
+              value.lines().allMatch(LdapConnector::isServer),
+              "not the address of a server: write one such as ldaps://dc1.example.org");
+      case LDAP_USER_FILTER ->
+          unless(
+              LdapDirectory.filter(value).isPresent(),
+              "not a filter: write one such as (employeeType=staff)");
+      case OIDC_ISSUER ->
+          unless(
+              OpenIdCalls.isSecure(value),
+              "not an address with HTTPS: write one such as https://login.example.org/realms/staff");
+      default -> Optional.empty();
+    };
+  }
+
+  private static Optional<String> unless(boolean valid, String problem) {
+    return valid ? Optional.empty() : Optional.of(problem);
+  }
+
+  private static Optional<SSLContext> trustOf(String pem) {
+    try {
+      return Optional.of(ServerTrust.ofBundle(new ByteArrayInputStream(pem.getBytes(UTF_8))));
+    } catch (IOException | GeneralSecurityException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static MillraceException invalid(String what, String problem) {
+    return new MillraceException(ErrorCode.INVALID_ARGUMENT, what + ": " + problem);
+  }
+}

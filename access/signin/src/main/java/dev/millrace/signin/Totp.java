@@ -1,0 +1,68 @@
+package dev.millrace.signin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.Check;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.Locale;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/// Time-based one-time passwords (RFC 6238) as authenticator apps make them: HMAC-SHA1, six digits,
+/// and steps of 30 seconds. Pure.
+public final class Totp {
+  public static final int SECRET_BYTES = 20;
+  private static final long STEP_MILLIS = 30_000;
+  private static final String BASE_32 = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
+
+  private Totp() {}
+
+  /// The step of a valid code. The clocks may differ by one step.
+  ///
+  /// @param usedStep the codes of this step and of earlier ones are refused
+  public static OptionalLong verify(byte[] secret, String code, long nowMillis, long usedStep) {
+    long step = nowMillis / STEP_MILLIS;
+    return LongStream.rangeClosed(Math.max(step - 1, usedStep + 1), step + 1)
+        .filter(it ->
+            MessageDigest.isEqual(
+                code(secret, it * STEP_MILLIS).getBytes(UTF_8), code.getBytes(UTF_8)))
+        .max();
+  }
+
+  /// The code at this time.
+  public static String code(byte[] secret, long millis) {
+    byte[] hash;
+    try {
+      Mac mac = Mac.getInstance("HmacSHA1");
+      mac.init(new SecretKeySpec(secret, "HmacSHA1"));
+      hash = mac.doFinal(ByteBuffer.allocate(Long.BYTES).putLong(millis / STEP_MILLIS).array());
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("bug: every JDK has HMAC-SHA1", e);
+    }
+    int truncated = ByteBuffer.wrap(hash).getInt(hash[hash.length - 1] & 0xf) & Integer.MAX_VALUE;
+    return String.format(Locale.ROOT, "%06d", truncated % 1_000_000);
+  }
+
+  /// What an app reads from a QR code.
+  ///
+  /// @param account needs no percent-encoding
+  public static String uri(String account, byte[] secret) {
+    return "otpauth://totp/Millrace:" + account + "?secret=" + base32(secret) + "&issuer=Millrace";
+  }
+
+  /// Base 32 (RFC 4648) of a multiple of five bytes.
+  public static String base32(byte[] bytes) {
+    Check.that(bytes.length % 5 == 0, "%d bytes", bytes.length);
+    var number = new BigInteger(1, bytes);
+    var text = new StringBuilder();
+    for (int shift = bytes.length * Byte.SIZE - 5; shift >= 0; shift -= 5) {
+      text.append(BASE_32.charAt(number.shiftRight(shift).intValue() & 31));
+    }
+    return text.toString();
+  }
+}

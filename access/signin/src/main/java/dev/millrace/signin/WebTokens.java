@@ -1,0 +1,114 @@
+package dev.millrace.signin;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKSelector;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
+import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
+import com.nimbusds.jwt.proc.DefaultJWTProcessor;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.signin.OpenIdCalls.Fields;
+import java.text.ParseException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Date;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// Verifies the JSON web tokens of one issuer: signature, issuer, audience and time. Only
+/// public-key signatures count. Thread-safe.
+final class WebTokens {
+  private static final int TOKEN_CHARS = 100_000;
+
+  /// A key that the provider has withdrawn is accepted for at most this time.
+  private static final Duration KEYS_KEPT = Duration.ofMinutes(5);
+
+  /// A token with an unknown key makes the keys be fetched again, but not more often than this.
+  private static final Duration KEYS_KEPT_AT_LEAST = Duration.ofSeconds(5);
+
+  private final Clock clock;
+  private final Fetched<JWKSet> keys;
+
+  /// @param keySet fetches the provider's keys
+  WebTokens(Supplier<Fields> keySet, Clock clock) {
+    this.clock = clock;
+    this.keys = new Fetched<>(() -> parse(keySet.get()), clock);
+  }
+
+  private static JWKSet parse(Fields keySet) {
+    try {
+      return JWKSet.parse(keySet.values());
+    } catch (ParseException e) {
+      throw ProviderFailures.of(
+          "keys of the provider", String.valueOf(e.getMessage()), "check the provider");
+    }
+  }
+
+  int keyCount() {
+    return keys.get(Duration.ZERO).size();
+  }
+
+  /// The claims of a token.
+  ///
+  /// @throws MillraceException UNAUTHENTICATED
+  Fields verify(String token, String issuer, Collection<String> audiences) {
+    if (token.length() > TOKEN_CHARS) {
+      throw refusal("it is too long");
+    }
+    var processor = new DefaultJWTProcessor<SecurityContext>();
+    processor.setJWSTypeVerifier(
+        new DefaultJOSEObjectTypeVerifier<>(
+            JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));
+    processor.setJWSKeySelector(
+        new JWSVerificationKeySelector<>(
+            JWSAlgorithm.Family.SIGNATURE, (selector, _) -> select(selector)));
+    // A token with the claim `events` reports a logout.
+    processor.setJWTClaimsSetVerifier(
+        new DefaultJWTClaimsVerifier<>(
+            new HashSet<>(audiences),
+            new JWTClaimsSet.Builder().issuer(issuer).build(),
+            Set.of("sub", "exp"),
+            Set.of("events")) {
+          @Override
+          protected Date currentTime() {
+            return Date.from(Instant.ofEpochMilli(clock.currentMillis()));
+          }
+        });
+    try {
+      JWTClaimsSet claims = processor.process(token, null);
+      var fields = new Fields(claims.toJSONObject());
+      if (fields.text("sub").isEmpty() || claims.getExpirationTime() == null) {
+        throw refusal("it has no subject or no end");
+      }
+      return fields;
+    } catch (ParseException | BadJOSEException | JOSEException e) {
+      throw refusal(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private List<JWK> select(JWKSelector selector) {
+    List<JWK> known = selector.select(keys.get(KEYS_KEPT));
+    return known.isEmpty() ? selector.select(keys.get(KEYS_KEPT_AT_LEAST)) : known;
+  }
+
+  static MillraceException refusal(String why) {
+    return new MillraceException(
+        ErrorCode.UNAUTHENTICATED,
+        "token of the provider: "
+            + Text.printable(why)
+            + ": sign in again, or ask an administrator");
+  }
+}

@@ -1,0 +1,105 @@
+package dev.millrace.client.operation;
+
+import static dev.millrace.client.access.Permission.ADMINISTRATOR;
+import static dev.millrace.client.access.Permission.SIGNED_IN;
+
+import dev.millrace.client.operation.AccountOperations.OfUser;
+import dev.millrace.client.operation.Operation.None;
+import dev.millrace.client.operation.RetentionOperations.OfBucket;
+import dev.millrace.model.BucketName;
+import java.util.List;
+import java.util.Optional;
+
+/// The sizes and quotas of buckets and accounts. No operation lists files. While the catalog of an
+/// earlier release is being counted, those about one bucket or account help for a few seconds, and
+/// then fail with BUSY.
+public final class QuotaOperations {
+  /// In a request, this removes a limit.
+  public static final long NO_LIMIT = -1;
+
+  /// What a bucket holds.
+  ///
+  /// @param usedBytes of all versions and of unfinished uploads
+  /// @param usedFiles all versions, without delete markers
+  /// @param currentBytes of the files that a listing shows, like `currentFiles`
+  /// @param usedShare of the tighter limit; 0 without a limit
+  public record BucketUsage(
+      BucketName bucket,
+      long usedBytes,
+      long usedFiles,
+      long currentBytes,
+      long currentFiles,
+      long uploadBytes,
+      Optional<Long> limitBytes,
+      Optional<Long> limitFiles,
+      double usedShare) {}
+
+  /// The buckets that the caller may read as a whole. Empty while the catalog is being counted.
+  ///
+  /// @param warnings a sentence for each of these quotas that is nearly used up, and for the
+  ///   caller's own. Administrators get those of all accounts
+  public record BucketUsages(List<BucketUsage> buckets, List<String> warnings) {}
+
+  /// What an account holds in the buckets that it made, and as results and inputs of jobs.
+  ///
+  /// @param slots the most of its tasks that run at the same time
+  public record AccountUsage(
+      String name,
+      long usedBytes,
+      Optional<Long> limitBytes,
+      Optional<Integer> slots,
+      List<BucketName> buckets) {}
+
+  /// Changes what is present.
+  public record SetBucketQuota(
+      BucketName bucket, Optional<Long> limitBytes, Optional<Long> limitFiles) {}
+
+  /// Changes what is present.
+  public record SetAccountQuota(String name, Optional<Long> limitBytes, Optional<Long> slots) {}
+
+  public static final Operation<None, BucketUsages> LIST_USAGE =
+      Operation.of(
+          "list-usage",
+          "GET /quotas",
+          SIGNED_IN,
+          None.class,
+          BucketUsages.class,
+          "Lists the sizes and quotas of buckets");
+  public static final Operation<OfBucket, BucketUsage> GET_BUCKET =
+      Operation.of(
+          "get-quota",
+          "GET /quotas/{bucket}",
+          SIGNED_IN,
+          OfBucket.class,
+          BucketUsage.class,
+          "Shows the size and the quota of a bucket");
+  public static final Operation<SetBucketQuota, BucketUsage> SET_BUCKET =
+      Operation.of(
+          "set-quota",
+          "PATCH /quotas/{bucket}",
+          ADMINISTRATOR,
+          SetBucketQuota.class,
+          BucketUsage.class,
+          "Changes the quota of a bucket; -1 removes a limit");
+  public static final Operation<OfUser, AccountUsage> GET_ACCOUNT =
+      Operation.of(
+          "get-user-quota",
+          "GET /profile/quota",
+          SIGNED_IN,
+          OfUser.class,
+          AccountUsage.class,
+          "Shows the use and the limits of an account");
+  public static final Operation<SetAccountQuota, AccountUsage> SET_ACCOUNT =
+      Operation.of(
+          "set-user-quota",
+          "PATCH /users/{name}/quota",
+          ADMINISTRATOR,
+          SetAccountQuota.class,
+          AccountUsage.class,
+          "Changes the limits of an account; -1 removes one");
+
+  static final List<Operation<?, ?>> ALL =
+      List.of(LIST_USAGE, GET_BUCKET, SET_BUCKET, GET_ACCOUNT, SET_ACCOUNT);
+
+  private QuotaOperations() {}
+}

@@ -1,0 +1,122 @@
+package dev.millrace.client.operation;
+
+import static dev.millrace.client.access.Permission.ADMINISTRATOR;
+
+import dev.millrace.client.operation.AccountOperations.Named;
+import dev.millrace.client.operation.AccountOperations.User;
+import dev.millrace.client.operation.AccountOperations.Users;
+import dev.millrace.client.operation.Operation.None;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The settings for signing in, and the links between accounts and the people of a directory or an
+/// OpenID provider.
+public final class SignInAdminOperations {
+  /// One setting.
+  ///
+  /// @param value empty for a secret
+  /// @param changed whether it differs from its default
+  /// @param fromFile whether a node sets it from its `millrace.toml` at each start
+  /// @param choices empty unless the value is one of a few words
+  public record SignInSetting(
+      String key,
+      String value,
+      boolean changed,
+      boolean fromFile,
+      boolean secret,
+      boolean multiline,
+      List<String> choices,
+      String label,
+      String meaning) {}
+
+  /// All settings.
+  ///
+  /// @param problems what the last check for people who have left has found wrong
+  public record SignInState(
+      List<SignInSetting> settings, Optional<Long> checkedMillis, List<String> problems) {}
+
+  /// New values by key. An empty one stands for the default.
+  public record ChangeSignIn(Map<String, String> values) {}
+
+  /// A test of the settings, with `values` in place of the stored ones.
+  ///
+  /// @param user a person to look up in the directory
+  public record TestSignIn(Map<String, String> values, Optional<String> user) {}
+
+  public record SignInFinding(boolean ok, String text) {}
+
+  public record SignInReport(boolean ok, List<SignInFinding> findings) {}
+
+  /// Names a person for the account `name`, in one of two ways.
+  ///
+  /// @param ldapName the person's name in the directory
+  /// @param subject the claim `sub` of the OpenID provider
+  public record LinkAccount(String name, Optional<String> ldapName, Optional<String> subject) {}
+
+  public record MoveIssuer(String oldIssuer) {}
+
+  public static final Operation<None, SignInState> SHOW =
+      Operation.of(
+          "show-sign-in",
+          "GET /sign-in/settings",
+          ADMINISTRATOR,
+          None.class,
+          SignInState.class,
+          "Shows the settings for signing in");
+  public static final Operation<ChangeSignIn, SignInState> CHANGE =
+      Operation.of(
+              "change-sign-in",
+              "PATCH /sign-in/settings",
+              ADMINISTRATOR,
+              ChangeSignIn.class,
+              SignInState.class,
+              "Changes them, without asking the directory or the provider")
+          .withPassword();
+  public static final Operation<TestSignIn, SignInReport> TEST =
+      Operation.of(
+              "test-sign-in",
+              "POST /sign-in/test",
+              ADMINISTRATOR,
+              TestSignIn.class,
+              SignInReport.class,
+              "Tries the directory and the provider, and changes nothing")
+          .withPassword();
+  public static final Operation<None, SignInState> CHECK =
+      Operation.of(
+          "check-sign-in",
+          "POST /sign-in/check",
+          ADMINISTRATOR,
+          None.class,
+          SignInState.class,
+          "Checks at once who has left");
+  public static final Operation<LinkAccount, User> LINK =
+      Operation.of(
+          "link-user",
+          "PUT /users/{name}/external",
+          ADMINISTRATOR,
+          LinkAccount.class,
+          User.class,
+          "Gives an account to a person of the directory or the provider, and removes its password");
+  public static final Operation<Named, User> UNLINK =
+      Operation.of(
+          "unlink-user",
+          "DELETE /users/{name}/external",
+          ADMINISTRATOR,
+          Named.class,
+          User.class,
+          "Makes an account a local one. A suspended one becomes disabled");
+  public static final Operation<MoveIssuer, Users> MOVE_ISSUER =
+      Operation.of(
+          "move-issuer",
+          "POST /sign-in/move-issuer",
+          ADMINISTRATOR,
+          MoveIssuer.class,
+          Users.class,
+          "Links the accounts of an earlier issuer to the same subjects at the present one");
+
+  static final List<Operation<?, ?>> ALL =
+      List.of(SHOW, CHANGE, TEST, CHECK, LINK, UNLINK, MOVE_ISSUER);
+
+  private SignInAdminOperations() {}
+}

@@ -1,0 +1,213 @@
+package dev.millrace.client.operation;
+
+import static dev.millrace.client.access.Permission.ADMINISTRATOR;
+import static dev.millrace.client.access.Permission.ANYONE;
+import static dev.millrace.client.access.Permission.SIGNED_IN;
+
+import dev.millrace.client.operation.AccountOperations.Issued;
+import dev.millrace.client.operation.AccountOperations.Named;
+import dev.millrace.client.operation.AccountOperations.OfUser;
+import dev.millrace.client.operation.AccountOperations.User;
+import dev.millrace.client.operation.Operation.None;
+import java.util.List;
+import java.util.Optional;
+
+/// Profiles, invitations, the second factor, and signing in by OpenID Connect. In a cluster from
+/// release 0.2, changes fail with UNSUPPORTED until its upgrade is finished.
+public final class SignInOperations {
+  /// The ways to sign in, beside the password of a local account.
+  ///
+  /// @param openId the name of the provider for people; absent when there is none
+  public record SignInMethods(boolean ldap, Optional<String> openId) {}
+
+  /// Changes what is present; an empty text removes it. `user` is as in [OfUser]. Only
+  /// administrators change an address.
+  public record SetProfile(
+      Optional<String> user, Optional<String> fullName, Optional<String> email) {}
+
+  /// A link by which a person chooses a password. It is not shown again.
+  public record InvitationLink(String user, String url, long expiresMillis) {}
+
+  public record InvitationCode(String code) {}
+
+  public record InvitedPerson(String name, Optional<String> fullName) {}
+
+  public record AcceptInvitation(String code, String password) {}
+
+  public record BeginSecondFactor(String name, String password) {}
+
+  /// What an authenticator app needs.
+  ///
+  /// @param secret in base 32
+  /// @param uri for a QR code
+  public record SecondFactorSecret(String secret, String uri) {}
+
+  /// Each recovery code stands in for the app once. They are not shown again.
+  public record SecondFactorConfirmed(List<String> recoveryCodes, Issued session) {}
+
+  public record RemoveSecondFactor(String password, String code) {}
+
+  public record BeginOpenId(String redirectUri) {}
+
+  /// Where the browser goes.
+  ///
+  /// @param seed a secret that the browser keeps until it comes back
+  public record OpenIdRedirect(String url, String seed) {}
+
+  public record FinishOpenId(
+      String code, String state, String redirectUri, String seed, Optional<String> label) {}
+
+  /// The person opens `url`, and confirms `userCode` there. The program keeps the rest secret.
+  public record DeviceFlow(
+      String url,
+      String userCode,
+      String deviceCode,
+      String seed,
+      long intervalSeconds,
+      long lifeSeconds) {}
+
+  public record PollDevice(String deviceCode, String seed, Optional<String> label) {}
+
+  /// The state of a device flow.
+  ///
+  /// @param session absent until the person has agreed
+  /// @param slowDown whether to wait five seconds longer from now on
+  public record DeviceState(Optional<Issued> session, boolean slowDown) {}
+
+  public static final Operation<None, SignInMethods> METHODS =
+      Operation.of(
+          "sign-in-methods",
+          "GET /sign-in",
+          ANYONE,
+          None.class,
+          SignInMethods.class,
+          "Says how people can sign in");
+  public static final Operation<OfUser, User> GET_PROFILE =
+      Operation.of(
+          "get-profile", "GET /profile", SIGNED_IN, OfUser.class, User.class, "Shows one account");
+  public static final Operation<SetProfile, User> SET_PROFILE =
+      Operation.of(
+          "set-profile",
+          "PATCH /profile",
+          SIGNED_IN,
+          SetProfile.class,
+          User.class,
+          "Changes the full name or the e-mail address of a local account");
+  public static final Operation<Named, InvitationLink> INVITE =
+      Operation.of(
+          "invite-user",
+          "POST /users/{name}/invitation",
+          ADMINISTRATOR,
+          Named.class,
+          InvitationLink.class,
+          "Makes a link by which a person chooses a password, and ends the one before");
+  public static final Operation<InvitationCode, InvitedPerson> READ_INVITATION =
+      Operation.of(
+              "read-invitation",
+              "POST /invitation",
+              ANYONE,
+              InvitationCode.class,
+              InvitedPerson.class,
+              "Says whom a link invites, without using it up")
+          .withPassword();
+  public static final Operation<AcceptInvitation, InvitedPerson> ACCEPT_INVITATION =
+      Operation.of(
+              "accept-invitation",
+              "POST /invitation/accept",
+              ANYONE,
+              AcceptInvitation.class,
+              InvitedPerson.class,
+              "Sets the password of the invited account")
+          .withPassword();
+  public static final Operation<BeginSecondFactor, SecondFactorSecret> BEGIN_SECOND_FACTOR =
+      Operation.of(
+              "begin-second-factor",
+              "POST /second-factor",
+              ANYONE,
+              BeginSecondFactor.class,
+              SecondFactorSecret.class,
+              "Makes a secret for an account that has no second factor")
+          .withPassword();
+  public static final Operation<AccountOperations.SignIn, SecondFactorConfirmed>
+      CONFIRM_SECOND_FACTOR =
+          Operation.of(
+                  "confirm-second-factor",
+                  "POST /second-factor/confirm",
+                  ANYONE,
+                  AccountOperations.SignIn.class,
+                  SecondFactorConfirmed.class,
+                  "Turns the second factor on with its first code, and replaces all sessions by a new one")
+              .withPassword();
+  public static final Operation<RemoveSecondFactor, None> REMOVE_SECOND_FACTOR =
+      Operation.of(
+              "remove-second-factor",
+              "POST /me/second-factor/remove",
+              SIGNED_IN,
+              RemoveSecondFactor.class,
+              None.class,
+              "Turns the caller's second factor off")
+          .withPassword();
+  public static final Operation<Named, User> RESET_SECOND_FACTOR =
+      Operation.of(
+          "reset-second-factor",
+          "DELETE /users/{name}/second-factor",
+          ADMINISTRATOR,
+          Named.class,
+          User.class,
+          "Turns the second factor of an account off, and ends its sessions");
+  public static final Operation<BeginOpenId, OpenIdRedirect> BEGIN_OPEN_ID =
+      Operation.of(
+              "begin-openid",
+              "POST /sign-in/openid",
+              ANYONE,
+              BeginOpenId.class,
+              OpenIdRedirect.class,
+              "Begins a sign-in at the OpenID provider, for a browser")
+          .withPassword();
+  public static final Operation<FinishOpenId, Issued> FINISH_OPEN_ID =
+      Operation.of(
+              "finish-openid",
+              "POST /sign-in/openid/finish",
+              ANYONE,
+              FinishOpenId.class,
+              Issued.class,
+              "Begins a session with the provider's code")
+          .withPassword();
+  public static final Operation<None, DeviceFlow> BEGIN_DEVICE =
+      Operation.of(
+              "begin-device-flow",
+              "POST /sign-in/device",
+              ANYONE,
+              None.class,
+              DeviceFlow.class,
+              "Begins a sign-in at the OpenID provider, for a program")
+          .withPassword();
+  public static final Operation<PollDevice, DeviceState> POLL_DEVICE =
+      Operation.of(
+              "poll-device-flow",
+              "POST /sign-in/device/poll",
+              ANYONE,
+              PollDevice.class,
+              DeviceState.class,
+              "Begins a session when the person has agreed")
+          .withPassword();
+
+  static final List<Operation<?, ?>> ALL =
+      List.of(
+          METHODS,
+          GET_PROFILE,
+          SET_PROFILE,
+          INVITE,
+          READ_INVITATION,
+          ACCEPT_INVITATION,
+          BEGIN_SECOND_FACTOR,
+          CONFIRM_SECOND_FACTOR,
+          REMOVE_SECOND_FACTOR,
+          RESET_SECOND_FACTOR,
+          BEGIN_OPEN_ID,
+          FINISH_OPEN_ID,
+          BEGIN_DEVICE,
+          POLL_DEVICE);
+
+  private SignInOperations() {}
+}

@@ -1,0 +1,130 @@
+package dev.millrace.wire.catalog;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import dev.millrace.base.Bytes;
+import dev.millrace.model.catalog.CatalogQuery.GetRecord;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.catalog.StoredRecord;
+import dev.millrace.model.quota.Quota;
+import dev.millrace.model.quota.QuotaScope;
+import dev.millrace.model.quota.StorageUse;
+import dev.millrace.wire.proto.QuotaRow;
+import dev.millrace.wire.proto.SlotsRow;
+import dev.millrace.wire.proto.UsageRow;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/// The general records of quotas, from format 9 on. The catalog reads and writes them itself, so
+/// their values are messages of `catalog.proto` and not JSON. None of them grants access.
+///
+/// | kind | key | value | written by |
+/// |---|---|---|---|
+/// | `usage` | a [QuotaScope] | `UsageRow` | the catalog |
+/// | `usage-cursor` | empty | how far older versions are counted; empty when all are | the catalog |
+/// | `quota` | a [QuotaScope] | `QuotaRow` | gateways |
+/// | `job-slots` | the id of an account | `SlotsRow` | gateways |
+///
+/// @param reader reads one record
+public record QuotaRecords(Function<GetRecord, Optional<StoredRecord>> reader) {
+  public static final String USAGE = "usage";
+  public static final String CURSOR = "usage-cursor";
+  public static final String QUOTA = "quota";
+  private static final String SLOTS = "job-slots";
+
+  /// Absent before format 9.
+  public Optional<Bytes> cursor() {
+    return value(CURSOR, "");
+  }
+
+  /// Whether the counts cover all versions.
+  public boolean counted() {
+    return cursor().filter(cursor -> cursor.length() == 0).isPresent();
+  }
+
+  public StorageUse use(QuotaScope scope) {
+    return value(USAGE, scope.key()).map(QuotaRecords::readUse).orElse(StorageUse.NONE);
+  }
+
+  public Quota quota(QuotaScope scope) {
+    return value(QUOTA, scope.key()).map(QuotaRecords::readQuota).orElse(Quota.NONE);
+  }
+
+  /// The most tasks of an account that run at the same time.
+  public Optional<Integer> slots(String account) {
+    return value(SLOTS, account).map(value -> parse(SlotsRow.parser(), value).getSlots());
+  }
+
+  /// Changes a quota, on the condition that no other change comes between.
+  public RecordChange change(QuotaScope scope, UnaryOperator<Quota> change) {
+    Optional<StoredRecord> stored = reader.apply(new GetRecord(QUOTA, scope.key()));
+    Quota next = change.apply(stored.map(it -> readQuota(it.value())).orElse(Quota.NONE));
+    var row =
+        QuotaRow.newBuilder().setAccountId(next.accountId()).setAccountName(next.accountName());
+    next.bytes().ifPresent(row::setSizeBytes);
+    next.files().ifPresent(row::setFiles);
+    return RecordChange.put(QUOTA, scope.key(), Bytes.copyOf(row.build().toByteArray()))
+        .expecting(stored.map(StoredRecord::revision).orElse(0L));
+  }
+
+  public static RecordChange setSlots(String account, Optional<Integer> slots) {
+    return new RecordChange(
+        SLOTS,
+        account,
+        OptionalLong.empty(),
+        slots.map(
+            most -> Bytes.copyOf(SlotsRow.newBuilder().setSlots(most).build().toByteArray())));
+  }
+
+  /// The changes that go with the removal of an account.
+  public static List<RecordChange> forget(String account) {
+    return List.of(
+        RecordChange.delete(QUOTA, QuotaScope.ofAccount(account).key()),
+        setSlots(account, Optional.empty()));
+  }
+
+  public static Quota readQuota(Bytes value) {
+    QuotaRow row = parse(QuotaRow.parser(), value);
+    return new Quota(
+        Optional.of(row.getSizeBytes()).filter(_ -> row.hasSizeBytes()),
+        Optional.of(row.getFiles()).filter(_ -> row.hasFiles()),
+        row.getAccountId(),
+        row.getAccountName());
+  }
+
+  public static StorageUse readUse(Bytes value) {
+    UsageRow row = parse(UsageRow.parser(), value);
+    return new StorageUse(
+        row.getSizeBytes(),
+        row.getFiles(),
+        row.getCurrentBytes(),
+        row.getCurrentFiles(),
+        row.getUploadBytes());
+  }
+
+  public static byte[] write(StorageUse use) {
+    return UsageRow.newBuilder()
+        .setSizeBytes(use.bytes())
+        .setFiles(use.files())
+        .setCurrentBytes(use.currentBytes())
+        .setCurrentFiles(use.currentFiles())
+        .setUploadBytes(use.uploadBytes())
+        .build()
+        .toByteArray();
+  }
+
+  private Optional<Bytes> value(String kind, String key) {
+    return reader.apply(new GetRecord(kind, key)).map(StoredRecord::value);
+  }
+
+  private static <T> T parse(Parser<T> parser, Bytes value) {
+    try {
+      return parser.parseFrom(value.toArray());
+    } catch (InvalidProtocolBufferException e) {
+      throw NounCodec.corrupt("a record of a quota can't be read", e);
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package dev.millrace.balancer.schedule;
+
+import dev.millrace.model.JobOwner;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// Which jobs may not begin a task at this moment, because their owner uses all its slots.
+final class SlotLimits {
+  private final Collection<LiveJob> jobs;
+
+  /// The running attempts of the accounts that were asked about.
+  private final Map<String, Integer> running = new HashMap<>();
+
+  SlotLimits(Collection<LiveJob> jobs) {
+    this.jobs = jobs;
+  }
+
+  boolean reached(LiveJob live) {
+    return live.ownerSlots.isPresent()
+        && running.computeIfAbsent(owner(live), this::count) >= live.ownerSlots.get();
+  }
+
+  /// As [WaitReason#of], when the limit is the reason.
+  Optional<String> waitReason(LiveJob live) {
+    return reached(live) && live.allAttempts().isEmpty() && live.run.stage().waitingTasks() > 0
+        ? Optional.of("other jobs of its account use all slots that the account may use")
+        : Optional.empty();
+  }
+
+  private int count(String account) {
+    return jobs.stream()
+        .filter(live -> owner(live).equals(account))
+        .mapToInt(live -> live.allAttempts().size())
+        .sum();
+  }
+
+  private static String owner(LiveJob live) {
+    return live.job.spec().owner().map(JobOwner::id).orElse("");
+  }
+}

@@ -1,0 +1,148 @@
+package dev.millrace.catalog.state;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobOwner;
+import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.UploadPart;
+import dev.millrace.model.quota.QuotaScope;
+import dev.millrace.model.quota.StorageUse;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Says for whom a version counts, during one log entry.
+///
+/// | a version in | counts for |
+/// |---|---|
+/// | an ordinary bucket | that bucket |
+/// | `.uploads` | the bucket of its file, until that file is committed |
+/// | `.results` | the owner of the job with whose id its key begins |
+/// | `.inputs`, `.programs` | the account with whose id its key begins |
+///
+/// Two kinds of rows in [Table#META] let a removal take back exactly what was counted:
+/// `usage-upload/BUCKET/VERSION` has the bytes of the parts that will become that version, and
+/// `usage-result/VERSION` has the owner, because a job may be forgotten before its result.
+final class UsageCharges {
+  private static final Pattern UPLOAD_ID = Pattern.compile("([0-9a-f]{32})/\\d+$");
+  private static final Pattern JOB_ID = Pattern.compile("^([0-9a-f]{32})");
+  private static final Pattern ACCOUNT_ID = Pattern.compile("^([0-9a-f]{16}):");
+
+  /// A change of a total.
+  ///
+  /// @param note updates the rows of this class, when the change is made
+  record Charge(QuotaScope scope, StorageUse change, Runnable note) {}
+
+  private final Overlay tables;
+  private final UsageTotals totals;
+  private final Map<JobId, Optional<JobOwner>> owners = new HashMap<>();
+
+  UsageCharges(Overlay tables, UsageTotals totals) {
+    this.tables = tables;
+    this.totals = totals;
+  }
+
+  /// Notes a job that may not be in the tables yet.
+  void expect(Job job) {
+    owners.put(job.id(), job.spec().owner());
+  }
+
+  /// What adding or removing a version changes. Absent when it counts for no one.
+  Optional<Charge> of(ObjectVersion any, boolean added) {
+    if (!(any instanceof StoredVersion version)) {
+      return Optional.empty();
+    }
+    BucketName bucket = version.bucket();
+    if (!bucket.system()) {
+      return Optional.of(ofFile(version, added));
+    }
+    if (bucket.equals(BucketName.UPLOADS)) {
+      return find(UPLOAD_ID, version).map(id -> ofPart(version, id, added));
+    }
+    if (bucket.equals(BucketName.RESULTS)) {
+      return ofResult(version, added);
+    }
+    return bucket.equals(BucketName.INPUTS) || bucket.equals(BucketName.PROGRAMS)
+        ? find(ACCOUNT_ID, version).map(id -> ofAccount(id, version, added, () -> {}))
+        : Optional.empty();
+  }
+
+  /// A file takes the place of its parts at once, although these are destroyed later.
+  private Charge ofFile(StoredVersion version, boolean added) {
+    QuotaScope scope = QuotaScope.of(version.bucket());
+    StorageUse file = StorageUse.ofVersions(version.sizeBytes(), 1);
+    if (added && totals.use(scope).uploadBytes() > 0) {
+      byte[] row = uploadRow(version.bucket(), version.id().toString());
+      long partBytes = number(row);
+      if (partBytes > 0) {
+        return new Charge(
+            scope,
+            file.plus(StorageUse.ofUpload(-partBytes)),
+            () -> tables.remove(Table.META, row));
+      }
+    }
+    return new Charge(scope, added ? file : file.negated(), () -> {});
+  }
+
+  private Charge ofPart(StoredVersion part, String upload, boolean added) {
+    BucketName target = UploadPart.policyBucket(part);
+    byte[] row = uploadRow(target, upload);
+    long before = number(row);
+    long after = Math.max(0, before + (added ? part.sizeBytes() : -part.sizeBytes()));
+    return new Charge(
+        QuotaScope.of(target),
+        StorageUse.ofUpload(after - before),
+        () -> set(row, after > 0, Keys.number(after)));
+  }
+
+  private Optional<Charge> ofResult(StoredVersion result, boolean added) {
+    byte[] row = ("usage-result/" + result.id()).getBytes(UTF_8);
+    Optional<String> account =
+        added
+            ? find(JOB_ID, result).map(JobId::parse).flatMap(this::owner).map(JobOwner::id)
+            : Optional.ofNullable(tables.get(Table.META, row)).map(id -> new String(id, UTF_8));
+    return account.map(
+        id -> ofAccount(id, result, added, () -> set(row, added, id.getBytes(UTF_8))));
+  }
+
+  private static Charge ofAccount(String id, StoredVersion version, boolean added, Runnable note) {
+    StorageUse use =
+        StorageUse.ofVersions(version.sizeBytes(), 1)
+            .plus(StorageUse.ofCurrent(version.sizeBytes()));
+    return new Charge(QuotaScope.ofAccount(id), added ? use : use.negated(), note);
+  }
+
+  private Optional<JobOwner> owner(JobId id) {
+    return owners.computeIfAbsent(
+        id, _ -> new Rows(tables).job(id).flatMap(job -> job.spec().owner()));
+  }
+
+  private static Optional<String> find(Pattern id, StoredVersion version) {
+    return Optional.of(id.matcher(version.key().value()))
+        .filter(Matcher::find)
+        .map(it -> it.group(1));
+  }
+
+  private static byte[] uploadRow(BucketName bucket, String upload) {
+    return ("usage-upload/" + bucket + "/" + upload).getBytes(UTF_8);
+  }
+
+  private long number(byte[] row) {
+    byte[] value = tables.get(Table.META, row);
+    return value == null ? 0 : Keys.number(value);
+  }
+
+  private void set(byte[] row, boolean present, byte[] value) {
+    if (present) {
+      tables.put(Table.META, row, value);
+    } else {
+      tables.remove(Table.META, row);
+    }
+  }
+}

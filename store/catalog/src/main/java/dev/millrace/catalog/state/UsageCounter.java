@@ -1,0 +1,202 @@
+package dev.millrace.catalog.state;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Bytes;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.Job;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.quota.Quota;
+import dev.millrace.model.quota.QuotaScope;
+import dev.millrace.model.quota.StorageUse;
+import dev.millrace.wire.catalog.ListingRow;
+import dev.millrace.wire.catalog.QuotaRecords;
+import dev.millrace.wire.catalog.RowCodec;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Counts what buckets and accounts hold, and enforces their quotas, during one log entry.
+///
+/// Rows from before format 9 are counted in steps: first those of `versions`, then those of
+/// `objects`. The cursor is the number of the table and the last counted key. A change at or before
+/// it is counted at once, and one after it by a later step. Without a cursor nothing is counted.
+final class UsageCounter {
+  /// The most rows in one step, which delays the commands after it.
+  static final int STEP_ROWS = 5000;
+
+  /// A step also ends after so many bytes, because the row of a large file is large.
+  private static final long STEP_BYTES = 16 * ByteUnits.MIB;
+
+  private static final List<Table> TABLES = List.of(Table.VERSIONS, Table.OBJECTS);
+
+  private final Overlay tables;
+  private final UsageTotals totals;
+  private final UsageCharges charges;
+
+  /// Empty when all rows are counted.
+  private byte @Nullable [] cursor;
+
+  UsageCounter(Overlay tables) {
+    this.tables = tables;
+    this.totals = new UsageTotals(tables);
+    this.charges = new UsageCharges(tables, totals);
+    this.cursor =
+        new QuotaRecords(get -> RecordRows.get(tables, get))
+            .cursor()
+            .map(Bytes::toArray)
+            .orElse(null);
+  }
+
+  /// Lets what a command has decided pass, or refuses it. Changes no table.
+  ///
+  /// @throws MillraceException QUOTA_EXCEEDED
+  void admit(List<CatalogRecord> records) {
+    if (cursor == null) {
+      return;
+    }
+    for (CatalogRecord record : records) {
+      if (record instanceof CatalogRecord.JobSet(Job job)) {
+        charges.expect(job);
+      }
+    }
+    List<UsageCharges.Charge> all = new ArrayList<>();
+    for (CatalogRecord record : records) {
+      if (record instanceof CatalogRecord.VersionAdded added) {
+        charges.of(added.version(), true).ifPresent(all::add);
+      } else if (record instanceof CatalogRecord.VersionRemoved removed) {
+        charges.of(removed.version(), false).ifPresent(all::add);
+      }
+    }
+    totals.require(all);
+  }
+
+  /// Counts a version that is added or removed.
+  ///
+  /// @param write changes the tables accordingly
+  void count(long bucketId, ObjectVersion version, boolean added, Runnable write) {
+    byte[] key = version.key().utf8();
+    if (covers(Table.VERSIONS, Keys.version(bucketId, key, version.sequence()))) {
+      charge(version, added);
+    }
+    byte[] object = Keys.object(bucketId, key);
+    if (version.bucket().system() || !covers(Table.OBJECTS, object)) {
+      write.run();
+      return;
+    }
+    StorageUse before = current(tables.get(Table.OBJECTS, object));
+    write.run();
+    totals.add(
+        QuotaScope.of(version.bucket()),
+        current(tables.get(Table.OBJECTS, object)).plus(before.negated()));
+  }
+
+  /// Follows the changes of quotas. Call it before they are written.
+  void follow(List<RecordChange> changes) {
+    for (RecordChange change : changes) {
+      if (cursor != null && change.kind().equals(QuotaRecords.QUOTA)) {
+        totals.changeQuota(
+            new QuotaScope(change.key()),
+            change.value().map(QuotaRecords::readQuota).orElse(Quota.NONE));
+      }
+    }
+  }
+
+  /// A quota does not pass to a later bucket of the same name.
+  void forget(BucketName bucket) {
+    if (cursor != null) {
+      totals.changeQuota(QuotaScope.of(bucket), Quota.NONE);
+      RecordRows.writeOwn(
+          tables, QuotaRecords.QUOTA, QuotaScope.of(bucket).key(), Optional.empty());
+    }
+  }
+
+  /// Counts the next older rows.
+  void extend() {
+    if (cursor == null || cursor.length > 0) {
+      byte[] next = countAfter(cursor == null ? new byte[1] : cursor);
+      cursor = next;
+      RecordRows.writeOwn(tables, QuotaRecords.CURSOR, "", Optional.of(next));
+    }
+  }
+
+  /// Call it at the end of the entry.
+  void write() {
+    totals.write();
+  }
+
+  /// Returns the next cursor.
+  private byte[] countAfter(byte[] from) {
+    Map<Long, BucketName> names = bucketNames();
+    byte[] first = Keys.after(Arrays.copyOfRange(from, 1, from.length));
+    int rowsLeft = STEP_ROWS;
+    long bytesLeft = STEP_BYTES;
+    for (Table table : TABLES.subList(from[0], TABLES.size())) {
+      try (CatalogView.RowCursor rows = tables.rows(table)) {
+        for (rows.seek(first); rows.valid(); rows.next()) {
+          byte[] key = rows.key();
+          byte[] value = rows.value();
+          countRow(table, Objects.requireNonNull(names.get(Keys.bucketOf(key))), key, value);
+          bytesLeft -= value.length;
+          if (--rowsLeft == 0 || bytesLeft <= 0) {
+            return position(table, key);
+          }
+        }
+      }
+      first = new byte[0];
+    }
+    return new byte[0];
+  }
+
+  private void countRow(Table table, BucketName bucket, byte[] key, byte[] value) {
+    if (table == Table.VERSIONS) {
+      charge(
+          RowCodec.version(bucket, new ObjectKey(new String(Keys.keyOfVersion(key), UTF_8)), value),
+          true);
+    } else if (!bucket.system()) {
+      totals.add(QuotaScope.of(bucket), current(value));
+    }
+  }
+
+  private void charge(ObjectVersion version, boolean added) {
+    charges
+        .of(version, added)
+        .ifPresent(charge -> {
+          totals.add(charge.scope(), charge.change());
+          charge.note().run();
+        });
+  }
+
+  private static StorageUse current(byte @Nullable [] row) {
+    return row == null ? StorageUse.NONE : StorageUse.ofCurrent(ListingRow.read(row).sizeBytes());
+  }
+
+  private boolean covers(Table table, byte[] key) {
+    return cursor != null
+        && (cursor.length == 0 || Arrays.compareUnsigned(position(table, key), cursor) <= 0);
+  }
+
+  private static byte[] position(Table table, byte[] key) {
+    return Keys.join(new byte[] {(byte) TABLES.indexOf(table)}, key);
+  }
+
+  private Map<Long, BucketName> bucketNames() {
+    Map<Long, BucketName> names = new HashMap<>();
+    try (CatalogView.RowCursor rows = tables.rows(Table.BUCKETS)) {
+      for (rows.seek(new byte[0]); rows.valid(); rows.next()) {
+        Bucket bucket = RowCodec.bucket(rows.value());
+        names.put(bucket.id(), bucket.name());
+      }
+    }
+    return names;
+  }
+}

@@ -1,0 +1,68 @@
+package dev.millrace.catalog.state;
+
+import dev.millrace.model.quota.Quota;
+import dev.millrace.model.quota.QuotaScope;
+import dev.millrace.model.quota.StorageUse;
+import dev.millrace.wire.catalog.QuotaRecords;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The totals and quotas of scopes during one log entry. Each is read once, and each total that has
+/// changed is written once, however many puts the entry has.
+final class UsageTotals {
+  private final Overlay tables;
+  private final QuotaRecords stored;
+  private final Map<QuotaScope, StorageUse> totals = new HashMap<>();
+  private final Map<QuotaScope, Quota> quotas = new HashMap<>();
+
+  UsageTotals(Overlay tables) {
+    this.tables = tables;
+    this.stored = new QuotaRecords(get -> RecordRows.get(tables, get));
+  }
+
+  /// Adds to a scope, and to the account that made it.
+  void add(QuotaScope scope, StorageUse change) {
+    totals.put(scope, use(scope).plus(change));
+    quota(scope).maker().ifPresent(maker -> totals.put(maker, use(maker).plus(change)));
+  }
+
+  /// Fails as [Quota#require] does, for the sum of these changes.
+  void require(List<UsageCharges.Charge> charges) {
+    Map<QuotaScope, StorageUse> sums = new LinkedHashMap<>();
+    for (UsageCharges.Charge charge : charges) {
+      sums.merge(charge.scope(), charge.change(), StorageUse::plus);
+      quota(charge.scope())
+          .maker()
+          .ifPresent(maker -> sums.merge(maker, charge.change(), StorageUse::plus));
+    }
+    sums.forEach((scope, sum) -> quota(scope).require(scope, use(scope), sum));
+  }
+
+  /// Moves the total of a scope to its next maker. Call it before the quota's record changes.
+  void changeQuota(QuotaScope scope, Quota next) {
+    StorageUse use = use(scope);
+    add(scope, use.negated());
+    quotas.put(scope, next);
+    add(scope, use);
+  }
+
+  StorageUse use(QuotaScope scope) {
+    return totals.computeIfAbsent(scope, stored::use);
+  }
+
+  private Quota quota(QuotaScope scope) {
+    return quotas.computeIfAbsent(scope, stored::quota);
+  }
+
+  void write() {
+    totals.forEach((scope, use) ->
+        RecordRows.writeOwn(
+            tables,
+            QuotaRecords.USAGE,
+            scope.key(),
+            use.equals(StorageUse.NONE) ? Optional.empty() : Optional.of(QuotaRecords.write(use))));
+  }
+}

@@ -1,0 +1,59 @@
+package dev.millrace.content;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.quota.Quota;
+import dev.millrace.model.quota.QuotaScope;
+import dev.millrace.model.quota.StorageUse;
+import dev.millrace.net.Catalog;
+import dev.millrace.wire.catalog.QuotaRecords;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// Refuses a large write before its bytes travel, when a quota has no room for it. It only saves
+/// time: the catalog decides at the commit.
+public final class QuotaCheck {
+  private QuotaCheck() {}
+
+  /// Reads nothing for a write of up to one chunk, or of unknown length.
+  ///
+  /// @throws MillraceException QUOTA_EXCEEDED
+  public static void requireRoom(
+      Catalog catalog, BucketName bucket, ObjectKey key, Optional<Long> lengthBytes) {
+    if (lengthBytes.orElse(0L) <= Limits.CHUNK_BYTES) {
+      return;
+    }
+    var records = new QuotaRecords(catalog::query);
+    QuotaScope scope = QuotaScope.of(bucket);
+    Quota own = records.quota(scope);
+    Map<QuotaScope, Quota> quotas = new LinkedHashMap<>(Map.of(scope, own));
+    own.maker().ifPresent(maker -> quotas.put(maker, records.quota(maker)));
+    if (quotas.values().stream().anyMatch(Quota::limits)) {
+      StorageUse least =
+          StorageUse.ofVersions(lengthBytes.orElseThrow(), 1)
+              .plus(present(catalog, ObjectRef.current(bucket, key)).negated());
+      quotas.forEach((limited, quota) -> quota.require(limited, records.use(limited), least));
+    }
+  }
+
+  /// The write may replace the present version, or be a repetition of the put that made it.
+  private static StorageUse present(Catalog catalog, ObjectRef ref) {
+    try {
+      return catalog.query(new CatalogQuery.GetVersion(ref)) instanceof StoredVersion version
+          ? StorageUse.ofVersions(version.sizeBytes(), 1)
+          : StorageUse.NONE;
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_KEY) {
+        throw e;
+      }
+      return StorageUse.NONE;
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package dev.millrace.system.console;
+
+import static dev.millrace.system.signin.OutsideServer.run;
+
+import com.microsoft.playwright.Locator;
+import dev.millrace.testkit.FreePorts;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// An invitation, the second factor, the idle limit and a quota. `zbarimg` and `oathtool` are the
+/// phone.
+@Tag("full")
+final class SignInInBrowserTest extends AbstractConsoleTest {
+  @Test
+  void anInvitedPersonChoosesAPasswordAndSetsUpTheDemandedFactor() throws Exception {
+    try (Window admin = firstRun();
+        Window anna = stranger()) {
+      String link = invite(admin);
+      anna.open(link);
+      anna.see("Welcome, Anna <Müller>");
+      anna.checkBothWidths("invitation");
+      anna.fill("Password", PASSWORD);
+      anna.fill("Password again", PASSWORD);
+      anna.press("Set the password");
+      anna.see("My account");
+
+      admin.open("/account");
+      admin.checkBothWidths("account");
+      admin.press("Set up");
+      admin.fill("Your password", PASSWORD);
+      admin.press("Go on");
+      enrol(admin, "Go on", "dialog");
+      admin.see("It is on");
+      demand(admin);
+
+      anna.open(link);
+      anna.see("it was used");
+      anna.fill("Account", "Anna@Example.org");
+      anna.fill("Password", PASSWORD);
+      anna.press("Sign in");
+      String recovery = enrol(anna, "Sign in", "page");
+      anna.seePage("Overview");
+
+      // The overview keeps its event stream open, and the session ends all the same.
+      anna.page()
+          .locator("#session[open]")
+          .waitFor(new Locator.WaitForOptions().setTimeout(150_000));
+      anna.fill("Password", PASSWORD);
+      anna.press("Sign in");
+      anna.fill("Code", "12345");
+      anna.press("Sign in");
+      anna.see("it is wrong");
+      anna.checkBothWidths("session-code");
+      anna.fill("Code", recovery);
+      anna.press("Sign in");
+      anna.see("Signed in.");
+    }
+  }
+
+  @Test
+  void aQuotaIsSetShownAndNamedInARefusal() throws Exception {
+    try (Window admin = firstRun()) {
+      run(
+          cli,
+          0,
+          "head -c 950K /dev/zero > scan; $MILLRACE mb ward; $MILLRACE put scan ward/first");
+      admin.open("/settings");
+      admin.press("Quota of ward");
+      admin.fill("Size (optional)", "1 MiB");
+      admin.checkBothWidths("quota");
+      admin.press("Save");
+      admin.see("Saved the quota");
+      for (String page : List.of("settings", "files", "")) {
+        admin.open("/" + page);
+        admin.see(page.isEmpty() ? "has used 92 % of its quota" : "1 file, ");
+        admin.checkBothWidths("quota-at-" + page);
+      }
+      admin.open("/files/ward");
+      admin.drop(folder.resolve("scan"));
+      admin.see("quota of bucket 'ward'");
+      admin.check("quota-refusal");
+    }
+  }
+
+  private static String invite(Window admin) {
+    admin.open("/people");
+    admin.press("New account");
+    admin.fill("Name", "anna");
+    admin.fill("Full name (optional)", "Anna <Müller>");
+    admin.fill("E-mail address (optional)", "anna@example.org");
+    admin.checkBothWidths("new-account");
+    admin.press("Make the account");
+    String link = admin.page().inputValue("#copy");
+    admin.check("invitation-link");
+    admin.follow("Close");
+    admin.seePage("anna");
+    admin.checkBothWidths("person");
+    admin.follow("People");
+    admin.see("Anna <Müller>");
+    admin.checkBothWidths("people");
+    return link;
+  }
+
+  private static void demand(Window admin) {
+    admin.open("/people/sign-in");
+    admin.page().locator("#ldap summary").click();
+    admin.fill("Servers", "ldap://127.0.0.1:" + FreePorts.next());
+    admin.checkBothWidths("sign-in-settings");
+    admin.press("Test");
+    admin.see("no connection");
+    admin.checkBothWidths("sign-in-test");
+    admin.press("Close");
+    admin.page().selectOption("#sign-in-second-factor", "everyone");
+    admin.fill("Idle limit in minutes", "1");
+    admin.press("Save");
+    admin.see("Saved the settings");
+  }
+
+  /// Scans the QR code, enters its first code, and returns a recovery code.
+  private String enrol(Window window, String button, String place) throws Exception {
+    window
+        .page()
+        .locator(".qr")
+        .screenshot(new Locator.ScreenshotOptions().setPath(folder.resolve("qr.png")));
+    window.checkBothWidths("enrolment-" + place);
+    window.fill(
+        "Code",
+        run(
+            cli,
+            0,
+            "oathtool --totp --base32 $(zbarimg -q --nodbus qr.png | sed 's/.*secret=//; s/&.*//')"));
+    window.press(button);
+    String recovery = window.page().locator(".recovery code").first().innerText();
+    window.checkBothWidths("recovery-" + place);
+    window.follow("I have saved them");
+    return recovery;
+  }
+}
