@@ -41,7 +41,7 @@ final class ArchiveToolsTest {
 
   @Test
   void compressJoinsSeveralFilesAndSaysWhatKeepsThemApart() throws Exception {
-    shell("mkdir in; echo 1 > in/a; echo 2 > in/b; $MILLRACE mb lab; $MILLRACE put -r in lab/");
+    shell("mkdir in; echo 1 > in/a; echo 2 > in/b; $MILLRACE mb lab; $MILLRACE put in lab/");
     Cli.Result joined = shell("$MILLRACE run compress mr://lab/in/ | zstd -d");
     assertThat(joined.out()).isEqualTo("1\n2\n");
     assertThat(joined.err()).contains("archive", "--each");
