@@ -71,7 +71,7 @@
           <li>
             <p>
               <b>${time}</b><a href="${view.url("/view", version)}" aria-label="${formats.size(version.sizeBytes())}: open the version of ${time}">${formats.size(version.sizeBytes())}</a>
-              @if(current != null && current.preview().isText())
+              @if(current != null && current.preview().isText() && !FileType.of(view.key()).equals(FileType.WORKBOOK))
                 · <a href="${view.url("/compare", version)}" aria-label="Compare the version of ${time}">Compare</a>
               @endif
             </p>

@@ -53,7 +53,11 @@
         @if(folder.allows(visit.caller(), Right.SHARE))
           <button class="button" formaction="${folder.url("/share-dialog")}">@template.frame.icon("link")Share</button>
         @endif
-        @if(deletes && folder.allows(visit.caller(), Right.WRITE))
+        <button class="button" formaction="${folder.url("/copy-dialog")}">@template.frame.icon("copy")Copy</button>
+          @if(deletes)
+            <button class="button" formaction="${folder.url("/move-dialog")}">@template.frame.icon("move")Move</button>
+          @endif
+          @if(deletes && folder.allows(visit.caller(), Right.WRITE))
           <button class="button" formaction="${folder.url("/rename-dialog")}" data-single>@template.frame.icon("rename")Rename</button>
         @endif
         @if(deletes)
@@ -89,7 +93,7 @@
             !{var sized = !view.deleted() && inner.allows(visit.caller(), Right.READ);}
           <tr>
             <td class="table__check"><label><input type="checkbox" name="subfolder" value="${Url.encode(inner.prefix())}" aria-label="Select ${name}"></label></td>
-            <th class="table__name" scope="row"><a class="file file--folder" href="${inner.url("", "deleted", view.deleted() ? "1" : "", "sort", order.parameter())}">@template.frame.icon("folder")<span>${name}@if(sized)<small>@template.files.size(visit, size)</small>@endif</span></a></th>
+            <th class="table__name" scope="row"><a class="file file--folder" href="${inner.url("", "deleted", view.deleted() ? "1" : "", "sort", order.parameter())}">@template.frame.icon("folder")<span>${name}@if(sized) <small>@template.files.size(visit, size)</small>@endif</span></a></th>
               <td class="num wide-only">@if(sized)@template.files.size(visit, size)@endif</td>
               <td class="wide-only">${sized && size.complete() && size.changedMillis() > 0 ? formats.time(size.changedMillis()) : ""}</td>
             </tr>

@@ -147,7 +147,7 @@ final class ConsoleFilesTest {
       user.post(url("odd/", "/delete"), "file", box.val());
     }
 
-    assertThat(keys("odd/")).isEmpty();
+    assertThat(keys("odd/")).containsExactly("odd/");
   }
 
   @Test
@@ -318,7 +318,7 @@ final class ConsoleFilesTest {
     assertThat(guest.get("/files").html().select(".roots a").eachText())
         .containsExactly("guest", "ward/guests/");
     assertThat(guest.get(Folder.urlOf(open.ref())).html().select("main button").eachText())
-        .containsExactly("ZIP", "Run");
+        .containsExactly("ZIP", "Run", "Copy");
     var details = guest.get(Folder.urlOf(secret.ref()));
     assertThat(details.status()).isEqualTo(404);
     assertThat(details.body()).contains("private/secret.png: no such object");

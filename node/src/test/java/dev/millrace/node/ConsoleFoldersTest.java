@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -176,6 +177,55 @@ final class ConsoleFoldersTest {
     assertThat(
             unzip(jane.get(await(jane.post(job + "/again").header("Millrace-Next")) + "/result")))
         .isEqualTo(files);
+  }
+
+  @Test
+  void aMoveTakesLinksAlongReplacesNothingAndLeavesItsFolder() {
+    Stream.of("from/a", "from/in/b", "full/in/c").forEach(key -> put(key, key));
+    String link =
+        URI.create(jane.post("/files/jane/share", "file", "from/a").one(".copy input").val())
+            .getPath();
+    Function<String, Answer> move =
+        target ->
+            jane.post(
+                "/files/jane/move?folder=from/",
+                "file",
+                "from/a",
+                "subfolder",
+                "from/in/",
+                "target",
+                target);
+
+    assertThat(move.apply("jane/full/").text()).contains("has this name already");
+    assertThat(move.apply("jane/from/in/x/").text()).contains("into itself");
+    assertThat(move.apply("jane/to/").text()).contains("Moved 2 files to to", "1 link follows");
+    assertThat(names(jane.get("/files/jane?folder=to/"))).containsExactly("in", "a");
+    assertThat(names(jane.get("/files/jane?folder=from/"))).isEmpty();
+    assertThat(names(jane.get("/files/jane"))).contains("from");
+    assertThat(console.stranger().get(link).body()).isEqualTo("from/a");
+  }
+
+  @Test
+  void aLargeFolderIsCopiedAndMovedInSteps() {
+    IntStream.range(0, 510)
+        .boxed()
+        .gather(Gatherers.mapConcurrent(64, i -> console.put("jane", "steps/all/" + i, "x")))
+        .forEach(_ -> {});
+
+    assertThat(
+            jane.finish(
+                    jane.post(
+                        "/files/jane/copy", "subfolder", "steps/all/", "target", "jane/steps/"))
+                .text())
+        .contains("Copied 510 files");
+    assertThat(
+            jane.finish(
+                    jane.post(
+                        "/files/jane/move", "subfolder", "steps/all/", "target", "jane/steps/old/"))
+                .text())
+        .contains("Moved 510 files");
+    assertThat(jane.get("/files/jane?folder=steps/").html().select("#listing .file").eachText())
+        .containsExactly("all (2) 510 files, 510 B", "old 510 files, 510 B");
   }
 
   @Test

@@ -51,6 +51,7 @@ public final class FileChanges {
     routes.post("/files/{bucket}/rename", FileChanges::rename);
     TrashPages.addTo(routes);
     EraseDialog.addTo(routes);
+    Transfer.addTo(routes);
   }
 
   /// The undo is for the delete markers from the time of the first to that of the last one, so that
@@ -101,6 +102,7 @@ public final class FileChanges {
     if (continues(visit, "/delete", "Deleting", batch.next(), count, kept)) {
       return;
     }
+    selection.keepFolder(files);
     Folder folder = selection.folder();
     String text =
         "Deleted "

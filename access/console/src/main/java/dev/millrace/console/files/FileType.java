@@ -12,7 +12,7 @@ import java.util.Optional;
 public record FileType(String label, String icon, Optional<String> mediaType) {
   static final FileType TABLE = new FileType("Table", "table", Optional.empty());
 
-  static final FileType WORKBOOK = new FileType("Workbook", "table", Optional.empty());
+  public static final FileType WORKBOOK = new FileType("Workbook", "table", Optional.empty());
 
   public static FileType of(ObjectKey key) {
     String name = key.value().toLowerCase(Locale.ROOT);

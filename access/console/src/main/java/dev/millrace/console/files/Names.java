@@ -21,9 +21,9 @@ final class Names {
   static String sortKey(String name) {
     String letters =
         ACCENTS.matcher(Normalizer.normalize(name, Normalizer.Form.NFKD)).replaceAll("");
-    // Each number gets its length before it.
+    // An ending comes before any longer name, and each number gets its length before it.
     return NUMBER
-        .matcher(letters.toLowerCase(Locale.ROOT))
+        .matcher(letters.toLowerCase(Locale.ROOT).replace('.', '\0'))
         .replaceAll(number -> "0" + (char) ('a' + number.group(1).length()) + number.group(1));
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.console.files;
 
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
+import dev.millrace.analysis.table.WorkbookHead;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.client.Files;
 import dev.millrace.model.ByteRange;
@@ -42,7 +43,7 @@ public sealed interface Preview {
   /// A file whose bytes could not be read.
   record Unreadable() implements Preview {}
 
-  /// Reads at most `mostBytes`, and shows at most `mostLines` lines or rows of them.
+  /// Reads at most `mostBytes` of a text, and shows at most `mostLines` lines or rows of them.
   static Preview of(Files files, ObjectInfo file, int mostBytes, int mostLines) {
     FileType type = FileType.of(file.key());
     if (file.sizeBytes() == 0) {
@@ -55,9 +56,10 @@ public sealed interface Preview {
       }
       return file.sizeBytes() <= IMAGE_BYTES ? new Image() : new None();
     }
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    files.get(file.ref(), new ByteRange.Between(0, mostBytes - 1L), bytes);
-    String text = TextDecoder.decode(bytes.toByteArray()).orElse("");
+    if (type.equals(FileType.WORKBOOK)) {
+      return workbook(files, file, mostLines);
+    }
+    String text = TextDecoder.decode(head(files, file, mostBytes)).orElse("");
     if (text.isEmpty()) {
       return new None();
     }
@@ -68,6 +70,22 @@ public sealed interface Preview {
     return type.equals(FileType.TABLE)
         ? table(text, whole, mostLines)
         : lines(text, whole, mostLines);
+  }
+
+  private static byte[] head(Files files, ObjectInfo file, int mostBytes) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    files.get(file.ref(), new ByteRange.Between(0, mostBytes - 1L), bytes);
+    return bytes.toByteArray();
+  }
+
+  private static Preview workbook(Files files, ObjectInfo file, int mostRows) {
+    if (file.sizeBytes() > WorkbookHead.MOST_BYTES) {
+      return new None();
+    }
+    return WorkbookHead.read(
+            () -> head(files, file, WorkbookHead.MOST_BYTES), mostRows + 1, COLUMNS + 1)
+        .map(sheet -> clipped(sheet.rows(), sheet.onlySheet(), mostRows))
+        .orElseGet(None::new);
   }
 
   private static Preview lines(String text, boolean whole, int mostLines) {
@@ -93,15 +111,19 @@ public sealed interface Preview {
               .limit(mostRows + 1L)
               .map(row -> row.getFields())
               .toList();
-      if (rows.isEmpty()) {
-        return new None();
-      }
-      boolean fits = rows.size() <= mostRows && rows.stream().allMatch(r -> r.size() <= COLUMNS);
-      return new Table(
-          rows.stream().limit(mostRows).map(row -> row.stream().limit(COLUMNS).toList()).toList(),
-          whole && fits);
+      return clipped(rows, whole, mostRows);
     } catch (CsvParseException e) {
       return lines(text, whole, mostRows);
     }
+  }
+
+  private static Preview clipped(List<List<String>> rows, boolean whole, int mostRows) {
+    if (rows.isEmpty()) {
+      return new None();
+    }
+    boolean fits = rows.size() <= mostRows && rows.stream().allMatch(r -> r.size() <= COLUMNS);
+    return new Table(
+        rows.stream().limit(mostRows).map(row -> row.stream().limit(COLUMNS).toList()).toList(),
+        whole && fits);
   }
 }

@@ -1,5 +1,7 @@
 package dev.millrace.console.files;
 
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Files;
 import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Visit;
 import dev.millrace.model.ObjectKey;
@@ -39,5 +41,16 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
   /// The name of the first file or folder.
   public String firstName() {
     return files.isEmpty() ? folders.getFirst().name() : Folder.nameOf(files.getFirst());
+  }
+
+  /// Keeps the folder on the screen in existence when the selection was all that it had.
+  void keepFolder(Files stored) {
+    try {
+      if (!folders.contains(folder) && !Listing.exists(stored, folder.bucket(), folder.prefix())) {
+        folder.keep(stored);
+      }
+    } catch (MillraceException _) {
+      // The files are gone as asked, also for a person who has no right or no space to write.
+    }
   }
 }

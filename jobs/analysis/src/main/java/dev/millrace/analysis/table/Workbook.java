@@ -141,7 +141,7 @@ final class Workbook implements Rows.Opener {
     return filled.getFirst();
   }
 
-  private static String text(Cell cell) {
+  static String text(Cell cell) {
     if (!(cell.getValue() instanceof BigDecimal number)) {
       return TextRows.trim(cell.getText());
     }
