@@ -37,6 +37,7 @@
     <module>access/signin</module>
     <module>access/service</module>
     <module>access/foreign</module>
+    <module>access/backup</module>
     <module>access/gateway</module>
     <module>access/s3</module>
     <module>access/console</module>
@@ -164,6 +165,7 @@
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-balancer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-signin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-service</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.millrace</groupId><artifactId>millrace-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-foreign</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-gateway</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.millrace</groupId><artifactId>millrace-s3</artifactId><version>${project.version}</version></dependency>

@@ -1,5 +1,6 @@
 package dev.millrace.node;
 
+import dev.millrace.backup.ClusterBackupMasters;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MachineLoad;
 import dev.millrace.base.MillraceException;
@@ -192,7 +193,8 @@ final class ClusterNode implements AutoCloseable {
             assembly.newService(
                 cluster,
                 () -> Optional.ofNullable(api).map(it -> it.publicUrl().toString()),
-                new PopularReads(files, keys.content(), storage.nodes(), network.peers())));
+                new PopularReads(files, keys.content(), storage.nodes(), network.peers()),
+                new ClusterBackupMasters(membership(), network.peers())));
     var volunteers =
         gateway.add(assembly.newVolunteerDesk(service, workers.foreignHost(basis.clock())));
     Listeners listeners = basis.listeners();

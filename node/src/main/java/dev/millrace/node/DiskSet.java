@@ -45,6 +45,10 @@ final class DiskSet {
   ///
   /// @param firstStart whether the home's own disk may be created
   Disks open(boolean firstStart) {
+    return open(firstStart, options());
+  }
+
+  private Disks open(boolean firstStart, StoreOptions options) {
     List<DiskStore> stores = new ArrayList<>();
     List<Path> absent = new ArrayList<>();
     boolean done = false;
@@ -56,10 +60,10 @@ final class DiskSet {
           HomeRights.check(folder); // the home's own disk was checked with the home
         }
         if (own ? firstStart : !known.contains(folder)) {
-          stores.add(DiskStore.openOrCreate(folder, home.node(), options(), ids, clock));
+          stores.add(DiskStore.openOrCreate(folder, home.node(), options, ids, clock));
           HomeDisks.remember(home, folder);
         } else {
-          reopen(folder).ifPresentOrElse(stores::add, () -> absent.add(folder));
+          reopen(folder, options).ifPresentOrElse(stores::add, () -> absent.add(folder));
         }
       }
       merge(stores, absent);
@@ -120,6 +124,7 @@ final class DiskSet {
 
   /// Opens the disks of a machine without a cluster. Without a catalog, it needs them all.
   Disks openAlone() {
+    home.refuseUnfinishedRestore();
     return EmbeddedNode.isMissingOrEmpty(home.catalog())
         ? openAll(!Files.exists(home.catalog()))
         : open(false);
@@ -131,9 +136,19 @@ final class DiskSet {
     return requireAll(openAlone(), "give it up with 'millrace disks remove'");
   }
 
-  private Optional<DiskStore> reopen(Path folder) {
+  /// Opens all disks for the volumes of a backup. These may be of any size: they had other
+  /// settings, or were cut into shards.
+  Disks openToRestore() {
+    return requireAll(
+        open(
+            true,
+            new StoreOptions(Long.MAX_VALUE, options().segmentBytes(), options().headRoomBytes())),
+        "restore into another home");
+  }
+
+  private Optional<DiskStore> reopen(Path folder, StoreOptions options) {
     try {
-      return Optional.of(DiskStore.open(folder, home.node(), options(), ids, clock));
+      return Optional.of(DiskStore.open(folder, home.node(), options, ids, clock));
     } catch (MillraceException e) {
       if (e.code() != ErrorCode.NO_SUCH_FILE) {
         throw e;
@@ -166,7 +181,7 @@ final class DiskSet {
     disks.noteAbsent(folder);
     return use(
         disks,
-        reopen(folder)
+        reopen(folder, options())
             .orElseThrow(() ->
                 refusal(
                     folder,
@@ -205,7 +220,7 @@ final class DiskSet {
           "it is not an absent disk of this node: choose one that 'millrace disks' shows as absent");
     }
     disks.noteAbsent(folder);
-    Optional<DiskStore> back = reopen(folder);
+    Optional<DiskStore> back = reopen(folder, options());
     if (back.isPresent()) {
       back.get().close();
       throw refusal(

@@ -65,6 +65,7 @@ public final class EmbeddedNode implements Millrace {
   private final NodeAdmin admin;
   private final MachineHealth health;
   private final Catalog records;
+  private final MachineBackups backups;
   private final Supplier<VolunteerDesk> newDesk;
   private final Supplier<Millrace> forCommand;
   private volatile Optional<String> publicUrl = Optional.empty();
@@ -146,6 +147,7 @@ public final class EmbeddedNode implements Millrace {
     this.records = catalog;
     // Entries of the audit log are not counted as changes, or each read would copy the catalog.
     this.forCommand = () -> new HomeCommand(this, raft, ids, clock);
+    this.backups = closing.add(new MachineBackups(home, raft, catalog, content, keys, ids, clock));
     this.admin =
         new NodeAdmin(
             home.node(),
@@ -227,7 +229,9 @@ public final class EmbeddedNode implements Millrace {
   /// This node for people with accounts. It is made at its first use, which file commands avoid.
   public synchronized Service service() {
     if (service == null) {
-      service = closing.add(assembly.newService(this, this::publicUrl, files()::openChosen));
+      service =
+          closing.add(
+              assembly.newService(this, this::publicUrl, files()::openChosen, backups.master()));
       service.s3IsAt(config.s3Url());
     }
     return service;
@@ -285,10 +289,12 @@ public final class EmbeddedNode implements Millrace {
     return records;
   }
 
-  /// Keeps the ledger, and sends the alerts that the settings ask for, until the result is closed.
+  /// Keeps the ledger and the schedule of backups, and sends the alerts that the settings ask for,
+  /// until the result is closed.
   Registration startAlerts() {
     return Registration.of(
         health.start(),
+        backups.startSchedule(),
         AlertDuty.start(
             records,
             config.alerts(),

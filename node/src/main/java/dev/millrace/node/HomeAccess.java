@@ -1,11 +1,14 @@
 package dev.millrace.node;
 
+import dev.millrace.backup.format.BackupKey;
+import dev.millrace.backup.format.TargetSecrets;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.raft.CatalogFolder;
+import dev.millrace.cli.command.BackupReader;
 import dev.millrace.cli.command.NodeAccess;
 import dev.millrace.cli.command.Supervision;
 import dev.millrace.cli.command.Terminal;
@@ -14,6 +17,7 @@ import dev.millrace.client.LinkPlan;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.NoCluster;
 import dev.millrace.client.login.Login;
+import dev.millrace.client.operation.BackupOperations.SealedTarget;
 import dev.millrace.client.remote.RemoteMillrace;
 import dev.millrace.content.LinkNodes;
 import dev.millrace.foreign.pc.Volunteer;
@@ -183,6 +187,17 @@ final class HomeAccess implements NodeAccess {
     try (RecoverySession session = RecoverySession.over(HomeEntry.own(home, waiting), clock)) {
       return session.undo(replaced);
     }
+  }
+
+  @Override
+  public BackupReader backup(String target, Map<String, String> variables, String recoveryKey) {
+    return new HomeBackupReader(
+        new TargetSecrets(target, variables, BackupKey.parse(recoveryKey)), clock);
+  }
+
+  @Override
+  public BackupReader backup(SealedTarget target, Path home) {
+    return HomeBackupReader.withKeysOf(home, target, clock);
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.millrace.wire.seal.MasterKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Opens the master keys of a home. They come from the variable `MILLRACE_MASTER_KEYS` when it is
@@ -35,20 +36,25 @@ public final class HomeKeys {
   ///
   /// @throws MillraceException KEY_MISSING, CONFIGURATION
   static MasterKeys existing(Home home, SecureRandom random) {
+    return find(home.folder(), random)
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.KEY_MISSING,
+                "master key file "
+                    + home.masterKeys()
+                    + ": it is missing, and nothing in this home can be read without it: put it back,"
+                    + " or set "
+                    + VARIABLE));
+  }
+
+  /// The keys of a home that need not be open; absent when it has none.
+  static Optional<MasterKeys> find(Path home, SecureRandom random) {
     @Nullable String value = System.getenv(VARIABLE);
     if (value != null && !value.isBlank()) {
-      return MasterKeys.ofEnvironment(VARIABLE, value, random);
+      return Optional.of(MasterKeys.ofEnvironment(VARIABLE, value, random));
     }
-    Path file = home.masterKeys();
-    if (!Files.exists(file)) {
-      throw new MillraceException(
-          ErrorCode.KEY_MISSING,
-          "master key file "
-              + file
-              + ": it is missing, and nothing in this home can be read without it: put it back,"
-              + " or set "
-              + VARIABLE);
-    }
-    return MasterKeys.load(file, random);
+    return Optional.of(Home.masterKeys(home))
+        .filter(Files::exists)
+        .map(file -> MasterKeys.load(file, random));
   }
 }

@@ -13,6 +13,7 @@ import dev.millrace.net.Registration;
 import dev.millrace.net.StorageNodes;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.storage.DiskThreads;
+import dev.millrace.service.backup.BackupHealth;
 import dev.millrace.service.volunteers.DoubtedResults;
 import dev.millrace.storage.DiskLosses;
 import dev.millrace.storage.StorageVolumes;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// Connects the ledger of a machine without a cluster to its disks. Thread-safe.
 final class MachineHealth implements AutoCloseable {
@@ -32,6 +34,7 @@ final class MachineHealth implements AutoCloseable {
   private final DiskLosses losses;
   private final MachineLedger ledger;
   private final DoubtedResults doubts;
+  private final Supplier<BackupHealth> backups;
   private final VolumeLeases leases;
   private volatile Predicate<VolumeId> overdue = _ -> false;
 
@@ -46,6 +49,7 @@ final class MachineHealth implements AutoCloseable {
     this.ledger = new MachineLedger(catalog, catalog::changes, volumes, clock);
     ledger.checkKeys(keys);
     this.doubts = new DoubtedResults(catalog);
+    this.backups = () -> new BackupHealth(catalog, clock);
     this.losses = new DiskLosses(disks, home.folder().resolve("damaged"), ledger::isComplete);
     this.leases = new OpenVolumes(catalog, List.of(volumes), losses, new SecureRandom());
   }
@@ -63,12 +67,14 @@ final class MachineHealth implements AutoCloseable {
 
   LedgerReport report(boolean current) {
     DiskThreads.run(losses::save);
-    return doubts.addTo(ledger.report(current), current);
+    return backups.get().addTo(doubts.addTo(ledger.report(current), current));
   }
 
   /// The alerts that hold, from those that were told.
   Map<String, String> alerts(List<NodeInfo> nodes, Map<String, String> told) {
-    return doubts.addTo(AlertRules.ofMachine(nodes, report(false).redundancy(), told), told);
+    return backups
+        .get()
+        .addTo(doubts.addTo(AlertRules.ofMachine(nodes, report(false).redundancy(), told), told));
   }
 
   /// Keeps the ledger of a running node up to date, until the result is closed.

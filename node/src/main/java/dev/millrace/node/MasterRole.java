@@ -1,5 +1,9 @@
 package dev.millrace.node;
 
+import dev.millrace.backup.BackupScheduler;
+import dev.millrace.backup.ClusterBackupMasters;
+import dev.millrace.backup.LocalBackupMaster;
+import dev.millrace.backup.snapshot.SnapshotWriter;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.Clock;
 import dev.millrace.catalog.raft.ReplicatedCatalog;
@@ -20,6 +24,7 @@ import dev.millrace.home.HomeTime;
 import dev.millrace.home.config.ClusterConfig;
 import dev.millrace.model.cluster.LedgerReport;
 import dev.millrace.model.cluster.Problem;
+import dev.millrace.net.Catalog;
 import dev.millrace.net.Periodic;
 import dev.millrace.net.Registration;
 import dev.millrace.net.Term;
@@ -29,8 +34,10 @@ import dev.millrace.net.storage.LeaseDuty;
 import dev.millrace.node.cluster.LeaderAdmin;
 import dev.millrace.recovery.CatalogCopier;
 import dev.millrace.service.ServiceAlerts;
+import dev.millrace.service.backup.BackupHealth;
 import dev.millrace.service.volunteers.DoubtedResults;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -55,6 +62,7 @@ final class MasterRole implements AutoCloseable {
 
   private final PeerApi api;
   private final ReplicatedCatalog raft;
+
   private final Registration served;
   private final Registration upkeep;
 
@@ -112,12 +120,38 @@ final class MasterRole implements AutoCloseable {
         ReplicatedCatalog.open(
             basis.catalog(), replication, membership, network.peers(), network.procedures());
     this.served = holder.catalog().serve(raft, network.procedures());
+
     this.upkeep =
         Registration.of(
+            serveBackups(),
             Periodic.atDisks("home-format", UPKEEP_PAUSE, this::noteFormat),
             Periodic.atDisks(
                 "lost-files", UPKEEP_PAUSE, () -> raft.recoverLost(holder::storeAgain)));
     raft.start(this::lead);
+  }
+
+  /// Any master makes backups, so that a disk at one of them works whichever leads.
+  private Registration serveBackups() {
+    var store =
+        new SnapshotWriter.Source(
+            holder.catalog(),
+            raft::exportCurrent,
+            holder.content().transfers().sealedChunks(),
+            holder.masterKeys(),
+            basis.clock());
+    var master =
+        new LocalBackupMaster(
+            new LocalBackupMaster.Parts(
+                basis.home().node(),
+                basis.home().folder(),
+                store,
+                raft::storedFormat,
+                () -> Optional.ofNullable(keeper).map(VolumeKeeper::filling)));
+    return Registration.of(master::close, ClusterBackupMasters.serve(master, network.procedures()));
+  }
+
+  private BackupHealth backups(Catalog catalog) {
+    return new BackupHealth(catalog, basis.clock());
   }
 
   private void noteFormat() {
@@ -145,8 +179,14 @@ final class MasterRole implements AutoCloseable {
               ServiceAlerts.and(
                   begun.catalog(),
                   told ->
-                      results.addTo(
-                          AlertRules.ofCluster(admin.status().orElseThrow(), told), told))));
+                      backups(term.catalog())
+                          .addTo(
+                              results.addTo(
+                                  AlertRules.ofCluster(admin.status().orElseThrow(), told),
+                                  told)))));
+      var masters = new ClusterBackupMasters(network.membership(), network.peers());
+      duties.add(
+          new BackupScheduler(term.catalog(), masters, basis.ids(), basis.clock()).keepRunning());
       api.lead(admin);
       duties.add(api::follow);
       return duties::close;
@@ -202,7 +242,10 @@ final class MasterRole implements AutoCloseable {
         volumes,
         raft.voters(),
         new LeaderAdmin.Desks(monitors, balancers),
-        () -> Stream.concat(results.problems().stream(), Stream.of(KEEP_KEYS)).toList());
+        () ->
+            Stream.of(results.problems(), backups(term.catalog()).problems(), List.of(KEEP_KEYS))
+                .flatMap(List::stream)
+                .toList());
   }
 
   private Registration rewriteChunks(Term term, VolumeKeeper volumes, CatalogCopier copier) {
@@ -242,7 +285,9 @@ final class MasterRole implements AutoCloseable {
     return Optional.ofNullable(keeper)
         .flatMap(volumes ->
             Optional.ofNullable(doubts)
-                .map(results -> results.addTo(volumes.report(current), current)));
+                .map(results ->
+                    backups(holder.catalog())
+                        .addTo(results.addTo(volumes.report(current), current))));
   }
 
   /// Reads and verifies this master's tables.

@@ -4,14 +4,17 @@ import dev.millrace.balancer.Retention;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.base.MillraceException;
+import dev.millrace.cluster.VolumePlacement;
 import dev.millrace.content.SealedContentStore;
 import dev.millrace.home.Home;
 import dev.millrace.home.HomeTime;
 import dev.millrace.home.config.NodeConfig;
 import dev.millrace.net.Catalog;
+import dev.millrace.net.GarbageHold;
 import dev.millrace.net.Periodic;
 import dev.millrace.net.Registration;
 import dev.millrace.net.StorageNodes;
+import dev.millrace.net.StorePause;
 import dev.millrace.recovery.CatalogCopier;
 import dev.millrace.service.audit.Audit;
 import dev.millrace.service.audit.AuditChain;
@@ -103,7 +106,11 @@ final class NodeUpkeep {
     threads.add(
         new Upkeep(
             new GarbageCollector(
-                parts.catalog(), parts.nodes(), parts.content().transfers().activeReads(), clock),
+                parts.catalog(),
+                parts.nodes(),
+                GarbageHold.around(
+                    parts.content().transfers().activeReads(), parts.catalog(), this::isFull),
+                clock),
             new OrphanSweep(
                 parts.disks(), parts.catalog(), parts.content()::oldestWriterAge, clock),
             scrubber,
@@ -122,23 +129,36 @@ final class NodeUpkeep {
     return new Periodic("erasures", ERASURE_PAUSE, new PendingErasures(parts)::step);
   }
 
+  private boolean isFull() {
+    return parts.disks().usage().disks().stream()
+        .allMatch(
+            disk -> disk.freeBytes() - disk.headRoomBytes() < VolumePlacement.LEAST_ROOM_BYTES);
+  }
+
   /// Copies the catalog and deletes what has expired. In a cluster the leading master does this.
   static Registration keepCatalog(
       Catalog catalog, CatalogCopier copier, HomeTime time, NodeConfig config, IdSource ids) {
     return Registration.of(
         new Periodic("copy", COPY_LOOK, () -> copier.stepWhenDue(config.backupEvery())),
-        new Periodic("uploads", RETENTION_PAUSE, () -> new UploadExpiry(catalog, time).step()),
+        new Periodic(
+            "uploads",
+            RETENTION_PAUSE,
+            StorePause.unlessOn(catalog, () -> new UploadExpiry(catalog, time).step())),
         new Periodic(
             "lifecycle",
             Collections.min(List.of(RETENTION_PAUSE, LIFECYCLE_DAY.dividedBy(4))),
-            new LifecycleExpiry(catalog, time, ids, LIFECYCLE_DAY)::step),
+            StorePause.unlessOn(
+                catalog, new LifecycleExpiry(catalog, time, ids, LIFECYCLE_DAY)::step)),
         new Periodic(
             "job-index",
             INDEX_PAUSE,
             new Retention(catalog, time, config.keepResults())::indexJobs),
         new Periodic("audit-chain", CHAIN_PAUSE, new AuditChain(new Records(catalog))::tryToExtend),
         new Periodic("usage", INDEX_PAUSE, new StoredQuotas(catalog)::finishCounting),
-        new Periodic("expiry", EXPIRY_PAUSE, () -> expire(catalog, time, config, ids)),
+        new Periodic(
+            "expiry",
+            EXPIRY_PAUSE,
+            StorePause.unlessOn(catalog, () -> expire(catalog, time, config, ids))),
         new Periodic("retention", RETENTION_PAUSE, () -> retain(catalog, time, config, ids)));
   }
 
@@ -150,6 +170,9 @@ final class NodeUpkeep {
   }
 
   private static void retain(Catalog catalog, HomeTime time, NodeConfig config, IdSource ids) {
+    if (StorePause.isOn(catalog)) {
+      return;
+    }
     var retention = new Retention(catalog, time, config.keepResults());
     retention.indexJobs();
     var _ = retention.step(!expire(catalog, time, config, ids));

@@ -1,5 +1,7 @@
 package dev.millrace.node;
 
+import dev.millrace.backup.BackupAdmin;
+import dev.millrace.backup.BackupMaster;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.client.Millrace;
@@ -49,18 +51,26 @@ final class ServiceAssembly {
   /// @param engine serves [#files]
   /// @param publicUrl the address at which people reach this node, once it is known
   /// @param shared reads the files of share links
-  Service newService(Millrace engine, Supplier<Optional<String>> publicUrl, SharedReads shared) {
-    return new Service(
-        new Service.Parts(
-            engine,
-            store.catalog(),
-            store.content(),
-            store.keys(),
-            ids,
-            clock,
-            publicUrl,
-            requests),
-        shared);
+  Service newService(
+      Millrace engine,
+      Supplier<Optional<String>> publicUrl,
+      SharedReads shared,
+      BackupMaster backups) {
+    var service =
+        new Service(
+            new Service.Parts(
+                engine,
+                store.catalog(),
+                store.content(),
+                store.keys(),
+                ids,
+                clock,
+                publicUrl,
+                requests),
+            shared);
+    new BackupAdmin(store.catalog(), backups, service.audit(), ids, clock)
+        .addTo(service.handlers());
+    return service;
   }
 
   /// Makes the desk for volunteers, which the caller closes before the service.

@@ -13,6 +13,7 @@ import dev.millrace.cli.accounts.UsersCommand;
 import dev.millrace.cli.accounts.VolunteersCommand;
 import dev.millrace.cli.analysis.AnalyseCommand;
 import dev.millrace.cli.analysis.TemplatesCommand;
+import dev.millrace.cli.backup.BackupCommand;
 import dev.millrace.cli.buckets.ImportCommand;
 import dev.millrace.cli.buckets.KeepCommand;
 import dev.millrace.cli.buckets.MakeBucketCommand;
@@ -184,6 +185,7 @@ final class Commands {
                   new Summary("scrub", "", "Read and verify all stored data"),
                   new Summary(
                       "key", "rotate", "Create a new master key and wrap all data keys with it"),
+                  new Summary("backup", "[ACTION]", "Back up the whole store, or restore it"),
                   new Summary(
                       "catalog", "restore|rebuild|undo", "Restore or rebuild the catalog"))),
           new Subject(
@@ -301,6 +303,7 @@ final class Commands {
       case "scrub" -> new ScrubCommand();
       case "doctor" -> new DoctorCommand();
       case "key" -> new KeyCommand();
+      case "backup" -> new BackupCommand();
       case "catalog" -> new CatalogRepairCommand();
       case "version" -> new VersionCommand();
       case "help" -> new HelpCommand();

@@ -13,6 +13,7 @@ import dev.millrace.console.admin.QuotaForms;
 import dev.millrace.console.admin.SettingsPages;
 import dev.millrace.console.admin.VolunteerPages;
 import dev.millrace.console.analyses.ListPages;
+import dev.millrace.console.backup.BackupPages;
 import dev.millrace.console.files.Downloads;
 import dev.millrace.console.files.FileChanges;
 import dev.millrace.console.files.FilePages;
@@ -70,6 +71,7 @@ public final class Console {
     GroupPages.addTo(admin);
     AccessPages.addTo(admin);
     AuditPages.addTo(admin);
+    BackupPages.addTo(admin);
     SettingsPages.addTo(admin);
     return routes.all();
   }

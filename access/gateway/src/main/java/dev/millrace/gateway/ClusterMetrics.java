@@ -1,7 +1,11 @@
 package dev.millrace.gateway;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.operation.BackupOperations;
+import dev.millrace.client.operation.BackupOperations.BackupStatus;
+import dev.millrace.client.operation.Operation;
 import dev.millrace.model.JobCounts;
 import dev.millrace.model.JobState;
 import dev.millrace.model.cluster.ClusterStatus;
@@ -37,6 +41,7 @@ final class ClusterMetrics {
         .cluster()
         .status()
         .ifPresentOrElse(this::show, () -> show(millrace.admin().ledger(false)));
+    showBackups();
     try {
       JobCounts counts = millrace.jobs().count(Optional.empty());
       show(
@@ -47,6 +52,29 @@ final class ClusterMetrics {
                       Tags.of("state", state.name().toLowerCase(Locale.ROOT)), counts.of(state))));
     } catch (MillraceException _) {
       // No balancer answers, which makes the cluster unhealthy.
+    }
+  }
+
+  /// Without a good backup the age is infinite, so that a rule on the age also catches that.
+  private void showBackups() {
+    try {
+      BackupStatus status = millrace.call(BackupOperations.STATUS, Operation.NONE);
+      show(
+          "millrace.backup.age.seconds",
+          Stream.of(
+              MultiGauge.Row.of(
+                  Tags.empty(),
+                  status
+                      .lastGoodMillis()
+                      .map(millis -> (Clock.system().currentMillis() - millis) / 1e3)
+                      .orElse(Double.POSITIVE_INFINITY))));
+      show("millrace.backup.targets", status.targets().size());
+      show(
+          "millrace.backup.targets.failing",
+          status.targets().stream().filter(it -> it.failure().isPresent()).count());
+      show("millrace.paused", status.paused().isPresent() ? 1 : 0);
+    } catch (MillraceException _) {
+      // The catalog does not answer.
     }
   }
 

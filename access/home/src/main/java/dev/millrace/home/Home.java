@@ -241,6 +241,22 @@ public final class Home implements AutoCloseable {
     }
   }
 
+  /// The folder in which `backup restore` makes the catalog.
+  public static Path restoring(Path home) {
+    return home.resolve("catalog.restoring");
+  }
+
+  /// Refuses to take half a restore for a new store.
+  public void refuseUnfinishedRestore() {
+    if (!Files.exists(catalog()) && Files.exists(restoring(folder))) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "home "
+              + folder
+              + ": a restore into it has not finished: run 'millrace backup restore' again");
+    }
+  }
+
   /// The folder of what the node knows of its cluster.
   public Path cluster() {
     return cluster(folder);
@@ -256,7 +272,12 @@ public final class Home implements AutoCloseable {
   }
 
   public Path masterKeys() {
-    return folder.resolve("keys").resolve("master");
+    return masterKeys(folder);
+  }
+
+  /// The same for a home that is not open.
+  public static Path masterKeys(Path home) {
+    return home.resolve("keys").resolve("master");
   }
 
   public Path plugins() {

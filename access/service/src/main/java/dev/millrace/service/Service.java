@@ -242,6 +242,15 @@ public final class Service implements Access, AutoCloseable {
     return guard;
   }
 
+  /// For modules that add operations of their own.
+  public Handlers handlers() {
+    return handlers;
+  }
+
+  public Audit audit() {
+    return audit;
+  }
+
   /// For the S3 endpoint.
   public S3Access s3() {
     return s3;

@@ -4,6 +4,7 @@ import dev.millrace.service.accounts.Accounts;
 import dev.millrace.service.analyses.AnalysisRecords;
 import dev.millrace.service.analyses.TemplateRecords;
 import dev.millrace.service.audit.Audit;
+import dev.millrace.service.backup.BackupRecords;
 import dev.millrace.service.erase.Erasures;
 import dev.millrace.service.files.FolderDeletions;
 import dev.millrace.service.links.Links;
@@ -29,6 +30,7 @@ public final class StoredKinds {
             TemplateRecords.kinds(),
             Audit.kinds(),
             Erasures.kinds(),
+            BackupRecords.kinds(),
             Links.kinds(),
             FolderDeletions.kinds(),
             KeepRules.kinds(),
@@ -43,7 +45,9 @@ public final class StoredKinds {
   /// The kinds that grant access by a secret, or belong to such a record. A new kind that grants
   /// access counts as one until it is named here.
   static List<Kind<?>> credentials() {
-    Set<String> withoutSecret = Set.of("bucket-access", "job-volunteer-bucket");
+    Set<String> withoutSecret =
+        Set.of(
+            "bucket-access", "job-volunteer-bucket", "backup-task", "garbage-hold", "suspension");
     return all().stream()
         .filter(kind -> kind.access() == Kind.Access.GRANTS && !withoutSecret.contains(kind.name()))
         .toList();

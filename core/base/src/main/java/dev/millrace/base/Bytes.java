@@ -1,5 +1,7 @@
 package dev.millrace.base;
 
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.util.Arrays;
 
 /// An immutable byte string with value equality. It copies its bytes when it is made and when they
@@ -23,6 +25,11 @@ public final class Bytes {
 
   public byte[] toArray() {
     return value.clone();
+  }
+
+  /// Reads the bytes without a copy of them.
+  public InputStream stream() {
+    return new ByteArrayInputStream(value);
   }
 
   public int length() {

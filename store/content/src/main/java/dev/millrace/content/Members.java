@@ -72,7 +72,8 @@ final class Members {
         : put(volume, chunk, patienceNanos);
   }
 
-  private List<MemberFailure> putAll(Volume volume, ChunkBatch batch, long patienceNanos) {
+  /// As [#put], for small chunks of a volume that is not striped.
+  List<MemberFailure> putAll(Volume volume, ChunkBatch batch, long patienceNanos) {
     return batch.chunks().size() == 1
         ? put(volume, batch.chunks().getFirst(), patienceNanos)
         : toAll(volume, patienceNanos, (_, chunks, context) -> chunks.putAll(context, batch));

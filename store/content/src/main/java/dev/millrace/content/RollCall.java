@@ -50,7 +50,8 @@ final class RollCall {
         .toList();
   }
 
-  private ChunkInfo await(ChunkId chunk) {
+  /// As [#require], for one chunk.
+  ChunkInfo await(ChunkId chunk) {
     Retries retries = new Retries(0);
     while (true) {
       Set<ErrorCode> failures = EnumSet.noneOf(ErrorCode.class);

@@ -90,6 +90,12 @@ public final class Transfers {
     return new RollCall(rows(), placing.nodes()).find(chunks);
   }
 
+  /// Whole chunks as they are stored, for backups.
+  public SealedChunks sealedChunks() {
+    return new SealedChunks(
+        reads, new RollCall(rows(), placing.nodes()), placing.members(), writing.pool());
+  }
+
   /// Deletes chunks at their members. Only masters and gateways get the tokens for that.
   public void delete(List<ChunkId> chunks) {
     placing.members().free(rows(), chunks);

@@ -1,5 +1,7 @@
 package dev.millrace.cli.cluster;
 
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.backup.BackupText;
 import dev.millrace.cli.buckets.PolicyWords;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
@@ -11,6 +13,9 @@ import dev.millrace.cli.show.ClusterText;
 import dev.millrace.cli.show.JsonOut;
 import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.StandardOutput;
+import dev.millrace.client.operation.BackupOperations;
+import dev.millrace.client.operation.BackupOperations.BackupStatus;
+import dev.millrace.client.operation.Operation;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.PolicyAdvice;
 import dev.millrace.model.StoragePolicy;
@@ -20,7 +25,9 @@ import dev.millrace.model.cluster.MachineNames;
 import dev.millrace.model.cluster.Problem;
 import dev.millrace.model.cluster.Redundancy;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Shows the redundancy ledger and what needs a person. It fails unless all is well.
 public final class HealthCommand implements Command {
@@ -42,9 +49,12 @@ public final class HealthCommand implements Command {
       session.status(ExitStatus.FAILED);
     }
     Redundancy ledger = report.redundancy();
+    Optional<BackupStatus> backup = backup(session);
     if (session.json()) {
-      JsonOut.object(
-          session.out(), ClusterShapes.health(report.healthy(), ledger, report.problems()));
+      Map<String, @Nullable Object> fields =
+          ClusterShapes.health(report.healthy(), ledger, report.problems());
+      backup.ifPresent(status -> fields.put("backup", BackupText.summaryFields(status)));
+      JsonOut.object(session.out(), fields);
       return;
     }
     StandardOutput out = session.out();
@@ -55,11 +65,21 @@ public final class HealthCommand implements Command {
               + Printable.time(ledger.countedMillis(), session.terminal().surroundings().zone()));
     }
     cluster.ifPresent(status -> policies(session, (int) status.domains()));
+    backup.ifPresent(status -> out.line(BackupText.summary(status, session)));
     print(
         report.problems(),
         MachineNames.of(cluster.map(ClusterStatus::members).orElse(List.of())),
         out);
     out.line(report.healthy() ? "healthy" : "not healthy");
+  }
+
+  /// Absent at a node of a release that has no backups.
+  private static Optional<BackupStatus> backup(Session session) {
+    try {
+      return Optional.of(session.millrace().call(BackupOperations.STATUS, Operation.NONE));
+    } catch (MillraceException _) {
+      return Optional.empty();
+    }
   }
 
   static void print(List<Problem> problems, MachineNames names, StandardOutput out) {

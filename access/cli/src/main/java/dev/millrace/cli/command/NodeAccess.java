@@ -6,6 +6,7 @@ import dev.millrace.cli.local.Stop;
 import dev.millrace.client.Admin;
 import dev.millrace.client.LinkPlan;
 import dev.millrace.client.Millrace;
+import dev.millrace.client.operation.BackupOperations.SealedTarget;
 import dev.millrace.http.client.ClientSocket;
 import dev.millrace.model.InstructionInfo;
 import dev.millrace.model.ReadStats;
@@ -162,6 +163,23 @@ public interface NodeAccess {
   ///
   /// @return the new lineage
   long recoverMasters(Path home, Waiting waiting);
+
+  /// Opens a backup with its recovery key. Needs no home. KEY_WRONG.
+  ///
+  /// @param variables those of the AWS tools, for an S3 server
+  default BackupReader backup(String target, Map<String, String> variables, String recoveryKey) {
+    throw noBackups();
+  }
+
+  /// Opens a backup with the master keys of a home. KEY_MISSING.
+  default BackupReader backup(SealedTarget target, Path home) {
+    throw noBackups();
+  }
+
+  private static MillraceException noBackups() {
+    return new MillraceException(
+        ErrorCode.UNSUPPORTED, "backup: not a part of this program: use the command millrace");
+  }
 
   /// The result of a restore, rebuild or undo.
   ///

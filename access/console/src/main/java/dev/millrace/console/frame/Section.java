@@ -22,6 +22,7 @@ public record Section(String label, String icon, String path, boolean forAdminis
     return Stream.of(
             new Section("Shared links", "link", "/links", false),
             new Section("Machines", "machine", "/machines", true),
+            new Section("Backup", "space", "/backup", true),
             new Section("People", "people", "/people", true),
             new Section("Access", "lock", "/access", true),
             new Section("Audit log", "audit", "/audit", true),

@@ -43,6 +43,12 @@ public record SourceAddress(URI server, Optional<String> bucket, String prefix) 
     }
   }
 
+  /// The URL in one form for all its spellings, where the prefix is a folder.
+  public String asFolder() {
+    return (server + "/" + bucket.orElse("") + "/" + UriCoding.encodePath(prefix))
+        .replaceFirst("/+$", "");
+  }
+
   private static MillraceException invalid(String text) {
     return new MillraceException(
         ErrorCode.INVALID_ARGUMENT,

@@ -143,7 +143,7 @@ public final class Audit implements AutoCloseable {
   }
 
   /// Writes the entries that wait. Those that can't be written wait again.
-  void flush() {
+  public void flush() {
     writing.lock();
     try {
       Deque<Seen> entries = take();

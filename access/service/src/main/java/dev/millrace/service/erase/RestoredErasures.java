@@ -11,6 +11,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.StoredVersion;
 import dev.millrace.model.catalog.Amendment;
 import dev.millrace.model.catalog.ObjectCommand;
+import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.net.Catalog;
 import dev.millrace.service.records.Records;
 import dev.millrace.wire.seal.MasterKeys;
@@ -39,6 +40,11 @@ public final class RestoredErasures {
   }
 
   private RestoredErasures() {}
+
+  /// Whether a general record says that an erasure was under way.
+  public static boolean isUnfinished(StoredRecord record) {
+    return record.kind().equals(EraseOrder.KIND.name());
+  }
 
   /// Destroys what the list covers, and adds the list to the catalog. It reads no chunk.
   ///

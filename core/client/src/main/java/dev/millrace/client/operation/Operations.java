@@ -15,6 +15,7 @@ public final class Operations {
     all.addAll(AnalysisOperations.ALL);
     all.addAll(AuditOperations.ALL);
     all.addAll(EraseOperations.ALL);
+    all.addAll(BackupOperations.ALL);
     all.addAll(FileOperations.ALL);
     all.addAll(HealthOperations.ALL);
     all.addAll(ImportOperations.ALL);

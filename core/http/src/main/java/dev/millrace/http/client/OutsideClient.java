@@ -110,8 +110,12 @@ public final class OutsideClient {
     try {
       if (request.body.isPresent()) {
         connection.setDoOutput(true);
+        if (request.method.equals("PUT")) {
+          // The JDK would otherwise keep another copy of the body.
+          connection.setFixedLengthStreamingMode(request.body.get().length());
+        }
         try (OutputStream body = connection.getOutputStream()) {
-          body.write(request.body.get().toArray());
+          request.body.get().stream().transferTo(body);
         }
       }
       return reply(connection);

@@ -102,10 +102,14 @@ public final class MasterKeys {
   ///
   /// @param variable the name of the variable, for messages
   public static MasterKeys ofEnvironment(String variable, String value, SecureRandom random) {
-    return new MasterKeys(
-        Optional.empty(),
-        random,
-        MasterKeyText.parse(value.replace(',', '\n'), "environment variable " + variable));
+    return ofText(value.replace(',', '\n'), "environment variable " + variable, random);
+  }
+
+  /// Reads the text of a key file into a ring that can't change.
+  ///
+  /// @param where names the text, for messages
+  public static MasterKeys ofText(String text, String where, SecureRandom random) {
+    return new MasterKeys(Optional.empty(), random, MasterKeyText.parse(text, where));
   }
 
   /// The number of the newest key.
@@ -323,6 +327,11 @@ public final class MasterKeys {
     MasterKey prepared = next; // read first: it is cleared after it has entered the ring
     return Stream.concat(Stream.ofNullable(prepared), keys.values().stream())
         .anyMatch(key -> markOf(key).equals(mark));
+  }
+
+  /// Whether two rings come from one store.
+  public boolean sharesKeyWith(MasterKeys other) {
+    return keys.values().stream().map(MasterKeys::markOf).anyMatch(other::has);
   }
 
   /// Wraps the same data key with the current master key.

@@ -5,6 +5,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.catalog.CatalogConfig;
 import dev.millrace.catalog.rocks.RocksTables;
 import dev.millrace.catalog.state.CatalogCore;
+import dev.millrace.catalog.state.CatalogTables;
 import dev.millrace.catalog.state.CatalogTables.Applied;
 import dev.millrace.catalog.state.EntryCodec;
 import java.io.IOException;
@@ -70,6 +71,10 @@ final class OfflineCatalog implements AutoCloseable {
         tables.close();
       }
     }
+  }
+
+  CatalogTables tables() {
+    return tables;
   }
 
   long appliedIndex() {

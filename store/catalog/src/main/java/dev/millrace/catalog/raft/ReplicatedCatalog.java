@@ -240,6 +240,11 @@ public final class ReplicatedCatalog implements CatalogMaster, CatalogBackup {
     }
   }
 
+  /// As [#exportCheckpoint], with all that was acknowledged before the call, also at a follower.
+  public void exportCurrent(Path folder) {
+    var _ = upToDate().exportCheckpoint(folder);
+  }
+
   private RaftCatalog upToDate() {
     RaftCatalog catalog = replica().catalog();
     var _ = query(new CatalogQuery.ListLeases()); // answered when this copy has caught up

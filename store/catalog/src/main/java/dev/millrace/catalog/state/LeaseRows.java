@@ -39,6 +39,10 @@ final class LeaseRows {
     return List.copyOf(leases);
   }
 
+  static boolean hasKey(byte[] key) {
+    return Keys.startsWith(key, key(""));
+  }
+
   private static byte[] key(String name) {
     return ("lease/" + name).getBytes(UTF_8);
   }

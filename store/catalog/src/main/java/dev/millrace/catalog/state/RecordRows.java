@@ -85,6 +85,14 @@ final class RecordRows {
     return page.last();
   }
 
+  /// The record in a row of the table; absent for any other row.
+  static Optional<StoredRecord> parse(byte[] key, byte[] row) {
+    String[] names = new String(key, UTF_8).split("/", 3);
+    return names.length == 3 && names[0].equals("record")
+        ? Optional.of(read(names[1], names[2], row))
+        : Optional.empty();
+  }
+
   private static StoredRecord read(String kind, String key, byte[] row) {
     return new StoredRecord(
         kind, key, Keys.number(row), Bytes.copyOf(row, Long.BYTES, row.length - Long.BYTES));

@@ -5,6 +5,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogCommand.Done;
 import dev.millrace.model.catalog.StoredRegistry;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 
 /// The row of [Table#META] with the registry of the cluster: the revision in 8 bytes, then the
@@ -13,6 +14,10 @@ final class RegistryRow {
   private static final byte[] KEY = "registry".getBytes(StandardCharsets.UTF_8);
 
   private RegistryRow() {}
+
+  static boolean hasKey(byte[] key) {
+    return Arrays.equals(key, KEY);
+  }
 
   static StoredRegistry read(CatalogView view) {
     byte[] row = view.get(Table.META, KEY);

@@ -9,6 +9,7 @@ import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Periodic;
 import dev.millrace.net.Registration;
+import dev.millrace.net.StorePause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -53,7 +54,10 @@ public final class AlertDuty {
     return Registration.of(
         channels.stream()
             .map(channel ->
-                new Periodic("alerts", PAUSE, new AlertDuty(catalog, channel, rules)::step))
+                new Periodic(
+                    "alerts",
+                    PAUSE,
+                    StorePause.unlessOn(catalog, new AlertDuty(catalog, channel, rules)::step)))
             .toArray(Registration[]::new));
   }
 

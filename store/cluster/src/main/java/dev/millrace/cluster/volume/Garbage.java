@@ -11,6 +11,7 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.ChunkReaders;
+import dev.millrace.net.GarbageHold;
 import dev.millrace.net.Registration;
 import dev.millrace.wire.volume.ChunkSet;
 import java.time.Duration;
@@ -56,7 +57,11 @@ final class Garbage {
       OrphanAges orphans,
       ChunkReaders readers,
       Clock clock) {
-    this.readers = readers;
+    this.readers =
+        GarbageHold.around(
+            readers,
+            catalog,
+            () -> !fleet.sites().where(site -> site.ready() && site.roomBytes() == 0).isEmpty());
     this.catalog = catalog;
     this.book = book;
     this.fleet = fleet;

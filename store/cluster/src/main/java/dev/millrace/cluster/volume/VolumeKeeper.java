@@ -25,6 +25,7 @@ import dev.millrace.net.Losses;
 import dev.millrace.net.Periodic;
 import dev.millrace.net.Registration;
 import dev.millrace.net.Term;
+import dev.millrace.net.VolumeFilling;
 import dev.millrace.net.VolumeLease;
 import dev.millrace.net.VolumeLeases;
 import dev.millrace.net.VolumeService;
@@ -298,6 +299,11 @@ public final class VolumeKeeper implements VolumeLeases, Copies, Registration {
   /// therefore does not meet. The chunks of buckets with those policies must be written again.
   public Map<VolumeId, Set<StoragePolicy>> displaced() {
     return displaced.get();
+  }
+
+  /// For a cluster that is restored from a backup.
+  public VolumeFilling filling() {
+    return new RestoredVolumes(book, fleet);
   }
 
   /// As [VolumeBook#visits].

@@ -16,6 +16,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.net.Catalog;
 import dev.millrace.wire.seal.MasterKeys;
 import java.io.BufferedInputStream;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /// What was erased, as [Marks] with the time of their erasure. Immutable.
 ///
@@ -56,8 +58,14 @@ public final class ErasedList {
   }
 
   public static ErasedList read(Catalog catalog) {
+    return of(CatalogQuery.ListRecords.all(catalog::query, KIND, ""));
+  }
+
+  /// The list in the general records of a catalog, which may be of any kind.
+  public static ErasedList of(Stream<StoredRecord> records) {
     return new ErasedList(
-        CatalogQuery.ListRecords.all(catalog::query, KIND, "")
+        records
+            .filter(row -> row.kind().equals(KIND))
             .collect(
                 Collectors.toMap(
                     row -> Id128.parse(row.key()),

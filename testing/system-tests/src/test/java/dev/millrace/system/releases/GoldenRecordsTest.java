@@ -11,8 +11,8 @@ import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.net.Catalog;
+import dev.millrace.service.RestoredAccess;
 import dev.millrace.service.StoredKinds;
-import dev.millrace.service.accounts.RestoredAccess;
 import dev.millrace.service.records.Kind;
 import dev.millrace.system.process.Cli;
 import dev.millrace.testkit.MemoryCatalog;
@@ -52,6 +52,7 @@ final class GoldenRecordsTest {
           "RecordChange",
           "GeneralRecordCodec",
           "RestoredAccess",
+          "Suspensions",
           // It writes the kind `changed-key`.
           "ChangeFeed",
           // Their values are not JSON. ErasedListTest pins them.

@@ -1,4 +1,4 @@
-package dev.millrace.service.accounts;
+package dev.millrace.service;
 
 import dev.millrace.model.catalog.CatalogCommand;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -6,11 +6,13 @@ import dev.millrace.model.catalog.Page;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.model.catalog.StoredRecord;
 import dev.millrace.net.Catalog;
+import dev.millrace.service.accounts.RestoredAccounts;
 import dev.millrace.service.audit.Audit;
 import dev.millrace.service.audit.AuditChain;
 import dev.millrace.service.records.Kind;
 import dev.millrace.service.records.Records;
-import dev.millrace.service.records.Row;
+import dev.millrace.service.s3.RestoredBuckets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -37,7 +39,7 @@ public final class RestoredAccess {
   /// @param newest has every change that was acknowledged
   /// @return what a person has to know
   public Optional<String> takeFrom(Catalog newest) {
-    if (!has(newest, Account.KIND.name()) && has(restored, Account.KIND.name())) {
+    if (!has(newest, RestoredAccounts.KIND) && has(restored, RestoredAccounts.KIND)) {
       return suspend();
     }
     for (Kind<?> kind : kinds) {
@@ -47,29 +49,36 @@ public final class RestoredAccess {
       }
     }
     takeAuditLog(newest);
-    return has(restored, Account.KIND.name())
+
+    return has(restored, RestoredAccounts.KIND)
         ? Optional.of("accounts, rights, tokens, links and the audit log stay as they were last")
         : Optional.empty();
   }
 
-  /// Ends all credentials and links, and disables all accounts, because the last revocations are
-  /// not known.
+  /// Ends all credentials and links, disables all accounts, and closes the buckets, because the
+  /// last revocations are not known.
   ///
   /// @return what a person has to know
   public Optional<String> suspend() {
-    boolean any = has(restored, Account.KIND.name()) || has(restored, "link");
-    kinds.stream().filter(kind -> kind.access() == Kind.Access.GRANTS).forEach(this::deleteAll);
-    var records = new Records(restored);
-    for (Row<Account> row : records.all(Account.KIND, "")) {
-      Account account = row.value();
-      records.change(
-          Account.KIND.replace(row, account.with(account.role(), false, account.mayRunCommands())));
+    boolean any = has(restored, RestoredAccounts.KIND) || has(restored, "link");
+    kinds.stream()
+        .filter(kind ->
+            kind.access() == Kind.Access.GRANTS && !kind.name().equals(RestoredBuckets.KIND))
+        .forEach(this::deleteAll);
+    RestoredAccounts.suspend(restored);
+    List<String> notes = new ArrayList<>();
+    if (any) {
+      notes.add(
+          "the last changes to access may be missing, so all sessions, tokens and links have ended, and all"
+              + " accounts are disabled: check them with 'millrace users ls', then run 'millrace users enable NAME'");
     }
-    return any
-        ? Optional.of(
-            "the last changes to access may be missing, so all sessions, tokens and links have ended, and all"
-                + " accounts are disabled: check them with 'millrace users ls', then run 'millrace users enable NAME'")
-        : Optional.empty();
+    List<String> closed = RestoredBuckets.suspend(restored);
+    if (!closed.isEmpty()) {
+      notes.add(
+          "what the policies and ACLs of these buckets allowed is switched off, and each Deny stays: "
+              + String.join(", ", closed));
+    }
+    return notes.stream().reduce((first, second) -> first + "; " + second);
   }
 
   /// A hash chain is taken whole. A rebuilt catalog has begun a new one, which must not replace a

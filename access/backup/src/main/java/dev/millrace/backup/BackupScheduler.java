@@ -1,0 +1,116 @@
+package dev.millrace.backup;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.BackupOperations.BackupAction;
+import dev.millrace.client.operation.BackupOperations.BackupReport;
+import dev.millrace.client.operation.BackupOperations.BackupTask;
+import dev.millrace.client.operation.BackupOperations.StartBackupTask;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.Periodic;
+import dev.millrace.net.Registration;
+import dev.millrace.service.backup.BackupRecords;
+import dev.millrace.service.records.Row;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+
+/// Starts tasks: on request, by the schedule, and again when their master has fallen silent. One
+/// thread of the leading master calls [#step].
+public final class BackupScheduler {
+
+  /// Between two steps.
+  private static final Duration PAUSE = Duration.ofSeconds(5);
+
+  /// A task whose record has not changed for so many steps is taken over. No clock is needed.
+  static final int SILENT_STEPS = 3;
+
+  /// After so many it is given up, because no master can take it.
+  private static final int LAST_STEP = 12;
+
+  /// Between two attempts to reach a target.
+  private static final Duration RETRY = Duration.ofMinutes(55);
+
+  private final BackupRecords records;
+  private final TaskRecords tasks;
+  private final BackupMaster master;
+  private final IdSource ids;
+  private final Clock clock;
+  private long seenRevision;
+  private int silentSteps;
+
+  public BackupScheduler(Catalog catalog, BackupMaster master, IdSource ids, Clock clock) {
+    this.records = new BackupRecords(catalog);
+    this.tasks = new TaskRecords(catalog);
+    this.master = master;
+    this.ids = ids;
+    this.clock = clock;
+  }
+
+  /// Starts a task. A backup that can't begin counts as a failure of its target. Thread-safe.
+  BackupTask start(StartBackupTask request) {
+    var task = new BackupTask(ids.timeOrdered().toString(), request, 0, 0, Optional.empty());
+    try {
+      return master.start(new BackupMaster.Assignment(task, Optional.empty()));
+    } catch (MillraceException e) {
+      if (TaskRecords.saves(request)
+          && e.code() != ErrorCode.RECORD_EXISTS
+          && records.restored().isEmpty()) {
+        records.update(request.target(), target -> target.failed(String.valueOf(e.getMessage())));
+      }
+      throw e;
+    }
+  }
+
+  /// Takes steps until the result is closed.
+  public Registration keepRunning() {
+    return new Periodic("backups", PAUSE, this::step);
+  }
+
+  void step() {
+    tasks
+        .running()
+        .ifPresentOrElse(
+            this::watch,
+            () ->
+                records
+                    .period()
+                    .filter(_ -> records.restored().isEmpty())
+                    .ifPresent(this::startDue));
+  }
+
+  private void watch(Row<BackupRecords.RunningTask> row) {
+    silentSteps = row.revision() == seenRevision ? silentSteps + 1 : 0;
+    seenRevision = row.revision();
+    if (silentSteps >= SILENT_STEPS) {
+      try {
+        master.start(
+            new BackupMaster.Assignment(row.value().task(), Optional.of(row.value().attempt())));
+      } catch (MillraceException e) {
+        if (silentSteps >= LAST_STEP) {
+          tasks.end(
+              row.value(),
+              BackupReport.failed(
+                  "backup: its node has stopped, and no other can go on: " + e.getMessage()),
+              true);
+        }
+      }
+    }
+  }
+
+  /// A time in the future counts as long ago, so that a clock that was wrong stops no backups.
+  private void startDue(Duration period) {
+    long now = clock.currentMillis();
+    records.targets().stream()
+        .filter(it ->
+            Math.abs(now - it.lastGoodMillis().orElse(0L)) >= period.toMillis()
+                && Math.abs(now - it.attemptMillis()) >= RETRY.toMillis())
+        .min(Comparator.comparingLong(BackupRecords.StoredTarget::attemptMillis))
+        .ifPresent(due -> {
+          records.update(due.address(), target -> target.attempted(now));
+          start(new StartBackupTask(BackupAction.SCHEDULED, due.address()));
+        });
+  }
+}

@@ -1,0 +1,116 @@
+package dev.millrace.backup;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.BackupOperations.AddedTarget;
+import dev.millrace.client.operation.BackupOperations.BackupTask;
+import dev.millrace.client.operation.BackupOperations.OfTarget;
+import dev.millrace.client.operation.BackupOperations.SnapshotList;
+import dev.millrace.client.operation.RecordJson;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.Member;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.net.ClusterView;
+import dev.millrace.net.Registration;
+import dev.millrace.net.peer.Peers;
+import dev.millrace.net.peer.Procedures;
+import dev.millrace.wire.peer.Codec;
+import dev.millrace.wire.peer.Procedure;
+import dev.millrace.wire.peer.Service;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+
+/// Asks the masters of a cluster in turn, until one can reach the target. This node comes first. So
+/// a disk works at any master, and a share or a bucket also works while a master is down.
+public final class ClusterBackupMasters implements BackupMaster {
+
+  private static final Duration PATIENCE = Duration.ofSeconds(50);
+
+  private static final Procedure<Bytes, Bytes> ADD = procedure("add-backup-target");
+  private static final Procedure<Bytes, Bytes> SNAPSHOTS = procedure("list-snapshots");
+  private static final Procedure<Bytes, Bytes> START = procedure("start-backup-task");
+
+  private final ClusterView view;
+  private final Peers peers;
+
+  public ClusterBackupMasters(ClusterView view, Peers peers) {
+    this.view = view;
+    this.peers = peers;
+  }
+
+  private static Procedure<Bytes, Bytes> procedure(String name) {
+    return new Procedure<>(Service.CATALOG, name, Codec.BYTES, Codec.BYTES);
+  }
+
+  /// Lets other nodes call this master.
+  public static Registration serve(BackupMaster master, Procedures procedures) {
+    return Registration.of(
+        procedures.serve(
+            ADD,
+            (_, json) ->
+                json(master.add(RecordJson.read(json.toArray(), BackupMaster.Addition.class)))),
+        procedures.serve(
+            SNAPSHOTS,
+            (_, json) -> json(master.snapshots(RecordJson.read(json.toArray(), OfTarget.class)))),
+        procedures.serve(
+            START,
+            (_, json) ->
+                json(
+                    master.start(RecordJson.read(json.toArray(), BackupMaster.Assignment.class)))));
+  }
+
+  private static Bytes json(Record value) {
+    return Bytes.copyOf(RecordJson.bytes(value));
+  }
+
+  @Override
+  public AddedTarget add(BackupMaster.Addition addition) {
+    return first(
+        ADD,
+        node -> new BackupMaster.Addition(addition.request(), node.equals(view.self())),
+        AddedTarget.class);
+  }
+
+  @Override
+  public SnapshotList snapshots(OfTarget target) {
+    return first(SNAPSHOTS, _ -> target, SnapshotList.class);
+  }
+
+  @Override
+  public BackupTask start(BackupMaster.Assignment assignment) {
+    return first(START, _ -> assignment, BackupTask.class);
+  }
+
+  private <A> A first(
+      Procedure<Bytes, Bytes> procedure, Function<NodeId, Record> request, Class<A> answer) {
+    List<MillraceException> failures = new ArrayList<>();
+    for (Member master :
+        view.map().with(Role.MASTER).stream()
+            .sorted(
+                Comparator.comparing((Member it) -> !it.id().equals(view.self()))
+                    .thenComparing(it -> it.liveness() != Liveness.OPEN))
+            .toList()) {
+      try {
+        return RecordJson.read(
+            peers
+                .call(master.id(), procedure, json(request.apply(master.id())), PATIENCE)
+                .toArray(),
+            answer);
+      } catch (MillraceException e) {
+        if (e.code() != ErrorCode.NO_SUCH_FILE && e.code().kind() != ErrorCode.Kind.RETRYABLE) {
+          throw e;
+        }
+        failures.add(e);
+      }
+    }
+    throw failures.stream()
+        .filter(it -> it.code() == ErrorCode.NO_SUCH_FILE)
+        .findFirst()
+        .orElseGet(failures::getFirst);
+  }
+}

@@ -1,0 +1,165 @@
+package dev.millrace.backup;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.backup.format.Ids;
+import dev.millrace.backup.format.Repository;
+import dev.millrace.backup.format.TargetSecrets;
+import dev.millrace.backup.snapshot.SnapshotWriter;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.FolderTree;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.BackupOperations.AddedTarget;
+import dev.millrace.client.operation.BackupOperations.BackupTask;
+import dev.millrace.client.operation.BackupOperations.OfTarget;
+import dev.millrace.client.operation.BackupOperations.SealedTarget;
+import dev.millrace.client.operation.BackupOperations.SnapshotList;
+import dev.millrace.client.operation.BackupOperations.StartBackupTask;
+import dev.millrace.model.NodeId;
+import dev.millrace.net.VolumeFilling;
+import dev.millrace.net.storage.DiskThreads;
+import dev.millrace.service.backup.BackupRecords;
+import dev.millrace.wire.FeatureFormat;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The backups at one master, or at a machine without a cluster. It has a thread only while a task
+/// runs.
+public final class LocalBackupMaster implements BackupMaster, AutoCloseable {
+
+  /// What it works with. It closes none of them.
+  ///
+  /// @param format gives the feature format in force
+  /// @param filling absent unless this master leads a cluster
+  public record Parts(
+      NodeId node,
+      Path home,
+      SnapshotWriter.Source store,
+      IntSupplier format,
+      Supplier<Optional<VolumeFilling>> filling) {}
+
+  private final Parts parts;
+  private final BackupRecords records;
+  private final TaskRecords tasks;
+
+  @GuardedBy("this")
+  private @Nullable TaskAttempt current;
+
+  @GuardedBy("this")
+  private boolean closed;
+
+  public LocalBackupMaster(Parts parts) {
+    this.parts = parts;
+    this.records = new BackupRecords(parts.store().catalog());
+    this.tasks = new TaskRecords(parts.store().catalog());
+    FolderTree.remove(scratch());
+  }
+
+  private Path scratch() {
+    return parts.home().resolve("backup.scratch");
+  }
+
+  @Override
+  public AddedTarget add(BackupMaster.Addition addition) {
+    if (parts.format().getAsInt() < FeatureFormat.INDEXES) {
+      // An older leader would ignore the hold on garbage.
+      throw new MillraceException(
+          ErrorCode.UNSUPPORTED,
+          "backup: the upgrade of the cluster is not finished: run 'millrace upgrade finish'");
+    }
+    requireResumed();
+    return DiskThreads.call(() ->
+        new TargetSetup(parts.store(), parts.home()).add(addition.request(), addition.mayCreate()));
+  }
+
+  @Override
+  public SnapshotList snapshots(OfTarget target) {
+    SealedTarget sealed = records.target(target.target()).sealed();
+    return DiskThreads.call(() -> open(sealed).snapshots().list());
+  }
+
+  @Override
+  public BackupTask start(BackupMaster.Assignment assignment) {
+    StartBackupTask request = assignment.task().request();
+    return DiskThreads.call(() ->
+        switch (request.action()) {
+          case FILL -> start(assignment, open(sourceOfFill()), () -> {});
+          case VERIFY ->
+              start(assignment, open(records.target(request.target()).sealed()), () -> {});
+          case RUN, PRUNE, SCHEDULED -> {
+            requireResumed();
+            BackupRecords.StoredTarget target = records.target(request.target());
+            Repository repository = open(target.sealed());
+            repository.requireOwner(target.owner());
+            yield start(assignment, repository, () -> repository.requireOwner(target.owner()));
+          }
+        });
+  }
+
+  private synchronized BackupTask start(
+      BackupMaster.Assignment assignment, Repository repository, Runnable ownerCheck) {
+    if (closed) {
+      throw new MillraceException(ErrorCode.UNAVAILABLE, "node: it is stopping: try again");
+    }
+    String node = parts.node().toString();
+    boolean idle = current == null || current.hasEnded();
+    var claim = new BackupRecords.RunningTask(assignment.task(), node, Ids.random().toString());
+    tasks.claim(
+        claim,
+        other ->
+            assignment.replaces().equals(Optional.of(other.attempt()))
+                || (idle && other.node().equals(node)));
+    var attempt = new TaskAttempt(claim, tasks, ownerCheck);
+    current = attempt;
+    var work = new TaskWork(parts, repository, scratch().resolve(claim.attempt()), attempt);
+    attempt.start(() -> work.run(claim.task().request()));
+    return claim.task();
+  }
+
+  private SealedTarget sourceOfFill() {
+    BackupRecords.Restored restored =
+        records
+            .restored()
+            .filter(it -> it.nextVolume().isPresent())
+            .orElseThrow(() ->
+                new MillraceException(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "backup fill: no files are waiting: it only follows 'millrace backup restore --cluster'"));
+    var _ = filling(parts);
+    return restored.source();
+  }
+
+  static VolumeFilling filling(Parts parts) {
+    return parts
+        .filling()
+        .get()
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.NOT_LEADER,
+                "backup fill: it needs the leading master of a cluster: start the restored home with 'millrace up --cluster', and run it again"));
+  }
+
+  private void requireResumed() {
+    if (records.restored().isPresent()) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "backup: this store was restored and is paused: confirm it with 'millrace backup resume'");
+    }
+  }
+
+  private Repository open(SealedTarget sealed) {
+    return TargetSecrets.of(sealed, parts.store().keys()).open();
+  }
+
+  /// Stops the task. Its record stays, so that it goes on at another master or after the next
+  /// start.
+  @Override
+  public synchronized void close() {
+    closed = true;
+    if (current != null) {
+      current.abandon();
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package dev.millrace.backup;
+
+import dev.millrace.backup.snapshot.TaskProgress;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.base.Waits;
+import dev.millrace.client.operation.BackupOperations.BackupReport;
+import dev.millrace.net.Periodic;
+import dev.millrace.service.backup.BackupRecords;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs a task on a thread of its own, and renews its record meanwhile. The work stops when the
+/// record is no longer its own. Thread-safe.
+final class TaskAttempt implements TaskProgress {
+
+  private static final Logger LOG = LoggerFactory.getLogger(TaskAttempt.class);
+  private static final Duration RENEWAL = Duration.ofSeconds(1);
+  private static final Duration STOP_WITHIN = Duration.ofSeconds(10);
+
+  /// After so many renewals without progress the target counts as hung, and the hold ends.
+  private static final int STALLED_RENEWALS = 900;
+
+  private final BackupRecords.RunningTask claim;
+  private final TaskRecords tasks;
+  private final Runnable ownerCheck;
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private final AtomicInteger idleRenewals = new AtomicInteger();
+  private final AtomicLong done = new AtomicLong();
+  private final AtomicLong total = new AtomicLong();
+  private volatile boolean stopped;
+
+  /// @param ownerCheck fails when another store has taken the target over
+  TaskAttempt(BackupRecords.RunningTask claim, TaskRecords tasks, Runnable ownerCheck) {
+    this.claim = claim;
+    this.tasks = tasks;
+    this.ownerCheck = ownerCheck;
+  }
+
+  void start(Supplier<BackupReport> work) {
+    Thread.ofPlatform()
+        .daemon()
+        .name("millrace-backup")
+        .start(() -> {
+          LOG.info(
+              "event=backup-task-begun task={} action={}",
+              claim.task().id(),
+              claim.task().request().action());
+          try (var _ = new Periodic("backup-renewal", RENEWAL, this::renew)) {
+            BackupReport report = outcome(work);
+            if (!stopped) {
+              tasks.end(claim, report, true);
+              LOG.info(
+                  "event=backup-task-ended task={} failures={}",
+                  claim.task().id(),
+                  report.failures().size());
+            }
+          } catch (MillraceException e) {
+            // The record falls silent, so the task is done again.
+            LOG.warn(
+                "event=backup-task-unrecorded task={} reason=\"{}\"",
+                claim.task().id(),
+                e.getMessage());
+          } finally {
+            ended.countDown();
+          }
+        });
+  }
+
+  private static BackupReport outcome(Supplier<BackupReport> work) {
+    try {
+      return work.get();
+    } catch (MillraceException e) {
+      return BackupReport.failed(String.valueOf(e.getMessage()));
+    } catch (RuntimeException e) {
+      LOG.error("event=backup-task-failed", e);
+      return BackupReport.failed(
+          "backup: "
+              + Text.printable(e.toString())
+              + ": this is a bug, please report it with the node's log");
+    }
+  }
+
+  private void renew() {
+    if (idleRenewals.incrementAndGet() > STALLED_RENEWALS) {
+      tasks.end(
+          claim,
+          BackupReport.failed(
+              "backup: nothing has moved for 15 minutes: check the target's disk or server"),
+          true);
+    }
+    if (!stopped && !tasks.renew(claim, done.get(), total.get())) {
+      stopped = true;
+    }
+  }
+
+  @Override
+  public void check() {
+    idleRenewals.lazySet(0);
+    if (stopped) {
+      throw new MillraceException(ErrorCode.CANCELLED, "backup: it was stopped: run it again");
+    }
+  }
+
+  @Override
+  public void at(long doneBytes, long totalBytes) {
+    done.lazySet(doneBytes);
+    total.lazySet(totalBytes);
+    check();
+  }
+
+  @Override
+  public void requireSoleWriter() {
+    ownerCheck.run();
+    if (tasks.of(claim).isEmpty()) {
+      stopped = true;
+    }
+    check();
+  }
+
+  boolean hasEnded() {
+    return ended.getCount() == 0;
+  }
+
+  /// Stops the work without ending the task. A thread that hangs in a target is left alone.
+  void abandon() {
+    stopped = true;
+    Waits.uninterrupted(() -> {
+      if (!ended.await(STOP_WITHIN.toSeconds(), TimeUnit.SECONDS)) {
+        LOG.warn("event=backup-task-hangs task={}", claim.task().id());
+      }
+    });
+  }
+}

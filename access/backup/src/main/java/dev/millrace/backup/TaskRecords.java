@@ -1,0 +1,148 @@
+package dev.millrace.backup;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.operation.BackupOperations.BackupAction;
+import dev.millrace.client.operation.BackupOperations.BackupReport;
+import dev.millrace.client.operation.BackupOperations.BackupTask;
+import dev.millrace.client.operation.BackupOperations.StartBackupTask;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.GarbageHold;
+import dev.millrace.service.backup.BackupRecords;
+import dev.millrace.service.backup.BackupRecords.RunningTask;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// The one running task of a store, and the last ones that have ended. The record of the running
+/// task is the lock on all targets, and comes and goes with the hold on garbage. Thread-safe.
+final class TaskRecords {
+
+  private static final int KEPT_ENDED = 10;
+
+  private final Records records;
+
+  TaskRecords(Catalog catalog) {
+    this.records = new Records(catalog);
+  }
+
+  /// Whether a task makes a snapshot.
+  static boolean saves(StartBackupTask request) {
+    return request.action() == BackupAction.RUN || request.action() == BackupAction.SCHEDULED;
+  }
+
+  Optional<Row<RunningTask>> running() {
+    return records.get(BackupRecords.RUNNING, BackupRecords.ONLY);
+  }
+
+  /// The task that runs, or else the one that ended last.
+  Optional<BackupTask> latest() {
+    return running()
+        .map(row -> row.value().task())
+        .or(() ->
+            records.all(BackupRecords.ENDED, "").reversed().stream().findFirst().map(Row::value));
+  }
+
+  /// The task with this id, or NO_SUCH_RECORD.
+  BackupTask find(String id) {
+    return running()
+        .map(row -> row.value().task())
+        .filter(task -> task.id().equals(id))
+        .or(() -> records.get(BackupRecords.ENDED, id).map(Row::value))
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.NO_SUCH_RECORD,
+                "backup task "
+                    + Text.printable(id)
+                    + ": it is not known, or another one has replaced it: see 'millrace backup status'"));
+  }
+
+  /// Makes a task the running one.
+  ///
+  /// @param dead whether the one that is recorded may be replaced
+  /// @throws MillraceException RECORD_EXISTS
+  void claim(RunningTask claim, Predicate<RunningTask> dead) {
+    String id = claim.task().id();
+    var _ =
+        Records.retrying(() -> {
+          Optional<Row<RunningTask>> other = running();
+          if (other.filter(row -> !dead.test(row.value())).isPresent()
+              || records.get(BackupRecords.ENDED, id).isPresent()) {
+            throw new MillraceException(
+                ErrorCode.RECORD_EXISTS,
+                "backup: another task is running: wait for it, or stop it with 'millrace backup cancel'");
+          }
+          records.change(
+              other
+                  .map(row -> BackupRecords.RUNNING.replace(row, claim))
+                  .orElseGet(() -> BackupRecords.RUNNING.create(BackupRecords.ONLY, claim)),
+              saves(claim.task().request())
+                  ? BackupRecords.HOLD.put(GarbageHold.KEY, new BackupRecords.Hold(id))
+                  : BackupRecords.HOLD.delete(GarbageHold.KEY));
+          return claim;
+        });
+  }
+
+  /// The record of an attempt; absent once it was cancelled or taken over.
+  Optional<Row<RunningTask>> of(RunningTask attempt) {
+    return running().filter(row -> row.value().attempt().equals(attempt.attempt()));
+  }
+
+  /// Notes the progress of an attempt. Returns false when it is not the running one any more.
+  boolean renew(RunningTask attempt, long doneBytes, long totalBytes) {
+    Optional<Row<RunningTask>> own = of(attempt);
+    var task =
+        new BackupTask(
+            attempt.task().id(), attempt.task().request(), doneBytes, totalBytes, Optional.empty());
+    own.ifPresent(row ->
+        records.change(
+            BackupRecords.RUNNING.replace(
+                row, new RunningTask(task, attempt.node(), attempt.attempt()))));
+    return own.isPresent();
+  }
+
+  /// Ends a task, if this is still its attempt.
+  ///
+  /// @param blameTarget whether a failure becomes that of the target, which `health` shows
+  void end(RunningTask attempt, BackupReport report, boolean blameTarget) {
+    var _ =
+        Records.retrying(() -> {
+          of(attempt).ifPresent(row -> records.change(ending(row, report, blameTarget)));
+          return report;
+        });
+  }
+
+  private List<RecordChange> ending(
+      Row<RunningTask> row, BackupReport report, boolean blameTarget) {
+    BackupTask task = row.value().task();
+    List<RecordChange> changes = new ArrayList<>();
+    records.all(BackupRecords.ENDED, "").reversed().stream()
+        .skip(KEPT_ENDED - 1)
+        .forEach(old -> changes.add(BackupRecords.ENDED.delete(old.key())));
+    changes.add(BackupRecords.RUNNING.delete(row));
+    changes.add(BackupRecords.HOLD.delete(GarbageHold.KEY));
+    changes.add(
+        BackupRecords.ENDED.put(
+            task.id(),
+            new BackupTask(
+                task.id(),
+                task.request(),
+                task.doneBytes(),
+                task.totalBytes(),
+                Optional.of(report))));
+    if (blameTarget && !report.failures().isEmpty()) {
+      records
+          .get(BackupRecords.TARGETS, task.request().target())
+          .ifPresent(target ->
+              changes.add(
+                  BackupRecords.TARGETS.replace(
+                      target, target.value().failed(report.failures().getFirst()))));
+    }
+    return changes;
+  }
+}

@@ -1,0 +1,116 @@
+package dev.millrace.backup.format;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.WrappedKey;
+import dev.millrace.wire.seal.DataKey;
+import dev.millrace.wire.seal.MasterKeys;
+import dev.millrace.wire.seal.SegmentCipher;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.zip.CRC32C;
+
+/// The recovery key of a target: 256 random bits, from which the key of each file is derived.
+///
+/// Its text is the key and 24 bits of its CRC32C in Crockford's base 32. So it can be copied by
+/// hand, and a typing error is told from the key of another target.
+public final class BackupKey {
+
+  private static final String DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
+  private static final int TEXT_DIGITS = 56;
+  private static final int GROUP_DIGITS = 7;
+  private static final int DIGIT_BITS = 5;
+  private static final int CHECK_BITS = 24;
+
+  private final DataKey key;
+
+  public BackupKey(DataKey key) {
+    this.key = key;
+  }
+
+  /// Reads a key. Case, spaces, dashes and quotation marks don't matter.
+  ///
+  /// @throws MillraceException KEY_WRONG
+  public static BackupKey parse(String text) {
+    String digits =
+        text.toUpperCase(Locale.ROOT)
+            .replaceAll("[^0-9A-Z]", "")
+            .replace('O', '0')
+            .replaceAll("[IL]", "1");
+    if (digits.length() != TEXT_DIGITS) {
+      throw new MillraceException(
+          ErrorCode.KEY_WRONG,
+          "recovery key: it has "
+              + digits.length()
+              + " letters and digits, not "
+              + TEXT_DIGITS
+              + ": give only the key that 'millrace backup init' showed");
+    }
+    BigInteger number = BigInteger.ZERO;
+    for (int i = 0; i < TEXT_DIGITS; i++) {
+      number =
+          number
+              .shiftLeft(DIGIT_BITS)
+              .add(BigInteger.valueOf(Math.max(0, DIGITS.indexOf(digits.charAt(i)))));
+    }
+    var key =
+        new BackupKey(
+            DataKey.of(HexFormat.of().parseHex("%064x".formatted(number.shiftRight(CHECK_BITS)))));
+    if (!key.text().replace("-", "").equals(digits)) {
+      throw new MillraceException(
+          ErrorCode.KEY_WRONG, "recovery key: it has a typing error: compare it with your copy");
+    }
+    return key;
+  }
+
+  /// The key for a person.
+  public String text() {
+    byte[] raw = key.reveal().toArray();
+    CRC32C check = new CRC32C();
+    check.update(raw);
+    BigInteger number =
+        new BigInteger(1, raw)
+            .shiftLeft(CHECK_BITS)
+            .add(BigInteger.valueOf(check.getValue() % (1 << CHECK_BITS)));
+    StringBuilder text = new StringBuilder();
+    for (int i = TEXT_DIGITS - 1; i >= 0; i--) {
+      text.append(
+          DIGITS.charAt(number.shiftRight(i * DIGIT_BITS).intValue() & (DIGITS.length() - 1)));
+      text.append(i > 0 && i % GROUP_DIGITS == 0 ? "-" : "");
+    }
+    return text.toString();
+  }
+
+  public WrappedKey wrap(MasterKeys keys) {
+    return keys.wrap(key);
+  }
+
+  /// Encrypts a value under a new salt, which comes first in the result.
+  public byte[] seal(String name, byte[] plain) {
+    Id128 salt = Ids.random();
+    ByteBuffer sealed =
+        Ids.put(ByteBuffer.allocate(Ids.BYTES + SegmentCipher.sealedLength(plain.length)), salt);
+    cipher(name, salt).seal(plain, 0, plain.length, sealed.array(), Ids.BYTES);
+    return sealed.array();
+  }
+
+  /// Opens the result of [#seal]; absent for another key, another name, or changed bytes.
+  public Optional<byte[]> open(String name, byte[] sealed) {
+    return sealed.length < Ids.BYTES
+        ? Optional.empty()
+        : cipher(name, Ids.get(ByteBuffer.wrap(sealed)))
+            .open(sealed, Ids.BYTES, sealed.length - Ids.BYTES, Ids.BYTES);
+  }
+
+  SegmentCipher packCipher(Id128 pack) {
+    return cipher("pack", pack);
+  }
+
+  private SegmentCipher cipher(String name, Id128 salt) {
+    return new SegmentCipher(key, "millrace backup v1 " + name, salt);
+  }
+}

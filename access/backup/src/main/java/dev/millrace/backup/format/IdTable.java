@@ -1,0 +1,158 @@
+package dev.millrace.backup.format;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.stream.IntStream;
+
+/// A hash table from ids to a few numbers, outside the heap. A large one lies in a mapped file, so
+/// the kernel decides how much of it is in memory. Several threads may read it while none changes
+/// it.
+///
+/// ```
+/// a slot: | id 16 | 1 when it is used: 4 | three fields: 3 × 4 |
+/// ```
+final class IdTable implements AutoCloseable {
+
+  /// What [#find] returns for an id that is not there.
+  static final int ABSENT = -1;
+
+  private static final long SLOT_BYTES = 32;
+  private static final long USED_AT = 16;
+  private static final long FIELDS_AT = 20;
+  private static final long MOST_UNMAPPED_BYTES = 32 << 20;
+
+  /// The golden ratio, as in Fibonacci hashing.
+  private static final long SPREAD = 0x9E3779B97F4A7C15L;
+
+  private final Path scratch;
+  private Arena arena = Arena.ofShared();
+  private MemorySegment slots;
+  private int capacity;
+  private int size;
+
+  /// @param scratch the folder for the file
+  IdTable(Path scratch, long expected) {
+    this.scratch = scratch;
+    this.capacity = Math.toIntExact(16 + expected * 3 / 2);
+    this.slots = allocate(arena, capacity * SLOT_BYTES, scratch);
+  }
+
+  private static MemorySegment allocate(Arena arena, long bytes, Path scratch) {
+    if (bytes <= MOST_UNMAPPED_BYTES) {
+      return arena.allocate(bytes, Long.BYTES);
+    }
+    try (FileChannel file =
+        FileChannel.open(
+            Files.createTempFile(scratch, "backup-index", ""),
+            StandardOpenOption.READ,
+            StandardOpenOption.WRITE,
+            StandardOpenOption.DELETE_ON_CLOSE)) {
+      // A hole could find the disk full later, in the middle of a memory access.
+      ByteBuffer zeros = ByteBuffer.allocate(256 << 10);
+      for (long written = 0; written < bytes; ) {
+        written += file.write(zeros.clear());
+      }
+      return file.map(FileChannel.MapMode.READ_WRITE, 0, bytes, arena);
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR,
+          "folder "
+              + scratch
+              + ": "
+              + e.getMessage()
+              + ": free "
+              + ByteUnits.format(bytes)
+              + " there for the index of the backup",
+          e);
+    }
+  }
+
+  /// The slot of an id, or [#ABSENT]. Slots change when an id is added.
+  int find(Id128 id) {
+    int slot = probe(id.high(), id.low());
+    return used(slot) ? slot : ABSENT;
+  }
+
+  /// Adds an id whose fields are 0, and returns its slot; [#ABSENT] when it was there before.
+  int add(Id128 id) {
+    if (size >= capacity / 4 * 3) {
+      grow();
+    }
+    int slot = probe(id.high(), id.low());
+    if (used(slot)) {
+      return ABSENT;
+    }
+    slots.set(ValueLayout.JAVA_LONG, slot * SLOT_BYTES, id.high());
+    slots.set(ValueLayout.JAVA_LONG, slot * SLOT_BYTES + Long.BYTES, id.low());
+    slots.set(ValueLayout.JAVA_INT, slot * SLOT_BYTES + USED_AT, 1);
+    size++;
+    return slot;
+  }
+
+  int get(int slot, int field) {
+    return slots.get(
+        ValueLayout.JAVA_INT, slot * SLOT_BYTES + FIELDS_AT + (long) field * Integer.BYTES);
+  }
+
+  void set(int slot, int field, int value) {
+    slots.set(
+        ValueLayout.JAVA_INT, slot * SLOT_BYTES + FIELDS_AT + (long) field * Integer.BYTES, value);
+  }
+
+  Id128 id(int slot) {
+    return new Id128(half(slots, slot, 0), half(slots, slot, 1));
+  }
+
+  /// The slots that are used.
+  IntStream slots() {
+    return IntStream.range(0, capacity).filter(this::used);
+  }
+
+  private boolean used(int slot) {
+    return slots.get(ValueLayout.JAVA_INT, slot * SLOT_BYTES + USED_AT) != 0;
+  }
+
+  private static long half(MemorySegment slots, int slot, long which) {
+    return slots.get(ValueLayout.JAVA_LONG, slot * SLOT_BYTES + which * Long.BYTES);
+  }
+
+  private int probe(long high, long low) {
+    int slot = (int) Math.unsignedMultiplyHigh((high * SPREAD + low) * SPREAD, capacity);
+    while (used(slot) && (half(slots, slot, 1) != low || half(slots, slot, 0) != high)) {
+      slot = slot + 1 == capacity ? 0 : slot + 1;
+    }
+    return slot;
+  }
+
+  private void grow() {
+    var larger = new IdTable(scratch, 2L * size);
+    slots()
+        .forEach(slot ->
+            MemorySegment.copy(
+                slots,
+                slot * SLOT_BYTES,
+                larger.slots,
+                larger.add(id(slot)) * SLOT_BYTES,
+                SLOT_BYTES));
+    arena.close();
+    arena = larger.arena;
+    slots = larger.slots;
+    capacity = larger.capacity;
+  }
+
+  @Override
+  public void close() {
+    arena.close();
+  }
+}

@@ -1,0 +1,44 @@
+package dev.millrace.backup.format;
+
+import dev.millrace.base.Id128;
+import dev.millrace.model.ChunkId;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+
+/// The ids of blobs and files.
+public final class Ids {
+
+  static final int BYTES = 16;
+
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private Ids() {}
+
+  public static Id128 random() {
+    return new Id128(RANDOM.nextLong(), RANDOM.nextLong());
+  }
+
+  /// The id of a row or a page: the first half of its SHA-256.
+  public static Id128 ofContent(byte[] blob) {
+    try {
+      return get(ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(blob)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("bug: every JDK has SHA-256", e);
+    }
+  }
+
+  /// A chunk never changes, so its blob has its id.
+  public static Id128 ofChunk(ChunkId chunk) {
+    return new Id128(chunk.volumeNumber(), chunk.local());
+  }
+
+  static Id128 get(ByteBuffer bytes) {
+    return new Id128(bytes.getLong(), bytes.getLong());
+  }
+
+  static ByteBuffer put(ByteBuffer bytes, Id128 id) {
+    return bytes.putLong(id.high()).putLong(id.low());
+  }
+}

@@ -1,0 +1,69 @@
+package dev.millrace.backup.format;
+
+import dev.millrace.base.Id128;
+import dev.millrace.wire.seal.SegmentCipher;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// The table of contents of a pack, which is a file of many blobs. It lies at the end of the pack,
+/// and again in an index file.
+///
+/// ```
+/// | pack id 16 | number of blobs 4 | for each blob: id 16, encrypted length 4 |
+/// ```
+public record Pack(Id128 id, List<Blob> blobs) {
+
+  static final String FOLDER = "packs";
+  static final int ENTRY_BYTES = Ids.BYTES + Integer.BYTES;
+
+  private static final Pattern FILE = Pattern.compile(FOLDER + "/([0-9a-f]{2})/\\1[0-9a-f]{30}");
+
+  /// The place of a blob in its pack.
+  public record Blob(Id128 id, int offset, int sealedBytes) {
+    int end() {
+      return offset + sealedBytes;
+    }
+  }
+
+  public static String file(Id128 pack) {
+    String name = pack.toString();
+    return FOLDER + "/" + name.substring(0, 2) + "/" + name;
+  }
+
+  /// The id in the name of a file; absent when that is no pack.
+  public static Optional<Id128> idOf(String file) {
+    return FILE.matcher(file).matches()
+        ? Optional.of(Id128.parse(file.substring(file.length() - Id128.TEXT_LENGTH)))
+        : Optional.empty();
+  }
+
+  /// The size of a pack with so many blobs, of so many encrypted bytes together.
+  static int fileBytes(int blobs, int sealedBytes) {
+    return Parity.fileBytes(
+        sealedBytes + SegmentCipher.sealedLength((blobs + 1) * ENTRY_BYTES) + Integer.BYTES);
+  }
+
+  public int fileBytes() {
+    return fileBytes(blobs.size(), blobs.getLast().end());
+  }
+
+  byte[] encode() {
+    ByteBuffer bytes = ByteBuffer.allocate((blobs.size() + 1) * ENTRY_BYTES);
+    Ids.put(bytes, id).putInt(blobs.size());
+    blobs.forEach(blob -> Ids.put(bytes, blob.id).putInt(blob.sealedBytes));
+    return bytes.array();
+  }
+
+  static Pack decode(ByteBuffer bytes) {
+    Id128 id = Ids.get(bytes);
+    int count = bytes.getInt();
+    List<Blob> blobs = new ArrayList<>(count);
+    for (int offset = 0; blobs.size() < count; offset = blobs.getLast().end()) {
+      blobs.add(new Blob(Ids.get(bytes), offset, bytes.getInt()));
+    }
+    return new Pack(id, blobs);
+  }
+}

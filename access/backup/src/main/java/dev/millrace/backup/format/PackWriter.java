@@ -1,0 +1,69 @@
+package dev.millrace.backup.format;
+
+import dev.millrace.base.Id128;
+import dev.millrace.base.Limits;
+import dev.millrace.wire.seal.SegmentCipher;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/// Gathers blobs into packs, and writes each pack when it is full. Not thread-safe.
+///
+/// ```
+/// | encrypted blobs | encrypted table of contents | offset of that table 4 | parity |
+/// ```
+public final class PackWriter {
+
+  /// The size of a full pack. The largest chunk fits into one.
+  public static final int PACK_BYTES = Limits.CHUNK_BYTES + (192 << 10);
+
+  private static final int MOST_BLOBS = 16_384;
+
+  private final Repository repository;
+  private final IndexWriter index;
+  private final List<Pack.Blob> blobs = new ArrayList<>();
+  private byte[] file = new byte[0];
+  private int used;
+  private Id128 pack = Ids.random();
+  private SegmentCipher cipher;
+
+  public PackWriter(Repository repository, IndexWriter index) {
+    this.repository = repository;
+    this.index = index;
+    this.cipher = repository.key().packCipher(pack);
+  }
+
+  /// Adds the first bytes of an array as a blob. It is durable after [#flush].
+  public void add(Id128 id, byte[] blob, int length) {
+    int sealedBytes = SegmentCipher.sealedLength(length);
+    if (blobs.size() == MOST_BLOBS
+        || Pack.fileBytes(blobs.size() + 1, used + sealedBytes) > PACK_BYTES) {
+      flush();
+    }
+    int needed = Pack.fileBytes(blobs.size() + 1, used + sealedBytes);
+    if (needed > file.length) {
+      file = Arrays.copyOf(file, Math.max(needed, Math.min(4 * needed, PACK_BYTES)));
+    }
+    cipher.seal(blob, 0, length, file, used);
+    blobs.add(new Pack.Blob(id, used, sealedBytes));
+    used += sealedBytes;
+  }
+
+  /// Writes the pack that was begun, if there is one.
+  public void flush() {
+    if (blobs.isEmpty()) {
+      return;
+    }
+    byte[] table = new Pack(pack, blobs).encode();
+    cipher.seal(table, 0, table.length, file, used);
+    int end = used + SegmentCipher.sealedLength(table.length);
+    ByteBuffer.wrap(file).putInt(end, used);
+    repository.store(Pack.file(pack), file, Parity.append(file, end + Integer.BYTES));
+    index.add(table);
+    blobs.clear();
+    used = 0;
+    pack = Ids.random();
+    cipher = repository.key().packCipher(pack);
+  }
+}

@@ -1,0 +1,47 @@
+package dev.millrace.backup.format;
+
+import dev.millrace.base.Id128;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+
+/// Cuts a list of ids into pages, which are blobs too. An id itself decides whether a page ends
+/// with it, so a change in one part of a list leaves the other pages as they are. Not thread-safe.
+public final class PageWriter {
+
+  private static final int USUAL_IDS = 1024;
+  private static final int MOST_IDS = 2048;
+
+  private final Function<byte[], Id128> store;
+  private final ByteBuffer page = ByteBuffer.allocate(MOST_IDS * Ids.BYTES);
+  private final List<String> pages = new ArrayList<>();
+
+  /// Begins a list.
+  ///
+  /// @param store keeps a page, and returns its id
+  public PageWriter(Function<byte[], Id128> store) {
+    this.store = store;
+  }
+
+  public void add(Id128 id) {
+    Ids.put(page, id);
+    if (id.low() % USUAL_IDS == 0 || !page.hasRemaining()) {
+      endPage();
+    }
+  }
+
+  private void endPage() {
+    if (page.position() > 0) {
+      pages.add(store.apply(Arrays.copyOf(page.array(), page.position())).toString());
+      page.clear();
+    }
+  }
+
+  /// Ends the list, and returns the ids of its pages.
+  public List<String> finish() {
+    endPage();
+    return List.copyOf(pages);
+  }
+}

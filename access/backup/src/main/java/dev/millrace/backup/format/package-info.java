@@ -1,0 +1,5 @@
+/// The files of a backup, as `docs/backup-format.md` describes them. This is a stored format.
+@NullMarked
+package dev.millrace.backup.format;
+
+import org.jspecify.annotations.NullMarked;

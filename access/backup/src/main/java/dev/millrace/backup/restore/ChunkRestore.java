@@ -1,0 +1,143 @@
+package dev.millrace.backup.restore;
+
+import dev.millrace.backup.format.BlobIndex;
+import dev.millrace.backup.format.Blobs;
+import dev.millrace.backup.format.Ids;
+import dev.millrace.backup.format.PackReader;
+import dev.millrace.backup.snapshot.TaskProgress;
+import dev.millrace.backup.snapshot.WorkerPool;
+import dev.millrace.base.Id128;
+import dev.millrace.content.SealedChunks;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.VolumeFilling;
+import dev.millrace.wire.ChunkBatch;
+import dev.millrace.wire.SealedChunk;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.stream.Gatherers;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/// Copies the chunks that a restored catalog names from a backup into its volumes. They keep their
+/// ids, which their encryption covers. Copying one twice does no harm.
+public final class ChunkRestore {
+
+  /// So many chunks are grouped by their packs at a time.
+  private static final int WINDOW_CHUNKS = 16_384;
+
+  private final BlobIndex index;
+  private final Catalog catalog;
+  private final SealedChunks chunks;
+  private final TaskProgress progress;
+  private final AtomicLong doneBytes = new AtomicLong();
+  private final AtomicLong missing = new AtomicLong();
+
+  public ChunkRestore(
+      BlobIndex index, Catalog catalog, SealedChunks chunks, TaskProgress progress) {
+    this.index = index;
+    this.catalog = catalog;
+    this.chunks = chunks;
+    this.progress = progress;
+  }
+
+  /// Fills the volumes with these numbers, in order.
+  ///
+  /// @param filled gets the number of each volume when it is durable
+  /// @return the failure to report when the backup has lost chunks
+  public Optional<String> run(
+      long firstVolume, long lastVolume, VolumeFilling filling, LongConsumer filled) {
+    Map<VolumeId, Long> sizes = new TreeMap<>();
+    LongStream.rangeClosed(firstVolume, lastVolume)
+        .mapToObj(VolumeId::new)
+        .forEach(volume ->
+            named(volume)
+                .forEach(id -> sizes.merge(volume, (long) index.sealedBytes(id), Long::sum)));
+    long totalBytes = sizes.values().stream().mapToLong(Long::longValue).sum();
+    try (var pool = new WorkerPool<>(() -> new PackReader(index.repository()))) {
+      sizes.forEach((volume, bytes) -> {
+        filling.fill(volume, bytes, row -> fill(row, pool, totalBytes));
+        filled.accept(volume.value());
+      });
+    }
+    return missing.get() == 0
+        ? Optional.empty()
+        : Optional.of(
+            "restore: the backup lacks "
+                + missing
+                + " chunks, and all else is restored: 'millrace health --lost' names the files");
+  }
+
+  private Stream<Id128> named(VolumeId volume) {
+    return Stream.iterate(
+            page(volume, Optional.empty()),
+            page -> !page.isEmpty(),
+            page -> page(volume, Optional.of(page.getLast())))
+        .flatMap(List::stream)
+        .map(Ids::ofChunk);
+  }
+
+  private List<ChunkId> page(VolumeId volume, Optional<ChunkId> after) {
+    progress.check();
+    return catalog.query(new CatalogQuery.ListChunks(volume, after));
+  }
+
+  private void fill(Volume volume, WorkerPool<PackReader> pool, long totalBytes) {
+    named(volume.id())
+        .gather(Gatherers.windowFixed(WINDOW_CHUNKS))
+        .forEach(ids -> {
+          missing.addAndGet(ids.size());
+          for (BlobIndex.Selection selection : index.locate(ids)) {
+            pool.submit(reader -> {
+              var batch = new Batch(volume);
+              missing.addAndGet(reader.read(selection, batch::add) - selection.blobs().size());
+              batch.flush();
+              progress.at(doneBytes.addAndGet(selection.sealedBytes()), totalBytes);
+            });
+          }
+        });
+    pool.await();
+  }
+
+  /// Gathers small chunks, so that they share a request and a sync.
+  private final class Batch {
+    private final Volume volume;
+    private final List<SealedChunk> waiting = new ArrayList<>();
+    private int bytes;
+
+    Batch(Volume volume) {
+      this.volume = volume;
+    }
+
+    void add(Id128 id, byte[] blob, int length) {
+      SealedChunk chunk = Blobs.chunk(id, blob, length);
+      if (!ChunkBatch.takes(chunk)) {
+        chunks.put(volume, chunk);
+        return;
+      }
+      if (waiting.size() == ChunkBatch.MOST_CHUNKS
+          || bytes + ChunkBatch.sizeBytes(chunk) > ChunkBatch.MOST_BYTES) {
+        flush();
+      }
+      waiting.add(Blobs.chunk(id, Arrays.copyOf(blob, length), length));
+      bytes += ChunkBatch.sizeBytes(chunk);
+    }
+
+    void flush() {
+      if (!waiting.isEmpty()) {
+        chunks.putAll(volume, new ChunkBatch(waiting));
+        waiting.clear();
+        bytes = 0;
+      }
+    }
+  }
+}

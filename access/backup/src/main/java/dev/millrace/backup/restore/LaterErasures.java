@@ -1,0 +1,71 @@
+package dev.millrace.backup.restore;
+
+import dev.millrace.backup.format.BlobIndex;
+import dev.millrace.backup.format.ErasureLog;
+import dev.millrace.backup.format.Ids;
+import dev.millrace.backup.format.PageReader;
+import dev.millrace.backup.format.Snapshot;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.FolderTree;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.catalog.CatalogConfig;
+import dev.millrace.catalog.raft.CatalogImport;
+import dev.millrace.content.erased.ErasedList;
+import dev.millrace.model.NodeId;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.service.erase.RestoredErasures;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/// Finds out which versions of a snapshot were erased since. An erasure also covers results that
+/// had expired before it, and only the snapshot's own catalog leads to those. So the erasures are
+/// repeated in a temporary catalog, as a restore would.
+final class LaterErasures {
+
+  private LaterErasures() {}
+
+  /// Runs work with a test that is true for an erased version.
+  static void with(
+      Snapshot snapshot,
+      BlobIndex index,
+      Path scratch,
+      Runnable heartbeat,
+      Consumer<Predicate<StoredVersion>> work) {
+    ErasedList erased = ErasureLog.read(index);
+    var pages = new PageReader(index);
+    if (erased.isEmpty()
+        || (erased.since(ErasedList.of(pages.records(snapshot))).isEmpty()
+            && pages.records(snapshot).noneMatch(RestoredErasures::isUnfinished))) {
+      work.accept(_ -> false);
+      return;
+    }
+    Path folder = privateFolder(scratch);
+    var ids = new IdSource(Clock.system(), new SecureRandom());
+    try (var catalog =
+        new CatalogImport(
+            CatalogConfig.embedded(folder, new NodeId(Ids.random()), Clock.system(), ids))) {
+      SnapshotCatalog.read(snapshot, pages, catalog, _ -> heartbeat.run());
+      RestoredErasures.apply(catalog, erased, snapshot.keys(), ids, Clock.system());
+      work.accept(version -> !catalog.rows().hasVersion(version.id()));
+    } finally {
+      FolderTree.remove(folder);
+    }
+  }
+
+  private static Path privateFolder(Path scratch) {
+    try {
+      return Files.createTempDirectory(scratch, "millrace-snapshot");
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR,
+          "folder " + scratch + ": " + e.getMessage() + ": make room for temporary files there",
+          e);
+    }
+  }
+}

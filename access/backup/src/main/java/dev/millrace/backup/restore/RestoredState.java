@@ -1,0 +1,106 @@
+package dev.millrace.backup.restore;
+
+import dev.millrace.base.Clock;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
+import dev.millrace.client.access.Caller;
+import dev.millrace.content.erased.ErasedList;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobFilter;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobState;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.StorePause;
+import dev.millrace.service.RestoredAccess;
+import dev.millrace.service.StoredKinds;
+import dev.millrace.service.audit.Audit;
+import dev.millrace.service.backup.BackupRecords;
+import dev.millrace.service.erase.RestoredErasures;
+import dev.millrace.service.records.Records;
+import dev.millrace.wire.seal.MasterKeys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Changes a restored catalog before anyone can use it, so that it neither acts on an old state nor
+/// gives back what was revoked or erased.
+final class RestoredState {
+
+  private final Catalog catalog;
+  private final Records records;
+  private final IdSource ids;
+  private final Clock clock;
+
+  RestoredState(Catalog catalog, IdSource ids, Clock clock) {
+    this.catalog = catalog;
+    this.records = new Records(catalog);
+    this.ids = ids;
+    this.clock = clock;
+  }
+
+  /// Returns what a person has to know.
+  List<String> establish(BackupRecords.Restored restored, ErasedList erased, MasterKeys keys) {
+    List<String> notes = new ArrayList<>();
+    records.change(BackupRecords.RESTORED.put(StorePause.KEY, restored));
+    disownTargets(restored);
+    long stopped = stopJobs();
+    if (stopped > 0) {
+      notes.add(
+          "jobs that were running are stopped ("
+              + stopped
+              + "): 'millrace retry JOB' runs one again");
+    }
+    long destroyed = RestoredErasures.apply(catalog, erased, keys, ids, clock);
+    if (destroyed > 0) {
+      notes.add("versions that were erased since the snapshot are left out (" + destroyed + ")");
+    }
+    new RestoredAccess(catalog, StoredKinds.all()).suspend().ifPresent(notes::add);
+    try (var audit = new Audit(records, clock, ids)) {
+      records.change(
+          audit.entry(
+              Caller.HOME,
+              "restore-backup",
+              restored.source().target() + " " + restored.snapshot()));
+    }
+    return notes;
+  }
+
+  /// The original store may still write to them. They stay known, because they hold this data.
+  private void disownTargets(BackupRecords.Restored restored) {
+    for (BackupRecords.StoredTarget target : new BackupRecords(catalog).targets()) {
+      // A snapshot does not know of its own success.
+      var known =
+          target.address().equals(restored.source().target())
+              ? target.succeeded(restored.snapshotMillis())
+              : target;
+      records.change(BackupRecords.TARGETS.put(target.address(), known.disowned()));
+    }
+  }
+
+  private long stopJobs() {
+    long stopped = 0;
+    Optional<JobId> before = Optional.empty();
+    do {
+      Page<Job> page =
+          catalog.query(
+              new CatalogQuery.FindJobs(JobFilter.UNFINISHED, before, Limits.PAGE_ENTRIES));
+      for (Job job : page.entries()) {
+        if (!job.state().ended()) {
+          catalog.execute(
+              new CatalogCommand.EndJob(
+                  job.id(),
+                  JobState.FAILED,
+                  "job: it was running when the backup was made from which this store was restored: run it again with 'millrace retry "
+                      + job.id()
+                      + "'"));
+          stopped++;
+        }
+      }
+      before = page.last() ? Optional.empty() : Optional.of(page.entries().getLast().id());
+    } while (before.isPresent());
+    return stopped;
+  }
+}

@@ -1,0 +1,140 @@
+package dev.millrace.backup.restore;
+
+import dev.millrace.backup.format.BlobIndex;
+import dev.millrace.backup.format.ErasureLog;
+import dev.millrace.backup.format.PageReader;
+import dev.millrace.backup.format.Repository;
+import dev.millrace.backup.format.Snapshot;
+import dev.millrace.backup.format.TargetSecrets;
+import dev.millrace.backup.snapshot.TaskProgress;
+import dev.millrace.catalog.CatalogConfig;
+import dev.millrace.catalog.raft.CatalogImport;
+import dev.millrace.client.operation.BackupOperations.BackupReport;
+import dev.millrace.content.SealedChunks;
+import dev.millrace.model.Bucket;
+import dev.millrace.model.StoragePolicy;
+import dev.millrace.model.Volume;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.Pages;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.net.VolumeFilling;
+import dev.millrace.net.VolumeService;
+import dev.millrace.service.backup.BackupRecords;
+import dev.millrace.wire.seal.MasterKeys;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Makes a new, paused store from a snapshot. The store gets a new identity, and nothing in it
+/// names the old machines.
+public final class StoreRestore {
+
+  private static final StoragePolicy ONE_COPY = new StoragePolicy.Replicated(1);
+
+  /// Where the store is made.
+  ///
+  /// @param catalog its folder must be empty
+  /// @param disks absent for a cluster, whose files are copied when its machines have joined
+  public record Place(CatalogConfig catalog, Path keyFile, Optional<LocalDisks> disks) {}
+
+  /// The disks of this machine.
+  public record LocalDisks(VolumeService volumes, StorageNodes nodes) {}
+
+  private final TargetSecrets source;
+  private final Repository repository;
+  private final Snapshot snapshot;
+  private final TaskProgress progress;
+  private final List<String> notes = new ArrayList<>();
+  private final List<String> failures = new ArrayList<>();
+
+  /// Reads the snapshot with this id, or the newest one. It writes nothing.
+  public StoreRestore(TargetSecrets source, Optional<String> id, TaskProgress progress) {
+    this.source = source;
+    this.repository = source.open();
+    this.snapshot = repository.snapshots().choose(id);
+    this.progress = progress;
+  }
+
+  public BackupReport into(Place place) {
+    CatalogConfig config = place.catalog();
+    MasterKeys keys =
+        MasterKeys.receive(place.keyFile(), snapshot.keys().exportInUse(), new SecureRandom());
+    // The token of a cluster follows from its newest key, and the old one may have been revoked.
+    keys.addKey();
+    try (BlobIndex index = BlobIndex.load(repository, config.folder(), progress::check);
+        var catalog = new CatalogImport(config)) {
+      if (!SnapshotCatalog.read(
+          snapshot, new PageReader(index), catalog, done -> progress.at(done, 0))) {
+        failures.add(
+            "restore: the backup has lost some versions together with their names, and all else is restored: try another snapshot or target");
+      }
+      config.ids().startAfter(catalog.lastId());
+      catalog
+          .rows()
+          .placeVolumes((old, used) ->
+              place.disks().isEmpty() && used
+                  ? new Volume(old.id(), old.policy(), List.of(), Volume.State.LOST, 1)
+                  : new Volume(old.id(), ONE_COPY, List.of(config.self()), Volume.State.SEALED, 1));
+      long lastVolume =
+          Pages.all(catalog, CatalogQuery.ListVolumes::new, Volume::id).stream()
+              .mapToLong(it -> it.id().value())
+              .max()
+              .orElse(0);
+      var restored =
+          new BackupRecords.Restored(
+              source.seal(keys),
+              snapshot.id(),
+              snapshot.createdMillis(),
+              place.disks().isEmpty() ? Optional.of(1L) : Optional.empty(),
+              lastVolume);
+      notes.addAll(
+          new RestoredState(catalog, config.ids(), config.clock())
+              .establish(restored, ErasureLog.read(index), keys));
+      place
+          .disks()
+          .ifPresent(disks -> {
+            fitPolicies(catalog);
+            new ChunkRestore(index, catalog, SealedChunks.of(catalog, disks.nodes()), progress)
+                .run(1, lastVolume, filling(catalog, disks.volumes()), _ -> {})
+                .ifPresent(failures::add);
+          });
+      catalog.finish();
+    }
+    if (!repository.damage().isEmpty()) {
+      notes.add(
+          "the target has damaged files, such as "
+              + repository.damage().firstKey()
+              + ": run 'millrace backup verify'");
+    }
+    return new BackupReport(Optional.of(snapshot.id()), snapshot.figures(), notes, failures);
+  }
+
+  /// One machine could not write to a bucket that asks for several.
+  private void fitPolicies(Catalog catalog) {
+    for (Bucket bucket : Pages.all(catalog, CatalogQuery.ListBuckets::new, Bucket::name)) {
+      if (bucket.policy().target(1) > 1) {
+        catalog.execute(
+            new CatalogCommand.SetBucketPolicy(
+                bucket.name(), StoragePolicy.AUTO, bucket.fullWrites()));
+        notes.add(
+            "bucket '"
+                + bucket.name()
+                + "' has the policy auto, because "
+                + bucket.policy()
+                + " needs a cluster");
+      }
+    }
+  }
+
+  private static VolumeFilling filling(Catalog catalog, VolumeService volumes) {
+    return (id, _, writer) -> {
+      Volume row = catalog.query(new CatalogQuery.GetVolume(id)).orElseThrow();
+      volumes.open(id, row.epoch());
+      writer.accept(row);
+    };
+  }
+}

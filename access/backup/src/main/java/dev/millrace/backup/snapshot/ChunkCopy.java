@@ -1,0 +1,141 @@
+package dev.millrace.backup.snapshot;
+
+import dev.millrace.backup.format.BlobIndex;
+import dev.millrace.backup.format.Blobs;
+import dev.millrace.backup.format.Ids;
+import dev.millrace.backup.format.IndexWriter;
+import dev.millrace.backup.format.PackWriter;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.catalog.state.RowExport;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Volume;
+import dev.millrace.model.VolumeId;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.wire.ChunkInfo;
+import dev.millrace.wire.seal.RecoveryCodec;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Copies chunks from the store into packs. A chunk that the store has lost is counted, and does
+/// not keep the others from being saved.
+final class ChunkCopy {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ChunkCopy.class);
+  private static final int ATTEMPTS = 3;
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+
+  /// The buffers of one thread.
+  private static final class Worker {
+    final PackWriter packs;
+    byte[] blob = new byte[0];
+
+    Worker(PackWriter packs) {
+      this.packs = packs;
+    }
+  }
+
+  private final SnapshotWriter.Source store;
+  private final TaskProgress progress;
+  private final Set<VolumeId> lostVolumes = ConcurrentHashMap.newKeySet();
+  private final AtomicLong missing = new AtomicLong();
+  private final AtomicLong copied = new AtomicLong();
+  private final AtomicLong copiedBytes = new AtomicLong();
+
+  ChunkCopy(SnapshotWriter.Source store, TaskProgress progress) {
+    this.store = store;
+    this.progress = progress;
+  }
+
+  /// Copies the chunks of the rows that the index lacks.
+  ///
+  /// @param count how many these are
+  /// @return how many could not be read
+  /// @throws MillraceException CHUNK_GONE when one was deleted and freed since the snapshot
+  long run(RowExport rows, long count, BlobIndex index, IndexWriter newIndex) {
+    try (var pool =
+        WorkerPool.withLongQueue(() -> new Worker(new PackWriter(index.repository(), newIndex)))) {
+      rows.chunks(chunk -> {
+        if (!index.has(Ids.ofChunk(chunk))) {
+          pool.submit(worker -> copy(chunk, worker, count));
+        }
+      });
+      pool.await().forEach(worker -> worker.packs.flush());
+    }
+    return missing.get();
+  }
+
+  private void copy(ChunkId chunk, Worker worker, long count) {
+    OptionalInt length = read(chunk, worker);
+    if (length.isEmpty()) {
+      missing.incrementAndGet();
+      return;
+    }
+    worker.packs.add(Ids.ofChunk(chunk), worker.blob, length.getAsInt());
+    long bytes = copiedBytes.addAndGet(length.getAsInt());
+    progress.at(bytes, Math.max(bytes, bytes / copied.incrementAndGet() * count));
+  }
+
+  private OptionalInt read(ChunkId chunk, Worker worker) {
+    for (int attempt = 1; !lostVolumes.contains(chunk.volume()); attempt++) {
+      progress.check();
+      try {
+        ChunkInfo info = store.chunks().info(chunk);
+        int length = Blobs.length(info);
+        if (length > worker.blob.length) {
+          worker.blob = new byte[length + RecoveryCodec.MAX_BYTES];
+        }
+        store.chunks().read(info, worker.blob);
+        Blobs.complete(info, worker.blob);
+        return OptionalInt.of(length);
+      } catch (MillraceException e) {
+        if (isLost(chunk, e, attempt)) {
+          LOG.warn("event=backup-chunk-missing chunk={} reason=\"{}\"", chunk, e.getMessage());
+          break;
+        }
+        Waits.pause("backup", PAUSE);
+      }
+    }
+    return OptionalInt.empty();
+  }
+
+  /// Returns false when another attempt is due, and throws when the run must end.
+  private boolean isLost(ChunkId chunk, MillraceException failure, int attempt) {
+    var before =
+        Optional.of(new ChunkId(chunk.volumeNumber(), chunk.local() - 1))
+            .filter(it -> it.compareTo(chunk) < 0);
+    if (!store
+        .catalog()
+        .query(new CatalogQuery.ListChunks(chunk.volume(), before))
+        .contains(chunk)) {
+      throw new MillraceException(
+          ErrorCode.CHUNK_GONE,
+          "backup: files of its snapshot were deleted and freed before it could copy them: free space in the store, and run it again",
+          failure);
+    }
+    if (store
+        .catalog()
+        .query(new CatalogQuery.GetVolume(chunk.volume()))
+        .filter(it -> it.state() == Volume.State.LOST)
+        .isPresent()) {
+      lostVolumes.add(chunk.volume());
+      return true;
+    }
+    if (failure.code() == ErrorCode.CORRUPT_DATA || failure.code() == ErrorCode.CHUNK_GONE) {
+      // Nodes also refuse for a moment while the leader or the key changes. Real losses come in
+      // numbers, so only the first one is waited for.
+      return attempt == ATTEMPTS || missing.get() > 0;
+    }
+    if (attempt == ATTEMPTS) {
+      throw failure;
+    }
+    return false;
+  }
+}

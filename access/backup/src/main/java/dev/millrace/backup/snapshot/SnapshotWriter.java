@@ -1,0 +1,174 @@
+package dev.millrace.backup.snapshot;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.backup.format.BlobIndex;
+import dev.millrace.backup.format.Blobs;
+import dev.millrace.backup.format.ErasureLog;
+import dev.millrace.backup.format.Ids;
+import dev.millrace.backup.format.IndexWriter;
+import dev.millrace.backup.format.PackWriter;
+import dev.millrace.backup.format.PageWriter;
+import dev.millrace.backup.format.Repository;
+import dev.millrace.backup.format.Snapshot;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.FolderTree;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.catalog.rocks.RocksTables;
+import dev.millrace.catalog.state.CatalogRow;
+import dev.millrace.catalog.state.Queries;
+import dev.millrace.catalog.state.RowExport;
+import dev.millrace.content.SealedChunks;
+import dev.millrace.content.erased.ErasedList;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.StoredRecord;
+import dev.millrace.model.catalog.StoredRegistry;
+import dev.millrace.net.Catalog;
+import dev.millrace.service.backup.BackupRecords;
+import dev.millrace.wire.catalog.ListingRow;
+import dev.millrace.wire.member.Registry;
+import dev.millrace.wire.seal.MasterKeys;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Makes one snapshot. It writes the packs, then their index, and the file of the snapshot last. So
+/// an interruption leaves only packs, which the next run uses.
+public final class SnapshotWriter {
+
+  /// The store that is saved.
+  ///
+  /// @param checkpoint writes this master's copy of the catalog into a new folder, once that copy
+  ///   has all that was acknowledged
+  public record Source(
+      Catalog catalog,
+      Consumer<Path> checkpoint,
+      SealedChunks chunks,
+      MasterKeys keys,
+      Clock clock) {}
+
+  /// The record of this task, whose revision shows how new a copy of the catalog is.
+  private static final CatalogQuery.GetRecord TASK =
+      new CatalogQuery.GetRecord(BackupRecords.RUNNING.name(), BackupRecords.ONLY);
+
+  private final Source store;
+  private final Repository repository;
+  private final Path scratch;
+  private final TaskProgress progress;
+  private final IndexWriter newIndex;
+  private final Set<Long> usersBuckets = new HashSet<>();
+  private long versions;
+  private long sizeBytes;
+  private long newChunks;
+
+  public SnapshotWriter(Source store, Repository repository, Path scratch, TaskProgress progress) {
+    this.store = store;
+    this.repository = repository;
+    this.scratch = scratch;
+    this.progress = progress;
+    this.newIndex = new IndexWriter(repository);
+  }
+
+  /// Saves the store as it is now. The caller has taken the [GarbageHold].
+  public Snapshot write() {
+    long createdMillis = store.clock().currentMillis();
+    Path checkpoint = scratch.resolve("checkpoint");
+    try {
+
+      ErasureLog.extend(repository, ErasedList.read(store.catalog()));
+      long renewal = revision(store.catalog().query(TASK));
+      store.checkpoint().accept(checkpoint);
+      try (var tables = new RocksTables(checkpoint);
+          BlobIndex index = Mending.loadMended(repository, scratch, progress)) {
+        if (revision(new Queries(tables).answer(TASK)) < renewal) {
+          throw new MillraceException(
+              ErrorCode.UNAVAILABLE,
+              "backup: the catalog gave an old checkpoint: check the disk of the home, and run it again");
+        }
+        return write(new RowExport(tables), index, createdMillis);
+      }
+    } finally {
+      FolderTree.remove(checkpoint);
+    }
+  }
+
+  private static long revision(Optional<StoredRecord> record) {
+    return record.map(StoredRecord::revision).orElse(0L);
+  }
+
+  private Snapshot write(RowExport rows, BlobIndex index, long createdMillis) {
+    var packs = new PackWriter(repository, newIndex);
+    Function<byte[], Id128> save =
+        blob -> {
+          Id128 id = Ids.ofContent(blob);
+          if (!index.has(id)) {
+            packs.add(id, blob, blob.length);
+          }
+          progress.at(repository.writtenBytes(), 0);
+          return id;
+        };
+    var general = new PageWriter(save);
+    rows.general(row -> {
+      row.bucket().filter(it -> !it.name().system()).ifPresent(it -> usersBuckets.add(it.id()));
+      general.add(save.apply(Blobs.of(row)));
+    });
+    var files = new PageWriter(save);
+    rows.versions(row -> {
+      count(row);
+      files.add(save.apply(Blobs.of(row)));
+    });
+    var chunks = new PageWriter(save);
+    rows.chunks(chunk -> {
+      newChunks += index.has(Ids.ofChunk(chunk)) ? 0 : 1;
+      chunks.add(Ids.ofChunk(chunk));
+    });
+    List<String> generalPages = general.finish();
+    List<String> versionPages = files.finish();
+    List<String> chunkPages = chunks.finish();
+    packs.flush();
+    long missing =
+        newChunks == 0 ? 0 : new ChunkCopy(store, progress).run(rows, newChunks, index, newIndex);
+    newIndex.flush();
+    var totals = new Snapshot.Totals(versions, sizeBytes, repository.writtenBytes(), missing);
+    var snapshot =
+        new Snapshot(
+            repository.snapshots().nextId(),
+            createdMillis,
+            rows.format(),
+            masterKeys(),
+            totals,
+            generalPages,
+            versionPages,
+            chunkPages);
+    progress.requireSoleWriter();
+    repository.snapshots().write(snapshot);
+    return snapshot;
+  }
+
+  private void count(CatalogRow row) {
+    if (usersBuckets.contains(row.bucketId())) {
+      ListingRow listed = ListingRow.read(row.value());
+      versions += listed.deleteMarker() ? 0 : 1;
+      sizeBytes += listed.sizeBytes();
+    }
+  }
+
+  /// A cluster records a key before any node uses it, and this master may get it later than others.
+  private String masterKeys() {
+    StoredRegistry registry = store.catalog().query(new CatalogQuery.GetRegistry());
+    if (registry.revision() > 0
+        && store.keys().current()
+            < Registry.CODEC.read(registry.content().toArray()).masterKey().number()) {
+      throw new MillraceException(
+          ErrorCode.UNAVAILABLE,
+          "backup: this master does not have the newest master key yet: run it again");
+    }
+    return new String(store.keys().exportInUse().toArray(), UTF_8);
+  }
+}

@@ -1,0 +1,19 @@
+package dev.millrace.backup.snapshot;
+
+/// Connects long work with the one who waits for it. Thread-safe.
+public interface TaskProgress {
+
+  /// Says that the work goes on. Throws when it is to stop.
+  void check();
+
+  /// As [#check], with figures.
+  ///
+  /// @param totalBytes 0 while it is not known
+  void at(long doneBytes, long totalBytes);
+
+  /// Throws unless this is still the only writer of the target. It is asked before a snapshot is
+  /// written, and before a file is deleted.
+  default void requireSoleWriter() {
+    check();
+  }
+}

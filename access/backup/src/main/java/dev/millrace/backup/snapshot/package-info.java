@@ -1,0 +1,5 @@
+/// Makes, verifies, mends and prunes the snapshots of one target.
+@NullMarked
+package dev.millrace.backup.snapshot;
+
+import org.jspecify.annotations.NullMarked;

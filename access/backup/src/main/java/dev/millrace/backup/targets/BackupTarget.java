@@ -1,0 +1,79 @@
+package dev.millrace.backup.targets;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.ObjLongConsumer;
+
+/// A place that keeps files by name. Thread-safe; calls block.
+///
+/// Failures, all `MillraceException`: NO_SUCH_FILE when the place is not there, DISK_FULL,
+/// ACCESS_DENIED, UNAVAILABLE, IO_ERROR.
+public interface BackupTarget {
+
+  /// The file that marks a target. An empty mount point lacks it.
+  String MARKER = "millrace-backup";
+
+  /// The target at an address. Nothing is read or written yet.
+  ///
+  /// @param variables those of the AWS tools, for an S3 server
+  static BackupTarget at(String address, Map<String, String> variables) {
+    if (address.contains("://")) {
+      return new S3Target(address, variables);
+    }
+    if (!address.startsWith("/") || address.contains("\0")) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "backup target '"
+              + Text.printable(address)
+              + "': not a full path or a URL: write /FOLDER or http[s]://HOST/BUCKET");
+    }
+    return new FolderTarget(Path.of(address).normalize());
+  }
+
+  /// The address, in the form under which a store remembers it.
+  String address();
+
+  /// Creates the folder or the bucket, unless it exists.
+  void create();
+
+  /// Gives the name and the size of each file at any depth under a folder, in any order.
+  void list(String folder, ObjLongConsumer<String> files);
+
+  /// Reads a part of a file into the beginning of `into`.
+  ///
+  /// @return the number of bytes, which is less than `length` when the file ends earlier or the
+  ///   disk can't read further; -1 when there is no such file
+  int read(String file, long offset, byte[] into, int length);
+
+  /// Creates or replaces a file. It appears as a whole, and is durable on return.
+  void write(String file, byte[] bytes, int length);
+
+  /// Deletes a file, if it exists.
+  void delete(String file);
+
+  /// Deletes what interrupted writes have left.
+  default void discardPartial() {}
+
+  /// A failure whose message names this target.
+  default MillraceException failure(ErrorCode code, String whyAndRemedy) {
+    return new MillraceException(
+        code, "backup target " + Text.printable(address()) + ": " + whyAndRemedy);
+  }
+
+  /// The failure for a place without the marker.
+  default MillraceException absent() {
+    return failure(
+        ErrorCode.NO_SUCH_FILE,
+        "no backup is there: check the address, and that its disk is plugged in and mounted");
+  }
+
+  /// The failure for a place without room.
+  default MillraceException full() {
+    return failure(
+        ErrorCode.DISK_FULL,
+        "it is full, and its earlier snapshots are unharmed: free space there, or run 'millrace backup prune'");
+  }
+}

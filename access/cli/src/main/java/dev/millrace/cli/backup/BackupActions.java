@@ -1,0 +1,269 @@
+package dev.millrace.cli.backup;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.BackupReader;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.SubWords;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Progress;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.operation.BackupOperations;
+import dev.millrace.client.operation.BackupOperations.AddTarget;
+import dev.millrace.client.operation.BackupOperations.AddedTarget;
+import dev.millrace.client.operation.BackupOperations.BackupAction;
+import dev.millrace.client.operation.BackupOperations.BackupInterval;
+import dev.millrace.client.operation.BackupOperations.BackupReport;
+import dev.millrace.client.operation.BackupOperations.BackupSchedule;
+import dev.millrace.client.operation.BackupOperations.BackupStatus;
+import dev.millrace.client.operation.BackupOperations.BackupTask;
+import dev.millrace.client.operation.BackupOperations.OfBackupTask;
+import dev.millrace.client.operation.BackupOperations.OfTarget;
+import dev.millrace.client.operation.BackupOperations.PausedStore;
+import dev.millrace.client.operation.BackupOperations.ResumeStore;
+import dev.millrace.client.operation.BackupOperations.SnapshotList;
+import dev.millrace.client.operation.BackupOperations.SnapshotSummary;
+import dev.millrace.client.operation.BackupOperations.StartBackupTask;
+import dev.millrace.client.operation.BackupOperations.TargetStatus;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.RecordJson;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// The actions of [BackupCommand].
+final class BackupActions {
+
+  private final Arguments arguments;
+  private final Session session;
+
+  BackupActions(Arguments arguments, Session session) {
+    this.arguments = arguments;
+    this.session = session;
+  }
+
+  BackupStatus status() {
+    return store().call(BackupOperations.STATUS, Operation.NONE);
+  }
+
+  private Millrace store() {
+    requireStore();
+    return session.millrace();
+  }
+
+  /// Opening a home without a store would make one, and a restore needs it empty.
+  private void requireStore() {
+    if (!Files.exists(session.home().resolve("catalog"))
+        && !session.access().leadsToCluster(session.home())) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "home "
+              + session.home()
+              + ": it has no store, and so no backup: begin with 'millrace backup init TARGET', or read a backup with TARGET and "
+              + TargetWords.KEY_OPTION);
+    }
+  }
+
+  private boolean hasKey() {
+    return arguments.flag(TargetWords.KEY_OPTION);
+  }
+
+  private String target() {
+    if (arguments.words().size() < 2) {
+      throw new UsageException("a recovery key belongs to one target: name it");
+    }
+    return TargetWords.address(arguments.word(1), session);
+  }
+
+  private List<String> targets() {
+    List<String> targets =
+        arguments.words().size() > 1 || hasKey()
+            ? List.of(target())
+            : status().targets().stream().map(TargetStatus::target).toList();
+    if (targets.isEmpty()) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "backup: there is no target: add one with 'millrace backup init TARGET'");
+    }
+    return targets;
+  }
+
+  BackupReader reader() {
+    return hasKey()
+        ? session
+            .access()
+            .backup(
+                target(),
+                TargetWords.variables(target(), session),
+                TargetWords.recoveryKey(session))
+        : session
+            .access()
+            .backup(
+                store().call(BackupOperations.SEALED_TARGET, new OfTarget(target())),
+                session.home());
+  }
+
+  void init() {
+    var request =
+        new AddTarget(
+            target(),
+            TargetWords.variables(target(), session),
+            hasKey() ? Optional.of(TargetWords.recoveryKey(session)) : Optional.empty());
+    AddedTarget added =
+        (hasKey() ? store() : session.millrace()).call(BackupOperations.ADD_TARGET, request);
+    session.answer(
+        RecordJson.fields(added),
+        Printable.of(added.target())
+            + " is ready for backups"
+            + added
+                .recoveryKey()
+                .map(key ->
+                    "\nrecovery key: "
+                        + key
+                        + "\nKeep this key away from this machine and from the target. It is not shown again, and no restore works without it.")
+                .orElse("")
+            + "\nNext: 'millrace backup run', and 'millrace backup schedule daily'");
+    added.warnings().forEach(session::remark);
+  }
+
+  void remove() {
+    var _ = store().call(BackupOperations.REMOVE_TARGET, new OfTarget(target()));
+    session.answer(
+        Map.of("removed", target()),
+        "this store does not use "
+            + Printable.of(target())
+            + " any more; its snapshots stay there");
+  }
+
+  void list() {
+    List<SnapshotSummary> all = new ArrayList<>();
+    for (String target : targets()) {
+      try {
+        SnapshotList found =
+            hasKey()
+                ? reader().snapshots()
+                : store().call(BackupOperations.SNAPSHOTS, new OfTarget(target));
+        all.addAll(found.snapshots());
+        BackupText.report(found.failures(), session);
+      } catch (MillraceException e) {
+        session.report(e);
+      }
+    }
+    BackupText.printSnapshots(all, session);
+  }
+
+  void schedule() {
+    var interval =
+        BackupInterval.valueOf(
+            SubWords.oneOf(arguments.word(1), "daily", "hourly", "off").toUpperCase(Locale.ROOT));
+    BackupSchedule set =
+        store()
+            .call(
+                BackupOperations.SCHEDULE, new BackupSchedule(interval, arguments.value("--keep")));
+    session.answer(RecordJson.fields(set), BackupText.schedule(set));
+    if (interval != BackupInterval.OFF && !store().remote()) {
+      session.remark("no node is running: the schedule works while 'millrace up' runs");
+    }
+  }
+
+  private Optional<Integer> readPercent() {
+    return arguments
+        .value("--read")
+        .map(text -> {
+          if (!text.matches("(100|\\d{1,2}) ?%?")) {
+            throw new UsageException(
+                "--read '"
+                    + Printable.of(text)
+                    + "' is not a share: write a whole number from 0% to 100%");
+          }
+          return Integer.valueOf(text.replaceAll("\\D", ""));
+        });
+  }
+
+  void verify() {
+    int percent = readPercent().orElse(100);
+    if (hasKey()) {
+      BackupReader reader = reader();
+      BackupText.printReports(
+          BackupAction.VERIFY,
+          Map.of(target(), watched(watcher -> reader.verify(percent, watcher))),
+          session);
+    } else {
+      onEachTarget(BackupAction.VERIFY);
+    }
+  }
+
+  /// A target that fails does not keep the others from their turn.
+  void onEachTarget(BackupAction action) {
+    Map<String, BackupReport> reports = new LinkedHashMap<>();
+    for (String target : targets()) {
+      reports.put(
+          target,
+          follow(new StartBackupTask(action, target, readPercent(), arguments.value("--keep"))));
+    }
+    BackupText.printReports(action, reports, session);
+  }
+
+  private BackupReport follow(StartBackupTask request) {
+    requireStore();
+    var follower = new TaskFollower(session);
+    return watched(watcher -> follower.run(request, watcher));
+  }
+
+  private BackupReport watched(Function<BackupReader.Watcher, BackupReport> work) {
+    try (Progress progress =
+        session.progress("backup " + arguments.word(0), arguments.flag("--progress"))) {
+      return work.apply((doneBytes, totalBytes) -> {
+        session.stop().check();
+        progress.at(doneBytes, totalBytes > 0 ? totalBytes : -1, "");
+      });
+    }
+  }
+
+  void cancel() {
+    Optional<BackupTask> running = status().task().filter(task -> task.report().isEmpty());
+    running.ifPresent(task -> store().call(BackupOperations.CANCEL, new OfBackupTask(task.id())));
+    session.answer(
+        Map.of("cancelled", running.isPresent()),
+        running.isPresent() ? "cancelled" : "no backup task is running");
+  }
+
+  void restore() {
+    if (!hasKey()) {
+      throw new UsageException("a restore needs the recovery key: add " + TargetWords.KEY_OPTION);
+    }
+    boolean cluster = arguments.flag("--cluster");
+    BackupReader reader = reader();
+    BackupText.printRestore(
+        watched(watcher ->
+            reader.restore(
+                arguments.value("--snapshot"),
+                session.home(),
+                cluster,
+                session.waiting(),
+                watcher)),
+        cluster,
+        session);
+  }
+
+  void fill() {
+    String source = status().paused().map(PausedStore::target).orElse("");
+    BackupText.printReports(
+        BackupAction.FILL,
+        Map.of(source, follow(new StartBackupTask(BackupAction.FILL, source))),
+        session);
+  }
+
+  void resume() {
+    BackupReport report =
+        store().call(BackupOperations.RESUME, new ResumeStore(arguments.flag("--restore-access")));
+    BackupText.print(report, "the pause has ended", session);
+  }
+}

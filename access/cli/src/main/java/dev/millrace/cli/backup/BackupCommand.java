@@ -1,0 +1,81 @@
+package dev.millrace.cli.backup;
+
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.SubWords;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.client.operation.BackupOperations.BackupAction;
+import java.util.List;
+
+/// Sets up, makes, checks and restores backups of the whole store.
+public final class BackupCommand implements Command {
+
+  private static final List<String> USAGES =
+      List.of(
+          "status",
+          "init TARGET --recovery-key-stdin",
+          "run [TARGET] --progress",
+          "ls [TARGET] --recovery-key-stdin",
+          "schedule daily|hourly|off --keep",
+          "verify [TARGET] --read --recovery-key-stdin --progress",
+          "prune [TARGET] --keep --progress",
+          "cancel",
+          "rm TARGET",
+          "get TARGET BUCKET/KEY|PREFIX/ --snapshot --output --recovery-key-stdin --progress",
+          "restore TARGET --snapshot --cluster --recovery-key-stdin --progress",
+          "fill --progress",
+          "resume --restore-access");
+
+  @Override
+  public void define(Syntax syntax) {
+    syntax
+        .flag(
+            "Read the recovery key from standard input. ls, verify and get then need no store; init takes over a target that has backups",
+            TargetWords.KEY_OPTION)
+        .value("ID", "restore, get: use this snapshot (default: the newest)", "--snapshot")
+        .value(
+            "PATH", "get: the file or folder to write, or - for standard output", "-o", "--output")
+        .value(
+            "RULE",
+            "schedule, prune: keep the newest snapshot of so many hours, days, weeks, months and years (at first 7d,4w,12m)",
+            "--keep")
+        .value("SHARE", "verify: read this share of the data, such as 10% (default: all)", "--read")
+        .flag(
+            "restore: for a new cluster, whose files 'fill' copies when its machines have joined",
+            "--cluster")
+        .flag(
+            "resume: let the accounts and bucket policies of the snapshot work again",
+            "--restore-access")
+        .flag("Show progress even when standard error is not a terminal", "--progress")
+        .words(
+            "[ACTION ...]",
+            0,
+            3,
+            SubWords.describe(USAGES)
+                + ". A TARGET is a folder, or http[s]://HOST[:PORT]/BUCKET[/PREFIX] with its key in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Without one, an action applies to all targets")
+        .example("millrace backup init /mnt/usb/millrace")
+        .example("millrace backup schedule daily --keep 7d,4w,12m")
+        .example("millrace backup restore /mnt/usb/millrace --recovery-key-stdin");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    var actions = new BackupActions(arguments, session);
+    switch (SubWords.action("backup", USAGES, arguments)) {
+      case "init" -> actions.init();
+      case "run" -> actions.onEachTarget(BackupAction.RUN);
+      case "ls" -> actions.list();
+      case "schedule" -> actions.schedule();
+      case "verify" -> actions.verify();
+      case "prune" -> actions.onEachTarget(BackupAction.PRUNE);
+      case "cancel" -> actions.cancel();
+      case "rm" -> actions.remove();
+      case "get" -> new BackupDownload(arguments, session).run(actions.reader());
+      case "restore" -> actions.restore();
+      case "fill" -> actions.fill();
+      case "resume" -> actions.resume();
+      default -> BackupText.printStatus(actions.status(), session);
+    }
+  }
+}

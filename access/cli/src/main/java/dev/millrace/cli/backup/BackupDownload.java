@@ -1,0 +1,150 @@
+package dev.millrace.cli.backup;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.BackupReader;
+import dev.millrace.cli.command.BackupReader.SavedFile;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.UsageException;
+import dev.millrace.cli.files.WatchedOutput;
+import dev.millrace.cli.local.AtomicFile;
+import dev.millrace.cli.local.KeyFolder;
+import dev.millrace.cli.local.SymbolicLink;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Progress;
+import java.io.ByteArrayOutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Runs `backup get`. Each file appears only when it is complete.
+final class BackupDownload {
+
+  private final Arguments arguments;
+  private final Session session;
+  private final ObjectName name;
+  private final String output;
+  private @Nullable KeyFolder folder;
+  private long matches;
+  private long files;
+  private long bytes;
+
+  BackupDownload(Arguments arguments, Session session) {
+    this.arguments = arguments;
+    this.session = session;
+    this.name = ObjectName.parse(arguments.word(2));
+    this.output =
+        arguments
+            .value("--output")
+            .orElseThrow(() -> new UsageException("say where the files go: add -o PATH"));
+    if (output.equals("-") && (name.folder() || session.json())) {
+      throw new UsageException(
+          "standard output takes the bytes of one file, and nothing else: name a path with -o");
+    }
+  }
+
+  void run(BackupReader reader) {
+
+    String snapshot;
+    try (Progress progress = session.progress("backup get", arguments.flag("--progress"))) {
+      snapshot =
+          reader.files(
+              arguments.value("--snapshot"),
+              name,
+              session.stop(),
+              file -> {
+                if (name.folder() || file.key().value().equals(name.path())) {
+                  matches++;
+                  save(file, progress);
+                }
+              });
+    }
+    if (matches == 0) {
+      throw new MillraceException(
+          ErrorCode.NO_SUCH_KEY,
+          Printable.of(name.toString())
+              + ": not in snapshot "
+              + snapshot
+              + ", or erased since: check the name (a folder ends with /), or choose another --snapshot");
+    }
+    if (!output.equals("-")) {
+      session.answer(
+          Map.of("snapshot", snapshot, "files", files, "sizeBytes", bytes),
+          "got "
+              + Printable.count(files, "file")
+              + " ("
+              + ByteUnits.format(bytes)
+              + ") from snapshot "
+              + snapshot);
+    }
+  }
+
+  private void save(SavedFile file, Progress progress) {
+    session.stop().check();
+    String below = file.key().value().substring(name.path().length());
+    try {
+      if (output.equals("-")) {
+        file.content().accept(session.out());
+      } else if (file.sizeBytes() == 0 && file.key().value().endsWith("/")) {
+        folder().make(below);
+      } else {
+        boolean intoFolder = output.endsWith("/") || Files.isDirectory(session.path(output));
+        write(
+            file,
+            name.folder()
+                ? folder().place(below)
+                : intoFolder ? folder().place(name.lastName()) : session.path(output),
+            progress);
+      }
+    } catch (MillraceException e) {
+      switch (e.code()) {
+        case INVALID_KEY, INVALID_ARGUMENT, ACCESS_DENIED, CORRUPT_DATA -> session.report(e);
+        default -> throw e;
+      }
+    } catch (UncheckedIOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR,
+          Printable.of(output) + ": " + e.getMessage() + ": check the place that it is written to",
+          e);
+    }
+  }
+
+  /// It is made with its first file.
+  private KeyFolder folder() {
+    if (folder == null) {
+      folder = new KeyFolder(session.path(output));
+    }
+    return folder;
+  }
+
+  private void write(SavedFile file, Path place, Progress progress) {
+    if (file.attributes().link() && file.sizeBytes() <= SymbolicLink.MOST_BYTES) {
+      var leadsTo = new ByteArrayOutputStream();
+      file.content().accept(leadsTo);
+      SymbolicLink.make(place, leadsTo.toByteArray(), file.attributes());
+      Optional.ofNullable(folder).ifPresent(KeyFolder::lookAgain);
+    } else {
+      try (AtomicFile local =
+          name.folder()
+              ? AtomicFile.replace(place, file.attributes())
+              : AtomicFile.create(place, file.attributes())) {
+        file.content()
+            .accept(
+                new WatchedOutput(
+                    place,
+                    local,
+                    session.stop(),
+                    done -> progress.at(bytes + done, name.folder() ? -1 : file.sizeBytes(), "")));
+        local.commit(!name.folder());
+      }
+    }
+    files++;
+    bytes += file.sizeBytes();
+  }
+}

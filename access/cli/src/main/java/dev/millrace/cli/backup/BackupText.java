@@ -1,0 +1,235 @@
+package dev.millrace.cli.backup;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.RecordList;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Table;
+import dev.millrace.client.operation.BackupOperations.BackupAction;
+import dev.millrace.client.operation.BackupOperations.BackupReport;
+import dev.millrace.client.operation.BackupOperations.BackupSchedule;
+import dev.millrace.client.operation.BackupOperations.BackupStatus;
+import dev.millrace.client.operation.BackupOperations.SnapshotSummary;
+import dev.millrace.client.operation.BackupOperations.TargetStatus;
+import dev.millrace.client.operation.RecordJson;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// What `backup` and `health` print about backups.
+public final class BackupText {
+
+  private static final String PAUSED =
+      "The store is paused: nothing expires, runs or alerts by itself. Check it and 'millrace backup status', then run 'millrace backup resume'";
+
+  private BackupText() {}
+
+  /// The age of the last good backup, for a person.
+  public static String summary(BackupStatus status, Session session) {
+    return "backup: "
+        + (status.targets().isEmpty()
+            ? "none is set up; begin with 'millrace backup init TARGET'"
+            : lastGood(status.lastGoodMillis(), session));
+  }
+
+  /// The same for `health --json`.
+  public static Map<String, @Nullable Object> summaryFields(BackupStatus status) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    fields.put("targets", status.targets().size());
+    fields.put(
+        "age_s", status.lastGoodMillis().map(millis -> ageMillis(millis) / 1000).orElse(null));
+    fields.put("paused", status.paused().isPresent());
+    return fields;
+  }
+
+  private static long ageMillis(long millis) {
+    return Math.max(0, Clock.system().currentMillis() - millis);
+  }
+
+  private static String lastGood(Optional<Long> millis, Session session) {
+    return millis
+        .map(it ->
+            "the last good one is "
+                + Printable.duration(ageMillis(it))
+                + " old ("
+                + time(it, session)
+                + ")")
+        .orElse("none has succeeded yet");
+  }
+
+  private static String time(long millis, Session session) {
+    return Printable.time(millis, session.terminal().surroundings().zone());
+  }
+
+  static String schedule(BackupSchedule schedule) {
+    return "schedule: "
+        + schedule.interval().name().toLowerCase(Locale.ROOT)
+        + ", keeps "
+        + Printable.of(schedule.keep().orElse(""));
+  }
+
+  static void printStatus(BackupStatus status, Session session) {
+    List<String> lines =
+        new ArrayList<>(List.of(summary(status, session), schedule(status.schedule())));
+    for (TargetStatus target : status.targets()) {
+      lines.add("target " + target.target() + ": " + lastGood(target.lastGoodMillis(), session));
+      target.failure().ifPresent(why -> lines.add("  " + why));
+    }
+    status
+        .task()
+        .filter(task -> task.report().isEmpty())
+        .ifPresent(task ->
+            lines.add(
+                (session.millrace().remote() ? "running: " : "interrupted: ")
+                    + task.request().action().name().toLowerCase(Locale.ROOT)
+                    + " "
+                    + task.request().target()
+                    + ", "
+                    + ByteUnits.format(task.doneBytes())
+                    + " so far"));
+    status
+        .paused()
+        .ifPresent(paused -> {
+          lines.add(
+              "paused: restored from snapshot "
+                  + paused.snapshot()
+                  + " of "
+                  + time(paused.snapshotMillis(), session));
+          paused.suspended().forEach(label -> lines.add("  switched off: " + label));
+          lines.add(
+              paused.filled()
+                  ? "'millrace backup resume' ends the pause; with --restore-access, what is switched off works again"
+                  : "'millrace backup fill' copies the files");
+        });
+    session.answer(
+        RecordJson.fields(status),
+        lines.stream().map(Printable::of).collect(Collectors.joining("\n")));
+  }
+
+  static void printSnapshots(List<SnapshotSummary> snapshots, Session session) {
+    RecordList.print(
+        session,
+        snapshots,
+        new Table("SNAPSHOT", "TIME", ">VERSIONS", ">SIZE", ">ADDED", "COMPLETE", "TARGET"),
+        it ->
+            List.of(
+                it.id(),
+                time(it.createdMillis(), session),
+                it.versions(),
+                ByteUnits.format(it.sizeBytes()),
+                ByteUnits.format(it.addedBytes()),
+                it.missingChunks() == 0 ? "yes" : "no",
+                it.target()));
+  }
+
+  static void printReports(
+      BackupAction action, Map<String, BackupReport> byTarget, Session session) {
+    if (session.json()) {
+      try (JsonOut array = JsonOut.array(session.out())) {
+        byTarget.forEach((target, report) -> {
+          Map<String, Object> fields = new LinkedHashMap<>(Map.of("target", target));
+          fields.putAll(fields(report));
+          array.element(fields);
+        });
+      }
+    }
+    byTarget.forEach((target, report) -> {
+      if (!session.json() && report.failures().isEmpty()) {
+        session.out().line(Printable.of(target) + ": " + success(action, report));
+      }
+      report(report.failures(), session);
+    });
+  }
+
+  private static String success(BackupAction action, BackupReport report) {
+    return switch (action) {
+      case RUN, SCHEDULED ->
+          "made snapshot "
+              + report.snapshot().orElse("")
+              + " of "
+              + contents(report)
+              + ", and added "
+              + size(report, "addedBytes");
+      case VERIFY ->
+          "checked "
+              + count(report, "snapshots", "snapshot")
+              + ", read "
+              + size(report, "readBytes")
+              + ", and found no damage";
+      case PRUNE ->
+          "removed "
+              + count(report, "removedSnapshots", "snapshot")
+              + ", kept "
+              + count(report, "keptSnapshots", "snapshot")
+              + ", and freed "
+              + size(report, "freedBytes");
+      case FILL -> "all files are copied\n" + PAUSED;
+    };
+  }
+
+  static void printRestore(BackupReport report, boolean cluster, Session session) {
+    String snapshot =
+        "snapshot "
+            + report.snapshot().orElse("")
+            + " of "
+            + time(report.figures().getOrDefault("createdMillis", 0L), session)
+            + ", which has "
+            + contents(report);
+    List<String> notes = new ArrayList<>(report.notes());
+    notes.add(
+        cluster
+            ? "The files are not copied yet. Run 'millrace up --cluster' here, join the other machines, then run 'millrace backup fill'"
+            : PAUSED);
+    print(
+        new BackupReport(report.snapshot(), report.figures(), notes, report.failures()),
+        "restored "
+            + (cluster ? "the catalog of " : report.failures().isEmpty() ? "" : "a part of ")
+            + snapshot,
+        session);
+  }
+
+  static void print(BackupReport report, String first, Session session) {
+    session.answer(
+        fields(report),
+        Stream.concat(Stream.of(first), report.notes().stream())
+            .map(Printable::of)
+            .collect(Collectors.joining("\n")));
+    report(report.failures(), session);
+  }
+
+  static void report(List<String> failures, Session session) {
+    failures.forEach(why -> session.report(new MillraceException(ErrorCode.IO_ERROR, why)));
+  }
+
+  private static Map<String, Object> fields(BackupReport report) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    report.snapshot().ifPresent(id -> fields.put("snapshot", id));
+    fields.putAll(new TreeMap<>(report.figures()));
+    fields.put("notes", report.notes());
+    fields.put("failures", report.failures());
+    return fields;
+  }
+
+  private static String contents(BackupReport report) {
+    return count(report, "versions", "version") + " (" + size(report, "sizeBytes") + ")";
+  }
+
+  private static String count(BackupReport report, String figure, String noun) {
+    return Printable.count(report.figures().getOrDefault(figure, 0L), noun);
+  }
+
+  private static String size(BackupReport report, String figure) {
+    return ByteUnits.format(report.figures().getOrDefault(figure, 0L));
+  }
+}

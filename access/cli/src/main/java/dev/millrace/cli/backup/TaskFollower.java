@@ -1,0 +1,103 @@
+package dev.millrace.cli.backup;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.cli.command.BackupReader;
+import dev.millrace.cli.command.Session;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.operation.BackupOperations;
+import dev.millrace.client.operation.BackupOperations.BackupReport;
+import dev.millrace.client.operation.BackupOperations.BackupTask;
+import dev.millrace.client.operation.BackupOperations.OfBackupTask;
+import dev.millrace.client.operation.BackupOperations.StartBackupTask;
+import dev.millrace.client.operation.Operation;
+import java.time.Duration;
+
+/// Starts a task at the store, and waits for its end. The task outlives a gateway or a master that
+/// fails, so the wait does too. Ctrl-C cancels the task.
+final class TaskFollower {
+
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final int MOST_FAILED_POLLS = 5;
+
+  private final Session session;
+  private boolean tokenReplaced;
+
+  TaskFollower(Session session) {
+    this.session = session;
+  }
+
+  BackupReport run(StartBackupTask request, BackupReader.Watcher watcher) {
+    try {
+      return follow(start(request), watcher);
+    } catch (MillraceException e) {
+      session.stop().check();
+      return BackupReport.failed(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private BackupTask start(StartBackupTask request) {
+    for (boolean told = false; ; told = true) {
+      try {
+        return call(BackupOperations.START, request);
+      } catch (MillraceException e) {
+        if (e.code() != ErrorCode.RECORD_EXISTS) {
+          throw e;
+        }
+        if (!told) {
+          session.remark("waiting for another backup task; 'millrace backup status' shows it");
+        }
+        session.stop().pause(PAUSE);
+      }
+    }
+  }
+
+  private BackupReport follow(BackupTask started, BackupReader.Watcher watcher) {
+    var id = new OfBackupTask(started.id());
+    BackupTask task = started;
+    try {
+      while (task.report().isEmpty()) {
+        watcher.at(task.doneBytes(), task.totalBytes());
+        task = poll(id);
+      }
+      return task.report().get();
+    } finally {
+      if (session.stop().requested()) {
+        var _ = call(BackupOperations.CANCEL, id);
+      }
+    }
+  }
+
+  private BackupTask poll(OfBackupTask id) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return call(BackupOperations.TASK, id);
+      } catch (MillraceException e) {
+
+        if (attempt == MOST_FAILED_POLLS
+            || (e.code().kind() != ErrorCode.Kind.RETRYABLE
+                && e.code() != ErrorCode.UNAUTHENTICATED)) {
+          throw e;
+        }
+        session.stop().pause(PAUSE);
+      }
+    }
+  }
+
+  /// A rotation of the key replaces the token of a cluster, which a new connection reads again.
+  private <Q extends Record, A extends Record> A call(Operation<Q, A> operation, Q request) {
+    if (!tokenReplaced) {
+      try {
+        return session.millrace().call(operation, request);
+      } catch (MillraceException e) {
+        if (e.code() != ErrorCode.UNAUTHENTICATED) {
+          throw e;
+        }
+        tokenReplaced = true;
+      }
+    }
+    try (Millrace store = session.access().open(session.home(), session.waiting())) {
+      return store.call(operation, request);
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package dev.millrace.cli.command;
+
+import dev.millrace.cli.local.Stop;
+import dev.millrace.client.operation.BackupOperations.BackupReport;
+import dev.millrace.client.operation.BackupOperations.SnapshotList;
+import dev.millrace.model.FileAttributes;
+import dev.millrace.model.ObjectKey;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/// Reads a backup in this process, without a store. All failures are `MillraceException`.
+public interface BackupReader {
+
+  /// Gets the progress of long work from any thread, and throws to stop it.
+  interface Watcher {
+    /// Reports progress. `totalBytes` is 0 while it is not known.
+    void at(long doneBytes, long totalBytes);
+  }
+
+  /// A file of a snapshot.
+  ///
+  /// @param content writes its verified bytes, and reports the sink's failure as unchecked
+  record SavedFile(
+      ObjectKey key, long sizeBytes, FileAttributes attributes, Consumer<OutputStream> content) {}
+
+  SnapshotList snapshots();
+
+  BackupReport verify(int percent, Watcher watcher);
+
+  /// Gives the files whose keys begin with the name's path, and returns the id of the snapshot.
+  ///
+  /// @param snapshot absent for the newest
+  String files(Optional<String> snapshot, ObjectName name, Stop stop, Consumer<SavedFile> action);
+
+  /// Makes a store in an empty home.
+  ///
+  /// @param cluster whether the files wait in the backup until the home has founded a cluster
+  BackupReport restore(
+      Optional<String> snapshot,
+      Path home,
+      boolean cluster,
+      NodeAccess.Waiting waiting,
+      Watcher watcher);
+}

@@ -1,0 +1,40 @@
+@import dev.millrace.client.operation.BackupOperations.BackupInterval
+@import dev.millrace.console.backup.BackupPages
+@param dev.millrace.console.frame.Visit visit
+@param dev.millrace.client.operation.BackupOperations.BackupStatus view
+@template.frame.layout(visit = visit, title = "Backup", content = @`
+<div class="page__body">
+  <div class="stack" id="backup-state">
+    <p class="voice">${BackupPages.summary(view, visit)} <span>${view.lastGoodMillis().isEmpty() ? "A fire, a theft or a wrong command can destroy every copy in this store." : "A target and its recovery key are all that a restore needs."}</span></p>
+    @if(view.paused().isPresent())
+      @template.backup.paused(visit = visit, paused = view.paused().get())
+    @endif
+    @if(view.task().isPresent())
+      @template.backup.task(visit = visit, task = view.task().get())
+    @endif
+    @for(var target : view.targets())
+      @template.backup.target(visit = visit, target = target)
+    @endfor
+  </div>
+  <div class="row">
+    <button class="button ${view.targets().isEmpty() ? "button--primary" : ""}" type="button" hx-get="/backup/new">@template.frame.icon("plus")Back up to a folder</button>
+    <button class="button" type="button" hx-get="/backup/new?s3=true">@template.frame.icon("plus")Back up to an S3 server</button>
+  </div>
+  !{var interval = view.schedule().interval();}
+  @if(!view.targets().isEmpty() || interval != BackupInterval.OFF)
+    <form class="card card--padded stack" method="post" action="/backup/schedule">
+      <h2>Schedule</h2>
+      <div class="field">
+        <label for="interval">Make a backup</label>
+        <select class="input" id="interval" name="interval">
+          <option value="OFF">Only when asked</option>
+          <option value="DAILY" selected="${interval == BackupInterval.DAILY}">Every day</option>
+          <option value="HOURLY" selected="${interval == BackupInterval.HOURLY}">Every hour</option>
+        </select>
+      </div>
+      @template.frame.field(label = "Snapshots to keep", name = "keep", value = view.schedule().keep().orElse(""), hint = "7d,4w,12m keeps one for each of the last 7 days, 4 weeks and 12 months.")
+      <div class="row"><button class="button" type="submit">Save the schedule</button></div>
+    </form>
+  @endif
+</div>
+`)

@@ -1,0 +1,23 @@
+@param dev.millrace.console.frame.Visit visit
+@param dev.millrace.client.operation.BackupOperations.SnapshotList view
+!{var formats = visit.formats();}
+@template.frame.dialog(title = "Snapshots", content = @`
+  @for(var failure : view.failures())
+    <p><b>Damaged:</b> ${failure}.</p>
+  @endfor
+  @if(view.snapshots().isEmpty())
+    <p class="muted">This target has no snapshot.</p>
+  @else
+    <div class="scroll" tabindex="0" role="group" aria-label="Snapshots, newest first">
+      <table class="table table--dense">
+        <thead><tr><th scope="col">When</th><th scope="col">Size</th><th scope="col">Snapshot</th></tr></thead>
+        <tbody>
+          @for(var snapshot : view.snapshots().reversed())
+            <tr><td>${formats.time(snapshot.createdMillis())}</td><td>${formats.size(snapshot.sizeBytes())}${snapshot.missingChunks() > 0 ? ", incomplete" : ""}</td><td>${snapshot.id()}</td></tr>
+          @endfor
+        </tbody>
+      </table>
+    </div>
+    <p><code>millrace backup get</code> reads files from a snapshot, and <code>millrace backup restore</code> makes a whole store from one.</p>
+  @endif
+`)

@@ -1,0 +1,21 @@
+@import dev.millrace.console.backup.BackupPages
+@param dev.millrace.console.frame.Visit visit
+@param dev.millrace.client.operation.BackupOperations.TargetStatus target
+<section class="card card--padded stack job-text" aria-label="Target ${target.target()}">
+  <div class="row">
+    <h2>${visit.formats().name(target.target())}</h2>
+    @if(target.failure().isPresent())
+      <span class="badge badge--bad push">Needs attention</span>
+    @endif
+  </div>
+  <p>Last good backup: ${target.lastGoodMillis().map(visit.formats()::time).orElse("none yet")}</p>
+  @if(target.failure().isPresent())
+    <p>Problem: ${target.failure().get()}.</p>
+  @endif
+  <div class="row">
+    <button class="button" type="button" hx-post="${BackupPages.url("run", target.target())}">Back up now</button>
+    <button class="button" type="button" hx-post="${BackupPages.url("verify", target.target())}">Verify</button>
+    <button class="button" type="button" hx-get="${BackupPages.url("snapshots", target.target())}">Snapshots</button>
+    <button class="button" type="button" hx-get="${BackupPages.url("remove", target.target())}">Remove</button>
+  </div>
+</section>

@@ -1,0 +1,22 @@
+@param dev.millrace.console.frame.Visit visit
+@param dev.millrace.client.operation.BackupOperations.BackupTask task
+!{var name = dev.millrace.console.backup.BackupPages.name(task);}
+!{var formats = visit.formats();}
+@if(task.report().isEmpty())
+  <div class="card card--padded stack job-text">
+    <p hx-get="/backup" hx-trigger="every 2s" hx-select="#backup-state" hx-target="#backup-state" hx-swap="outerHTML" hx-push-url="false">A ${name} is running at ${formats.name(task.request().target())}: ${formats.size(task.doneBytes())}${task.totalBytes() > 0 ? " of about " + formats.size(task.totalBytes()) : " so far"}.</p>
+    <progress aria-label="Progress of the ${name}" max="${Math.max(1, task.totalBytes())}" value="${Math.min(task.doneBytes(), task.totalBytes())}"></progress>
+    <div class="row"><button class="button" id="cancel-task" type="button" hx-post="/backup/tasks/${task.id()}/cancel">Cancel the ${name}</button></div>
+  </div>
+@elseif(!name.equals("backup"))
+  !{var failures = task.report().get().failures();}
+  <div class="notice ${failures.isEmpty() ? "" : "notice--error"}">
+    <span class="notice__mark">@template.frame.icon(failures.isEmpty() ? "check" : "error")</span>
+    <div class="notice__text job-text">
+      <p>The last ${name} of ${formats.name(task.request().target())} ${failures.isEmpty() ? "has found nothing wrong" : "has failed"}.</p>
+      @for(var failure : failures)
+        <p>${failure}.</p>
+      @endfor
+    </div>
+  </div>
+@endif

@@ -1,0 +1,182 @@
+package dev.millrace.service.backup;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.operation.BackupOperations.BackupInterval;
+import dev.millrace.client.operation.BackupOperations.BackupSchedule;
+import dev.millrace.client.operation.BackupOperations.BackupTask;
+import dev.millrace.client.operation.BackupOperations.SealedTarget;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.GarbageHold;
+import dev.millrace.net.StorePause;
+import dev.millrace.service.records.Kind;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
+import dev.millrace.service.records.Suspensions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/// The records of backups. Thread-safe.
+public final class BackupRecords {
+
+  /// A target, under its address.
+  ///
+  /// @param owner what its marker must say; empty in a restored store, until that takes it over
+  /// @param attemptMillis when the last backup to it was begun
+  /// @param cleanMillis it holds no bytes that were deleted before this time
+  public record StoredTarget(
+      SealedTarget sealed,
+      String owner,
+      long addedMillis,
+      long attemptMillis,
+      Optional<Long> lastGoodMillis,
+      Optional<String> failure,
+      long cleanMillis) {
+
+    public String address() {
+      return sealed.target();
+    }
+
+    public StoredTarget attempted(long millis) {
+      return new StoredTarget(
+          sealed, owner, addedMillis, millis, lastGoodMillis, failure, cleanMillis);
+    }
+
+    public StoredTarget succeeded(long snapshotMillis) {
+      return new StoredTarget(
+          sealed,
+          owner,
+          addedMillis,
+          attemptMillis,
+          Optional.of(snapshotMillis),
+          Optional.empty(),
+          cleanMillis);
+    }
+
+    public StoredTarget failed(String why) {
+      return new StoredTarget(
+          sealed, owner, addedMillis, attemptMillis, lastGoodMillis, Optional.of(why), cleanMillis);
+    }
+
+    public StoredTarget disowned() {
+      return new StoredTarget(
+          sealed,
+          "",
+          addedMillis,
+          attemptMillis,
+          lastGoodMillis,
+          Optional.of(
+              "it belongs to the store that was saved: take it over with 'millrace backup init' and --recovery-key-stdin, or forget it with 'millrace backup rm'"),
+          cleanMillis);
+    }
+
+    public StoredTarget cleaned(long millis) {
+      return new StoredTarget(
+          sealed, owner, addedMillis, attemptMillis, lastGoodMillis, failure, millis);
+    }
+  }
+
+  /// The task that runs. Its master writes the record again every second.
+  ///
+  /// @param attempt changes when the task is taken over
+  public record RunningTask(BackupTask task, String node, String attempt) {}
+
+  /// The record of [GarbageHold].
+  public record Hold(String task) {}
+
+  /// The record of [StorePause].
+  ///
+  /// @param nextVolume the first volume that is still to be filled; absent when all are
+  public record Restored(
+      SealedTarget source,
+      String snapshot,
+      long snapshotMillis,
+      Optional<Long> nextVolume,
+      long lastVolume) {}
+
+  /// The key of a kind that has one record.
+  public static final String ONLY = "store";
+
+  /// A target gets all data, so an earlier catalog must not bring back one that was removed.
+  public static final Kind<StoredTarget> TARGETS =
+      new Kind<>("backup-target", StoredTarget.class, Kind.Access.ACCOUNTS);
+
+  public static final Kind<BackupSchedule> SCHEDULE =
+      new Kind<>("backup-schedule", BackupSchedule.class, Kind.Access.ACCOUNTS);
+
+  /// It lets a master write to a target, so no restore brings it or its hold back.
+  public static final Kind<RunningTask> RUNNING =
+      new Kind<>("backup-task", RunningTask.class, Kind.Access.GRANTS);
+
+  public static final Kind<Hold> HOLD =
+      new Kind<>(GarbageHold.KIND, Hold.class, Kind.Access.GRANTS);
+  public static final Kind<BackupTask> ENDED =
+      new Kind<>("backup-ended", BackupTask.class, Kind.Access.NONE);
+  public static final Kind<Restored> RESTORED =
+      new Kind<>(StorePause.KIND, Restored.class, Kind.Access.NONE);
+
+  private final Records records;
+
+  public BackupRecords(Catalog catalog) {
+    this.records = new Records(catalog);
+  }
+
+  public static List<Kind<?>> kinds() {
+    return List.of(TARGETS, SCHEDULE, RUNNING, HOLD, ENDED, RESTORED, Suspensions.KIND);
+  }
+
+  public List<StoredTarget> targets() {
+    return records.all(TARGETS, "").stream().map(Row::value).toList();
+  }
+
+  /// The target with this address, or NO_SUCH_RECORD.
+  public StoredTarget target(String address) {
+    return targets().stream()
+        .filter(it -> it.address().equals(address))
+        .findAny()
+        .orElseThrow(() ->
+            new MillraceException(
+                ErrorCode.NO_SUCH_RECORD,
+                "backup target "
+                    + Text.printable(address)
+                    + ": this store does not use it: add it with 'millrace backup init', or read it with --recovery-key-stdin"));
+  }
+
+  /// Changes a target, unless it was removed.
+  public void update(String address, UnaryOperator<StoredTarget> change) {
+    var _ =
+        Records.retrying(() -> {
+          records
+              .get(TARGETS, address)
+              .ifPresent(row -> records.change(TARGETS.replace(row, change.apply(row.value()))));
+          return address;
+        });
+  }
+
+  public BackupSchedule schedule() {
+    return records
+        .get(SCHEDULE, ONLY)
+        .map(Row::value)
+        .orElse(new BackupSchedule(BackupInterval.OFF, Optional.of(SnapshotRetention.DEFAULT)));
+  }
+
+  /// The time between two scheduled backups; absent without a schedule.
+  public Optional<Duration> period() {
+    return switch (schedule().interval()) {
+      case OFF -> Optional.empty();
+      case HOURLY -> Optional.of(Duration.ofHours(1));
+      case DAILY -> Optional.of(Duration.ofDays(1));
+    };
+  }
+
+  public SnapshotRetention retention() {
+    return SnapshotRetention.parse(schedule().keep().orElseThrow());
+  }
+
+  public Optional<Restored> restored() {
+    return records.get(RESTORED, StorePause.KEY).map(Row::value);
+  }
+}

@@ -1,0 +1,29 @@
+package dev.millrace.service.backup;
+
+import dev.millrace.net.Catalog;
+import java.util.List;
+import java.util.Optional;
+
+/// A target that may still hold the bytes of erased files.
+///
+/// @param seenLaterRun whether it knows of the erasure, so that no restore from it gives the files
+/// @param untilMillis when the schedule has pruned them at the latest, if its backups succeed;
+///   absent without a schedule
+public record BackupRemains(String target, boolean seenLaterRun, Optional<Long> untilMillis) {
+
+  /// The targets that may hold what was erased at this time. Those that were removed from the store
+  /// are not known.
+  public static List<BackupRemains> of(Catalog catalog, long erasedMillis) {
+    var records = new BackupRecords(catalog);
+    Optional<Long> until =
+        records.period().map(period -> records.retention().endMillis(erasedMillis, period));
+    return records.targets().stream()
+        .filter(it -> it.cleanMillis() <= erasedMillis)
+        .map(it ->
+            new BackupRemains(
+                it.address(),
+                it.lastGoodMillis().orElse(0L) > erasedMillis,
+                until.filter(_ -> !it.owner().isEmpty())))
+        .toList();
+  }
+}

@@ -1,0 +1,255 @@
+package dev.millrace.client.operation;
+
+import static dev.millrace.client.access.Permission.ADMINISTRATOR;
+
+import dev.millrace.client.operation.Operation.None;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Backups of the whole store. A target is named by its address: the absolute path of a folder at a
+/// master, or `http[s]://HOST[:PORT]/BUCKET[/PREFIX]`.
+public final class BackupOperations {
+
+  /// A request to use a target.
+  ///
+  /// @param variables for an S3 server, by the names of the AWS tools, such as `AWS_ACCESS_KEY_ID`
+  /// @param recoveryKey for a target that already has backups of this store
+  public record AddTarget(
+      String target, Map<String, String> variables, Optional<String> recoveryKey) {
+    @Override
+    public String toString() {
+      return "AddTarget[" + target + "]";
+    }
+  }
+
+  /// A target that is ready.
+  ///
+  /// @param recoveryKey that of a new target. It is not shown again
+  public record AddedTarget(String target, Optional<String> recoveryKey, List<String> warnings) {}
+
+  public record OfTarget(String target) {}
+
+  /// What the store knows of a target.
+  ///
+  /// @param lastGoodMillis the moment of its newest complete snapshot
+  /// @param failure why its last backup failed, or what a verification has found since
+  public record TargetStatus(
+      String target, Optional<Long> lastGoodMillis, Optional<String> failure) {}
+
+  public enum BackupInterval {
+    OFF,
+    HOURLY,
+    DAILY
+  }
+
+  /// When backups are made, and which snapshots stay.
+  ///
+  /// @param keep such as `7d,4w,12m`. A request without it leaves it as it is
+  public record BackupSchedule(BackupInterval interval, Optional<String> keep) {}
+
+  public enum BackupAction {
+    RUN,
+    VERIFY,
+    PRUNE,
+    /// Runs, prunes, and verifies a sample.
+    SCHEDULED,
+    /// Copies the files of a restored cluster from the target.
+    FILL
+  }
+
+  /// A request for a task.
+  ///
+  /// @param readPercent the share of the data that a verification reads; absent for all
+  /// @param keep what a prune keeps; absent for the rule of the schedule
+  public record StartBackupTask(
+      BackupAction action, String target, Optional<Integer> readPercent, Optional<String> keep) {
+    public StartBackupTask(BackupAction action, String target) {
+      this(action, target, Optional.empty(), Optional.empty());
+    }
+  }
+
+  /// What a task has done.
+  ///
+  /// @param snapshot the id of the one that it made or restored
+  /// @param figures by names such as `addedBytes`
+  /// @param failures empty for a success
+  public record BackupReport(
+      Optional<String> snapshot,
+      Map<String, Long> figures,
+      List<String> notes,
+      List<String> failures) {
+    public static BackupReport failed(String why) {
+      return new BackupReport(Optional.empty(), Map.of(), List.of(), List.of(why));
+    }
+  }
+
+  /// Work on a target. A store does one task at a time.
+  ///
+  /// @param totalBytes an estimate; 0 while there is none
+  /// @param report present once it has ended
+  public record BackupTask(
+      String id,
+      StartBackupTask request,
+      long doneBytes,
+      long totalBytes,
+      Optional<BackupReport> report) {}
+
+  public record OfBackupTask(String id) {}
+
+  /// A restore that no administrator has confirmed yet.
+  ///
+  /// @param filled false while the files of a cluster are still to be copied from the target
+  /// @param suspended the first thousand of the accounts and the buckets whose access is switched
+  ///   off
+  public record PausedStore(
+      String target,
+      String snapshot,
+      long snapshotMillis,
+      boolean filled,
+      List<String> suspended) {}
+
+  /// The backups of the store.
+  ///
+  /// @param lastGoodMillis the newest of all targets
+  /// @param task the one that runs, or else the one that ended last
+  public record BackupStatus(
+      List<TargetStatus> targets,
+      Optional<Long> lastGoodMillis,
+      BackupSchedule schedule,
+      Optional<BackupTask> task,
+      Optional<PausedStore> paused) {}
+
+  /// One moment of the store.
+  ///
+  /// @param versions of users' files, without delete markers
+  /// @param missingChunks those that the store could not read
+  public record SnapshotSummary(
+      String id,
+      String target,
+      long createdMillis,
+      long versions,
+      long sizeBytes,
+      long addedBytes,
+      long missingChunks) {}
+
+  /// The snapshots of a target, oldest first.
+  ///
+  /// @param failures one for each snapshot that can't be read
+  public record SnapshotList(List<SnapshotSummary> snapshots, List<String> failures) {}
+
+  /// The recovery key and the variables of a target, encrypted under a master key, in base 64.
+  public record SealedTarget(
+      String target, int masterKeyNumber, String wrappedKey, String variables) {}
+
+  /// A confirmation of a restore.
+  ///
+  /// @param restoreAccess whether what is [PausedStore#suspended] works again
+  public record ResumeStore(boolean restoreAccess) {}
+
+  public static final Operation<None, BackupStatus> STATUS =
+      Operation.of(
+          "backup-status",
+          "GET /backup",
+          ADMINISTRATOR,
+          None.class,
+          BackupStatus.class,
+          "Shows the targets of backups, their ages and the schedule");
+
+  public static final Operation<AddTarget, AddedTarget> ADD_TARGET =
+      Operation.of(
+              "add-backup-target",
+              "POST /backup/targets",
+              ADMINISTRATOR,
+              AddTarget.class,
+              AddedTarget.class,
+              "Prepares a folder or a bucket for backups")
+          .withPassword();
+
+  public static final Operation<OfTarget, None> REMOVE_TARGET =
+      Operation.of(
+          "remove-backup-target",
+          "DELETE /backup/targets",
+          ADMINISTRATOR,
+          OfTarget.class,
+          None.class,
+          "Stops using a target, and leaves its backups as they are");
+
+  public static final Operation<OfTarget, SealedTarget> SEALED_TARGET =
+      Operation.of(
+          "sealed-backup-target",
+          "GET /backup/targets/sealed",
+          ADMINISTRATOR,
+          OfTarget.class,
+          SealedTarget.class,
+          "Gives the secrets of a target, encrypted under the master key");
+
+  public static final Operation<OfTarget, SnapshotList> SNAPSHOTS =
+      Operation.of(
+          "list-snapshots",
+          "GET /backup/snapshots",
+          ADMINISTRATOR,
+          OfTarget.class,
+          SnapshotList.class,
+          "Lists the snapshots in a target");
+
+  public static final Operation<BackupSchedule, BackupSchedule> SCHEDULE =
+      Operation.of(
+          "schedule-backups",
+          "PUT /backup/schedule",
+          ADMINISTRATOR,
+          BackupSchedule.class,
+          BackupSchedule.class,
+          "Sets when backups are made, and which snapshots stay");
+
+  public static final Operation<StartBackupTask, BackupTask> START =
+      Operation.of(
+          "start-backup-task",
+          "POST /backup/tasks",
+          ADMINISTRATOR,
+          StartBackupTask.class,
+          BackupTask.class,
+          "Starts a backup, a verification or a prune; RECORD_EXISTS while another task runs");
+
+  public static final Operation<OfBackupTask, BackupTask> TASK =
+      Operation.of(
+          "backup-task",
+          "GET /backup/tasks/{id}",
+          ADMINISTRATOR,
+          OfBackupTask.class,
+          BackupTask.class,
+          "Shows a task, after waiting half a second for its end");
+
+  public static final Operation<OfBackupTask, None> CANCEL =
+      Operation.of(
+          "cancel-backup-task",
+          "DELETE /backup/tasks/{id}",
+          ADMINISTRATOR,
+          OfBackupTask.class,
+          None.class,
+          "Stops a task; the next backup uses what it has copied");
+
+  public static final Operation<ResumeStore, BackupReport> RESUME =
+      Operation.of(
+          "resume-restored-store",
+          "POST /backup/resume",
+          ADMINISTRATOR,
+          ResumeStore.class,
+          BackupReport.class,
+          "Confirms a restore, which ends the pause");
+
+  static final List<Operation<?, ?>> ALL =
+      List.of(
+          STATUS,
+          ADD_TARGET,
+          REMOVE_TARGET,
+          SEALED_TARGET,
+          SNAPSHOTS,
+          SCHEDULE,
+          START,
+          TASK,
+          CANCEL,
+          RESUME);
+
+  private BackupOperations() {}
+}

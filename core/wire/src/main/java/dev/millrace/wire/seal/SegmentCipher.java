@@ -1,0 +1,95 @@
+package dev.millrace.wire.seal;
+
+import dev.millrace.base.Check;
+import dev.millrace.base.Id128;
+import dev.millrace.wire.SealedChunk;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.util.Optional;
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
+import javax.crypto.SecretKey;
+import javax.crypto.spec.GCMParameterSpec;
+
+/// Encrypts values that lie one after another in a file, so that each can be read alone. A value is
+/// cut into segments, and each segment is followed by its tag. Not thread-safe.
+///
+/// ```
+/// key    HKDF-SHA256(ikm: data key, salt: none, info: purpose ‖ file id), 32 bytes
+/// nonce  offset of the segment in the file (8 bytes) ‖ length of the whole value (4 bytes)
+/// ```
+///
+/// AES-256-GCM therefore detects a segment that was moved, and a value that was cut short. A file
+/// id must never be used for two different files.
+public final class SegmentCipher {
+
+  /// The plaintext of each segment but the last of its value.
+  public static final int SEGMENT_BYTES = 64 << 10;
+
+  private static final int SEALED_BYTES = SEGMENT_BYTES + SealedChunk.TAG_BYTES;
+
+  private final SecretKey key;
+  private final Cipher cipher = Primitives.gcm();
+  private final ByteBuffer nonce = ByteBuffer.allocate(Primitives.NONCE_BYTES);
+
+  public SegmentCipher(DataKey key, String purpose, Id128 file) {
+    this.key = Primitives.derive(key.raw(), purpose, file.high(), file.low());
+  }
+
+  public static int sealedLength(int plainBytes) {
+    return plainBytes + Math.ceilDiv(plainBytes, SEGMENT_BYTES) * SealedChunk.TAG_BYTES;
+  }
+
+  /// Encrypts a value of at least one byte into `file` at `offset`.
+  public void seal(byte[] plain, int from, int length, byte[] file, int offset) {
+    Check.that(length > 0, "an empty value");
+    try {
+      for (int done = 0, at = offset; done < length; done += SEGMENT_BYTES) {
+        initialise(Cipher.ENCRYPT_MODE, at, length);
+        at += cipher.doFinal(plain, from + done, Math.min(SEGMENT_BYTES, length - done), file, at);
+      }
+    } catch (GeneralSecurityException e) {
+      throw Primitives.unusable(e);
+    }
+  }
+
+  /// Opens a value; absent when its bytes are not those that were written.
+  ///
+  /// @param from where the value begins in `sealed`
+  /// @param offset where it begins in its file
+  public Optional<byte[]> open(byte[] sealed, int from, int sealedBytes, int offset) {
+    byte[] plain = new byte[plainLength(sealedBytes)];
+    return open(sealed, from, sealedBytes, offset, plain) ? Optional.of(plain) : Optional.empty();
+  }
+
+  public static int plainLength(int sealedBytes) {
+    return Math.max(
+        0, sealedBytes - Math.ceilDiv(sealedBytes, SEALED_BYTES) * SealedChunk.TAG_BYTES);
+  }
+
+  /// The same into the beginning of `plain`. Returns whether the value is intact.
+  public boolean open(byte[] sealed, int from, int sealedBytes, int offset, byte[] plain) {
+    int length = plainLength(sealedBytes);
+    if (length == 0 || sealedLength(length) != sealedBytes) {
+      return false;
+    }
+    try {
+      for (int done = 0, at = 0; done < sealedBytes; done += SEALED_BYTES) {
+        initialise(Cipher.DECRYPT_MODE, offset + done, length);
+        at +=
+            cipher.doFinal(
+                sealed, from + done, Math.min(SEALED_BYTES, sealedBytes - done), plain, at);
+      }
+      return true;
+    } catch (AEADBadTagException _) {
+      return false;
+    } catch (GeneralSecurityException e) {
+      throw Primitives.unusable(e);
+    }
+  }
+
+  private void initialise(int mode, int offset, int valueBytes) throws GeneralSecurityException {
+    nonce.putLong(0, offset).putInt(Long.BYTES, valueBytes);
+    cipher.init(mode, key, new GCMParameterSpec(Primitives.TAG_BITS, nonce.array()));
+  }
+}

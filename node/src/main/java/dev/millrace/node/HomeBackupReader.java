@@ -1,0 +1,194 @@
+package dev.millrace.node;
+
+import dev.millrace.backup.format.TargetSecrets;
+import dev.millrace.backup.restore.SnapshotFiles;
+import dev.millrace.backup.restore.StoreRestore;
+import dev.millrace.backup.snapshot.TaskProgress;
+import dev.millrace.backup.snapshot.Verification;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.FolderTree;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.catalog.CatalogConfig;
+import dev.millrace.catalog.raft.CatalogFolder;
+import dev.millrace.cli.command.BackupReader;
+import dev.millrace.cli.command.NodeAccess;
+import dev.millrace.cli.command.ObjectName;
+import dev.millrace.cli.local.Stop;
+import dev.millrace.client.operation.BackupOperations.BackupReport;
+import dev.millrace.client.operation.BackupOperations.SealedTarget;
+import dev.millrace.client.operation.BackupOperations.SnapshotList;
+import dev.millrace.home.GatewayList;
+import dev.millrace.home.Home;
+import dev.millrace.home.HomeFiles;
+import dev.millrace.home.config.ConfigReader;
+import dev.millrace.home.log.LogSetup;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.storage.LocalStorageNodes;
+import dev.millrace.storage.StorageNode;
+import dev.millrace.storage.StorageVolumes;
+import dev.millrace.volumes.Disks;
+import dev.millrace.wire.seal.MasterKeys;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Connects a backup that this process reads to the command line, and a restore to its home.
+final class HomeBackupReader implements BackupReader {
+
+  private final TargetSecrets source;
+  private final Clock clock;
+
+  /// Work without figures of its own repeats the last ones.
+  private static final class Watched implements TaskProgress {
+    private final BackupReader.Watcher watcher;
+    private long done;
+    private long total;
+
+    Watched(BackupReader.Watcher watcher) {
+      this.watcher = watcher;
+    }
+
+    @Override
+    public synchronized void check() {
+      watcher.at(done, total);
+    }
+
+    @Override
+    public synchronized void at(long doneBytes, long totalBytes) {
+      done = doneBytes;
+      total = totalBytes;
+      check();
+    }
+  }
+
+  HomeBackupReader(TargetSecrets source, Clock clock) {
+    this.source = source;
+    this.clock = clock;
+  }
+
+  /// Opens a target with the master keys of a home, or of the first node of `millrace local`.
+  static HomeBackupReader withKeysOf(Path home, SealedTarget sealed, Clock clock) {
+    MasterKeys keys =
+        Stream.of(home.resolve(ClusterEntry.LOCAL).resolve("1"), home)
+            .flatMap(folder -> HomeKeys.find(folder, new SecureRandom()).stream())
+            .filter(it -> TargetSecrets.opens(sealed, it))
+            .findFirst()
+            .orElseThrow(() ->
+                new MillraceException(
+                    ErrorCode.KEY_MISSING,
+                    "home "
+                        + home
+                        + ": it does not have the store's master keys: add --recovery-key-stdin"));
+    return new HomeBackupReader(TargetSecrets.of(sealed, keys), clock);
+  }
+
+  private static Path scratch() {
+    return Path.of(System.getProperty("java.io.tmpdir"));
+  }
+
+  @Override
+  public SnapshotList snapshots() {
+    return source.open().snapshots().list();
+  }
+
+  @Override
+  public BackupReport verify(int percent, BackupReader.Watcher watcher) {
+    return new Verification(source.open(), new Watched(watcher)).run(percent, scratch());
+  }
+
+  @Override
+  public String files(
+      Optional<String> snapshot,
+      ObjectName name,
+      Stop stop,
+      Consumer<BackupReader.SavedFile> action) {
+    try (var files = new SnapshotFiles(source.open(), snapshot, scratch(), stop::check)) {
+      files.forEach(
+          name.bucket(),
+          name.path(),
+          version ->
+              action.accept(
+                  new BackupReader.SavedFile(
+                      version.key(),
+                      version.sizeBytes(),
+                      version.stored().file(),
+                      sink -> files.writeTo(version, sink))));
+      return files.id();
+    }
+  }
+
+  @Override
+  public BackupReport restore(
+      Optional<String> snapshot,
+      Path folder,
+      boolean cluster,
+      NodeAccess.Waiting waiting,
+      BackupReader.Watcher watcher) {
+    requireEmpty(folder);
+    var restore = new StoreRestore(source, snapshot, new Watched(watcher));
+    try (Home home = HomeEntry.own(folder, waiting)) {
+      requireEmpty(folder);
+      LogSetup.toFile(folder);
+      var ids = new IdSource(clock, new SecureRandom());
+      var diskSet =
+          new DiskSet(home, ConfigReader.read(folder.resolve("millrace.toml")), ids, clock);
+      Path catalog = Home.restoring(folder).resolve("catalog");
+      FolderTree.remove(catalog);
+      HomeFiles.makePrivateFolder(catalog);
+      HomeFiles.makePrivateFolder(folder.resolve("keys"));
+      home.raiseFormat(CatalogFolder.FORMAT);
+      BackupReport report;
+      try (Disks disks = diskSet.openToRestore()) {
+        StorageNodes nodes = new LocalStorageNodes(new StorageNode(home.node(), disks));
+        var local =
+            new StoreRestore.LocalDisks(new StorageVolumes(home.node(), disks, nodes), nodes);
+        report =
+            restore.into(
+                new StoreRestore.Place(
+                    CatalogConfig.embedded(catalog, home.node(), clock, ids),
+                    home.masterKeys(),
+                    cluster ? Optional.empty() : Optional.of(local)));
+      }
+      publish(catalog, home);
+      return report;
+    }
+  }
+
+  private static void publish(Path catalog, Home home) {
+    try (FileChannel folder = FileChannel.open(home.folder())) {
+      Files.move(catalog, home.catalog(), StandardCopyOption.ATOMIC_MOVE);
+      Files.delete(Home.restoring(home.folder()));
+      folder.force(true);
+    } catch (IOException e) {
+      throw HomeFiles.failure("write", home.catalog(), e);
+    }
+  }
+
+  /// Keys and a disk without a catalog are a store too, unless an earlier restore has left them.
+  private static void requireEmpty(Path home) {
+    Predicate<String> has = name -> Files.exists(home.resolve(name));
+    if (Stream.of("catalog", "cluster", GatewayList.NAME, ClusterEntry.LOCAL).anyMatch(has)
+        || (!Files.exists(Home.restoring(home))
+            && Stream.of("keys/master", "disk").anyMatch(has))) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "home "
+              + home
+              + ": it is not empty, and a restore never replaces a store: name an empty folder with --home, and add --cluster to make a new cluster from it");
+    }
+    if (System.getenv(HomeKeys.VARIABLE) != null) {
+      throw new MillraceException(
+          ErrorCode.CONFIGURATION,
+          HomeKeys.VARIABLE + ": a restore brings its own master keys: unset the variable");
+    }
+  }
+}

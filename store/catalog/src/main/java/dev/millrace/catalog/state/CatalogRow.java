@@ -1,0 +1,45 @@
+package dev.millrace.catalog.state;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.catalog.StoredRecord;
+import dev.millrace.wire.catalog.RowCodec;
+import java.util.Arrays;
+import java.util.Optional;
+
+/// A row of a table, as a backup keeps it.
+@SuppressWarnings("ArrayRecordComponent") // millions pass by, and none is compared
+public record CatalogRow(Table table, byte[] key, byte[] value) {
+
+  /// The bucket in a row of [Table#BUCKETS].
+  public Optional<Bucket> bucket() {
+    return table == Table.BUCKETS ? Optional.of(RowCodec.bucket(value)) : Optional.empty();
+  }
+
+  /// The general record in a row that holds one.
+  public Optional<StoredRecord> record() {
+    return table == Table.META ? RecordRows.parse(key, value) : Optional.empty();
+  }
+
+  /// The id of the bucket of a row of [Table#VERSIONS].
+  public long bucketId() {
+    return Keys.bucketOf(key);
+  }
+
+  /// The version in a row of [Table#VERSIONS], which does not have its bucket's name.
+  public ObjectVersion version(BucketName bucket) {
+    return RowCodec.version(
+        bucket, new ObjectKey(new String(Keys.keyOfVersion(key), UTF_8)), value);
+  }
+
+  /// Whether a row of [Table#VERSIONS] lies before those of a prefix (negative), among them (0), or
+  /// after them.
+  public int compareToPrefix(Bucket bucket, String prefix) {
+    byte[] first = Keys.object(bucket.id(), prefix.getBytes(UTF_8));
+    return Keys.startsWith(key, first) ? 0 : Arrays.compareUnsigned(key, first);
+  }
+}

@@ -1,0 +1,92 @@
+package dev.millrace.catalog.state;
+
+import dev.millrace.model.Bucket;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ChunkId;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// The rows from which [RowImport] makes the catalog again on other machines. These are all rows,
+/// whatever their table or kind, except those that follow from others and those that describe these
+/// machines. Its methods may run at the same time, on a view that allows that.
+public final class RowExport {
+
+  /// The tables that follow from the versions and the jobs.
+  private static final Set<Table> DERIVED =
+      EnumSet.of(Table.OBJECTS, Table.DELETED, Table.VERSION_IDS, Table.CHUNKS);
+
+  private static final Set<Table> OF_MACHINES =
+      EnumSet.of(Table.GARBAGE, Table.CONDEMNED, Table.SESSIONS);
+
+  private final CatalogView view;
+
+  /// The bucket with the catalog's own copies, whose versions and chunks are left out.
+  private final long copies;
+
+  private final Set<ChunkId> chunksOfCopies = new HashSet<>();
+
+  public RowExport(CatalogView view) {
+    this.view = view;
+    this.copies = new Rows(view).bucket(BucketName.CATALOG).map(Bucket::id).orElse(0L);
+    forEach(
+        Table.VERSIONS,
+        Keys.number(copies),
+        row -> chunksOfCopies.addAll(Replay.chunks(row.version(BucketName.CATALOG))));
+  }
+
+  /// Gives the rows that are not versions.
+  public void general(Consumer<CatalogRow> sink) {
+    for (Table table : Table.values()) {
+      if (table != Table.VERSIONS && !DERIVED.contains(table) && !OF_MACHINES.contains(table)) {
+        forEach(
+            table,
+            new byte[0],
+            row -> {
+              if (table != Table.META
+                  || !(RegistryRow.hasKey(row.key()) || LeaseRows.hasKey(row.key()))) {
+                sink.accept(row);
+              }
+            });
+      }
+    }
+  }
+
+  /// Gives the versions by bucket and key, the newest of a key first.
+  public void versions(Consumer<CatalogRow> sink) {
+    forEach(
+        Table.VERSIONS,
+        new byte[0],
+        row -> {
+          if (row.bucketId() != copies) {
+            sink.accept(row);
+          }
+        });
+  }
+
+  /// Gives the chunks that the rows name, in order.
+  public void chunks(Consumer<ChunkId> sink) {
+    try (CatalogView.RowCursor rows = view.range(Table.CHUNKS, new byte[0])) {
+      for (; rows.valid(); rows.next()) {
+        ChunkId chunk = Keys.chunk(rows.key());
+        if (!chunksOfCopies.contains(chunk)) {
+          sink.accept(chunk);
+        }
+      }
+    }
+  }
+
+  /// The feature format of the rows.
+  public int format() {
+    return CatalogCore.format(view);
+  }
+
+  private void forEach(Table table, byte[] prefix, Consumer<CatalogRow> sink) {
+    try (CatalogView.RowCursor rows = view.range(table, prefix)) {
+      for (; rows.valid(); rows.next()) {
+        sink.accept(new CatalogRow(table, rows.key(), rows.value()));
+      }
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package dev.millrace.content;
+
+import dev.millrace.base.Clock;
+import dev.millrace.model.ChunkId;
+import dev.millrace.model.Volume;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.BufferPool;
+import dev.millrace.net.Catalog;
+import dev.millrace.net.StorageNodes;
+import dev.millrace.wire.ChunkBatch;
+import dev.millrace.wire.ChunkInfo;
+import dev.millrace.wire.SealedChunk;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Gatherers;
+
+/// Reads and writes whole chunks under their ids, without opening them. Stripes are joined and cut
+/// on the way. Thread-safe.
+public final class SealedChunks {
+
+  private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final ChunkReads reads;
+  private final RollCall rollCall;
+  private final Members members;
+  private final BufferPool pool;
+
+  SealedChunks(ChunkReads reads, RollCall rollCall, Members members, BufferPool pool) {
+    this.reads = reads;
+    this.rollCall = rollCall;
+    this.members = members;
+    this.pool = pool;
+  }
+
+  /// The chunks at these nodes, for a process that has no other reader or writer.
+  public static SealedChunks of(Catalog catalog, StorageNodes nodes) {
+    var rows =
+        new VolumeMap(
+            id -> catalog.query(new CatalogQuery.GetVolume(id)),
+            nodes,
+            Clock.system(),
+            Runnable::run);
+    var pool = new BufferPool(BufferPool.MIN_BUDGET_BYTES);
+    return new SealedChunks(
+        new ChunkReads(rows, nodes, pool), new RollCall(rows, nodes), new Members(nodes), pool);
+  }
+
+  /// The size and the header of a chunk. Fails with CHUNK_GONE when no node that answers has it.
+  public ChunkInfo info(ChunkId chunk) {
+    return rollCall.await(chunk);
+  }
+
+  /// Reads all frames into the beginning of `into`, with their checksums verified.
+  ///
+  /// @throws dev.millrace.base.MillraceException CORRUPT_DATA, UNAVAILABLE
+  public void read(ChunkInfo chunk, byte[] into) {
+    int frames = SealedChunk.frameCount(chunk.plainBytes());
+    int sealedBytes = SealedChunk.sealedLength(chunk.plainBytes());
+    byte[] buffer = pool.acquire(Math.min(frames, BufferPool.Size.MEDIUM.frames()));
+    try {
+      int step = BufferPool.Size.of(buffer).frames();
+      for (int frame = 0; frame < frames; frame += step) {
+        int offset = frame * SealedChunk.SEALED_FRAME_BYTES;
+        int length = Math.min(buffer.length, sealedBytes - offset);
+        var run =
+            new ChunkReads.Run(
+                chunk.id(), chunk.plainBytes(), frame, Math.min(step, frames - frame));
+        reads.read(
+            new ChunkReads.Wanted(
+                run,
+                buffer,
+                sealed -> System.arraycopy(sealed, 0, into, offset, length),
+                new ReadTally()));
+      }
+    } finally {
+      pool.release(buffer);
+    }
+  }
+
+  /// Stores a chunk at all members of an open volume, or throws the failure of one.
+  public void put(Volume volume, SealedChunk chunk) {
+    requireNone(members.put(volume, chunk, PATIENCE_NANOS));
+  }
+
+  /// The same for small chunks.
+  public void putAll(Volume volume, ChunkBatch batch) {
+    if (volume.striped()) {
+      // At the same time, so that they share the syncs of the disks.
+      batch.chunks().stream()
+          .gather(Gatherers.mapConcurrent(8, chunk -> members.put(volume, chunk, PATIENCE_NANOS)))
+          .toList()
+          .forEach(SealedChunks::requireNone);
+    } else {
+      requireNone(members.putAll(volume, batch, PATIENCE_NANOS));
+    }
+  }
+
+  private static void requireNone(List<MemberFailure> failures) {
+    if (!failures.isEmpty()) {
+      throw failures.getFirst().reason();
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package dev.millrace.system.s3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.system.process.Cli;
+import dev.millrace.testkit.FreePorts;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Backups to the S3 servers of others, and to a disk with exFAT that fills up and is unplugged.
+@Tag("full")
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
+final class BackupTargetsTest {
+
+  /// Each test appends the start of its target, and calls `story`.
+  private static final String STORY =
+      """
+      set -eux
+      story() {
+        mkdir in; for n in 0 100 5000 20000000; do head -c $n /dev/urandom > in/$n; done
+        $MILLRACE mb lab; $MILLRACE put in/ lab/
+        $MILLRACE backup init "$1" --json > key
+        $MILLRACE backup run
+        echo changed > in/100; $MILLRACE put in/100 lab/100
+        $MILLRACE backup run "$1/" | grep 'added .* KiB'
+        $MILLRACE backup prune --keep 1y | grep 'removed 1 snapshot'
+        $MILLRACE backup verify
+        $MILLRACE backup restore "$1" --recovery-key-stdin --home new < key
+        $MILLRACE get lab/ out/ --home new; diff -r in out
+        head -c 60000000 /dev/urandom | $MILLRACE put - lab/more
+      }
+      refused() { why=$1; shift; if "$@" 2> said; then return 1; fi; cat said; grep -q "$why" said; }
+      patiently() { for _ in $(seq 300); do "$@" && return; sleep 0.2; done; return 1; }
+      export AWS_ACCESS_KEY_ID=GK0123456789abcdef01234567 AWS_SECRET_ACCESS_KEY=$(printf %064d 7)
+      """;
+
+  @TempDir Path work;
+
+  @Test
+  void minio() throws Exception {
+    run(
+        OutsideTools.conda(),
+        """
+        HOME=$PWD MINIO_UPDATE=off MINIO_BROWSER=off MINIO_ROOT_USER=$AWS_ACCESS_KEY_ID \\
+          MINIO_ROOT_PASSWORD=$AWS_SECRET_ACCESS_KEY $TOOLS/minio server --address 127.0.0.1:$PORT data > log 2>&1 &
+        trap "kill $!; wait" EXIT
+        patiently grep -q API: log
+        story "http://127.0.0.1:$PORT/backups/ward 3"
+        refused 'check the access key' env AWS_SECRET_ACCESS_KEY=wrong $MILLRACE backup init http://127.0.0.1:$PORT/other
+        """);
+  }
+
+  @Test
+  void garage() throws Exception {
+    run(
+        OutsideTools.conda(),
+        """
+        export GARAGE_CONFIG_FILE=$PWD/garage.toml AWS_REGION=garage
+        cat > garage.toml << END
+        metadata_dir = "$PWD/meta"
+        data_dir = "$PWD/data"
+        replication_factor = 1
+        rpc_bind_addr = "127.0.0.1:$RPC_PORT"
+        rpc_public_addr = "127.0.0.1:$RPC_PORT"
+        rpc_secret = "$AWS_SECRET_ACCESS_KEY"
+        [s3_api]
+        s3_region = "garage"
+        api_bind_addr = "127.0.0.1:$PORT"
+        END
+        $TOOLS/garage server > log 2>&1 &
+        trap "kill $!; wait" EXIT
+        patiently $TOOLS/garage status
+        $TOOLS/garage layout assign -z one -c 1G $($TOOLS/garage node id -q | cut -d@ -f1)
+        $TOOLS/garage layout apply --version 1
+        $TOOLS/garage key import --yes $AWS_ACCESS_KEY_ID $AWS_SECRET_ACCESS_KEY
+        $TOOLS/garage bucket create backups
+        $TOOLS/garage bucket allow --read --write backups --key $AWS_ACCESS_KEY_ID
+        story http://127.0.0.1:$PORT/backups
+        $TOOLS/garage bucket set-quotas backups --max-size 25MB
+        refused full $MILLRACE backup run
+        $MILLRACE backup verify
+        """);
+  }
+
+  @Test
+  void exfat() throws Exception {
+    run(
+        work,
+        """
+        truncate -s 64M image; mkfs.exfat image; mkdir usb
+        device=$(losetup --find --show image)
+        trap "umount usb || true; losetup -d $device" EXIT
+        mount.exfat-fuse $device usb
+        story usb
+        refused 'it is full' $MILLRACE backup run
+        $MILLRACE backup verify
+        $MILLRACE backup prune | grep 'freed .* MiB'
+        umount usb
+        refused 'no backup is there' $MILLRACE backup run
+        test -z "$(ls usb)"
+        $MILLRACE health
+        """);
+  }
+
+  private void run(Path tools, String script) throws Exception {
+    var variables =
+        Map.of(
+            "TOOLS",
+            tools.toString(),
+            "PORT",
+            "" + FreePorts.next(),
+            "RPC_PORT",
+            "" + FreePorts.next());
+    Cli.Result result = Cli.of(work.resolve("home"), work).shell(variables, STORY + script);
+    assertThat(result.status()).as("%s%s", result.out(), result.err()).isZero();
+  }
+}
