@@ -18,6 +18,9 @@
       <div class="row browser__tools">
         @if(view.deleted() || !view.find().isEmpty())
           <a class="button button--quiet" href="${folder.url()}">@template.frame.icon("left")Back to the folder</a>
+          @if(view.deleted() && folder.allows(visit.caller(), Right.DELETE))
+            <button class="button button--quiet" type="button" hx-get="${folder.url("/empty-trash")}">@template.frame.icon("delete")Empty the trash</button>
+          @endif
         @else
           <a class="button button--quiet" href="${folder.url("/zip")}" hx-boost="false">@template.frame.icon("download")Download as ZIP</a>
           <a class="button button--quiet" href="${folder.url("", "deleted", 1)}">@template.frame.icon("delete")Deleted files</a>

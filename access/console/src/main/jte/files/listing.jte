@@ -14,6 +14,7 @@
 !{var formats = visit.formats();}
 !{var searches = !view.find().isEmpty();}
 !{var deletes = folder.allows(visit.caller(), Right.DELETE);}
+!{var shared = dev.millrace.console.files.SharedNames.of(visit, folder, listing);}
 <div id="listing">
 @if(listing.empty() && view.complete())
   <div class="empty">
@@ -33,7 +34,7 @@
   <form class="stack" method="post" data-toasts>
     <p class="selection-hint">
       @if(view.deleted())
-        Select files or folders to restore them.
+        Select files or folders to restore them, or to delete them for good.
       @elseif(view.complete())
         ${listing.folders().isEmpty() ? "" : formats.count(listing.folders().size(), "folder") + ", "}${formats.count(listing.files().size(), "file")}${listing.folders().isEmpty() ? ", " + formats.size(listing.sizeBytes()) : ""}. Select some to run a program on them, or to share or delete them.
       @else
@@ -44,6 +45,9 @@
       <p role="status"><b></b> <span></span></p>
       @if(view.deleted())
         <button class="button" formaction="${folder.url("/undelete")}" disabled="${!deletes}">@template.frame.icon("again")Restore</button>
+        @if(deletes)
+          <button class="button" formaction="${folder.url("/purge-dialog")}">@template.frame.icon("delete")Delete for good</button>
+        @endif
       @else
         <button class="button" type="button" data-download="${folder.url("/zip")}">@template.frame.icon("download")ZIP</button>
           <button class="button" formaction="${folder.url("/run")}">@template.frame.icon("run")Run</button>
@@ -63,6 +67,9 @@
         @if(deletes)
           <button class="button" formaction="${ListPages.url(folder, "/delete-data")}">@template.frame.icon("delete")Delete</button>
         @endif
+      @endif
+      @if(visit.caller().administrator())
+        <button class="button" formaction="${folder.url("/erase-dialog")}" data-single>@template.frame.icon("warning")Erase</button>
       @endif
       <button class="button button--quiet button--icon" type="button" aria-label="Clear the selection" data-select-none>@template.frame.icon("close")</button>
     </div>
@@ -93,7 +100,7 @@
             !{var sized = !view.deleted() && inner.allows(visit.caller(), Right.READ);}
           <tr>
             <td class="table__check"><label><input type="checkbox" name="subfolder" value="${Url.encode(inner.prefix())}" aria-label="Select ${name}"></label></td>
-            <th class="table__name" scope="row"><a class="file file--folder" href="${inner.url("", "deleted", view.deleted() ? "1" : "", "sort", order.parameter())}">@template.frame.icon("folder")<span>${name}@if(sized) <small>@template.files.size(visit, size)</small>@endif</span></a></th>
+            <th class="table__name" scope="row"><a class="file file--folder" href="${inner.url("", "deleted", view.deleted() ? "1" : "", "sort", order.parameter())}">@template.frame.icon("folder")<span>${name}@if(sized) <small>@template.files.size(visit, size)</small>@endif</span>@template.files.sharedBadge(shared.contains(inner.prefix()))</a></th>
               <td class="num wide-only">@if(sized)@template.files.size(visit, size)@endif</td>
               <td class="wide-only">${sized && size.complete() && size.changedMillis() > 0 ? formats.time(size.changedMillis()) : ""}</td>
             </tr>
@@ -105,7 +112,7 @@
           !{var time = formats.time(file.createdMillis());}
           <tr aria-current="${view.details().filter(open -> open.key().equals(file.key())).isPresent() ? "true" : null}">
             <td class="table__check"><label><input type="checkbox" name="file" value="${Url.encode(file.key().value())}" data-bytes="${file.deleteMarker() ? null : Long.toString(file.sizeBytes())}" aria-label="Select ${name}"></label></td>
-            <th class="table__name" scope="row"><a class="file" href="${url}" hx-get="${url}" hx-select="#details" hx-target="#details" hx-swap="outerHTML" hx-push-url="true" hx-sync="#listing:replace" data-details>@template.frame.icon(FileType.of(file.key()).icon())<span>${name}<small>${size}${size.isEmpty() ? "" : " · "}${time}</small></span></a></th>
+            <th class="table__name" scope="row"><a class="file" href="${url}" hx-get="${url}" hx-select="#details" hx-target="#details" hx-swap="outerHTML" hx-push-url="true" hx-sync="#listing:replace" data-details>@template.frame.icon(FileType.of(file.key()).icon())<span>${name}<small>${size}${size.isEmpty() ? "" : " · "}${time}</small></span>@template.files.sharedBadge(shared.contains(file.key().value()))</a></th>
             <td class="num wide-only">${size}</td>
             <td class="wide-only">${time}</td>
           </tr>

@@ -3,7 +3,7 @@
 @param dev.millrace.client.operation.LinkOperations.Link link
 !{var end = dev.millrace.console.share.FileEnd.of(visit, link);}
 @if(end.isPresent())
-  <div class="stack" role="status">
+  <div class="file-end" role="status">
     <p class="small">The file ends before the link: <b>${visit.formats().time(end.get().millis())}</b>.</p>
     <p><button class="button" type="button" hx-post="/links/${link.id()}/keep" hx-params="none" hx-target="closest [role=status]" hx-swap="innerHTML">${link.expiresMillis().isPresent() ? "Keep it until the link ends" : "Keep it for a year"}</button></p>
   </div>

@@ -19,7 +19,7 @@
     <p class="voice">Anyone who has a working link can download its files. <span>Revoking a link stops new downloads at once.</span></p>
     <div class="card">
       <div class="scroll" tabindex="0" role="group" aria-label="Links">
-        <table class="table">
+        <table class="table table--stacked">
           <thead>
             <tr><th scope="col">File or folder</th><th scope="col">State</th><th scope="col">Ends</th><th scope="col">Downloads</th><th scope="col"><span class="sr-only">Actions</span></th></tr>
           </thead>
@@ -29,8 +29,8 @@
               <tr>
                 <th scope="row">${place}<br><span class="muted small">${link.folder() ? "The folder" : link.version().isPresent() ? "One version" : "The newest version"}${link.hasPassword() ? ", with a password" : ""}${view.all() ? ", by " + link.user() : ""}</span>@template.share.fileEnd(visit, link)</th>
                 <td><span class="badge ${link.state() == State.ACTIVE ? "badge--ok" : "badge--warn"}">${switch (link.state()) { case ACTIVE -> "Works"; case EXPIRED -> "Expired"; case USED_UP -> "Used up"; case SUSPENDED -> !link.deleted() ? "No right to share" : link.folder() ? "Folder deleted" : "File deleted"; }}</span></td>
-                <td>${link.expiresMillis().map(formats::time).orElse("Never")}</td>
-                <td>${formats.number(link.downloads())}${link.limit().map(limit -> " of " + formats.number(limit)).orElse("")}</td>
+                <td data-label="Ends">${link.expiresMillis().map(formats::time).orElse("Never")}</td>
+                <td data-label="Downloads">${formats.number(link.downloads())}${link.limit().map(limit -> " of " + formats.number(limit)).orElse("")}</td>
                 <td class="num">
                   @if(link.url().isPresent())
                     <button class="button" type="button" hx-get="/links/${link.id()}" aria-label="Copy or change the link to ${place}">Copy or change</button>

@@ -97,14 +97,10 @@ final class ConsoleFileLifeTest {
     put("bed-1/z", "next patient");
     assertThat(List.of(visit(pinned), visit(newest), visit(folder + "?path=z")))
         .containsExactly("old", "new", "new");
-    assertThat(
-            console
-                .node()
-                .call(
-                    UseOperations.FIND_SHARED,
-                    new UseOperations.Paths(bucket, List.of("bed-1/", "Meier/")))
-                .paths())
-        .containsExactly("Meier/");
+    assertThat(user.get("/files/" + name).html().select("tbody th:has(.badge)").eachText())
+        .singleElement()
+        .asString()
+        .contains("Meier", "Shared");
   }
 
   @Test

@@ -72,12 +72,21 @@ public record Listing(
     return all.subList(Math.clamp(from, 0, all.size()), Math.clamp(to, 0, all.size()));
   }
 
-  /// The deleted files directly in a folder, and all folders in it that have any version.
+  /// The deleted files directly in a folder, and the folders in it that may have some.
   static Listing deleted(Files files, Folder folder, String after) {
     ListPage page = files.list(request(folder, "/", true, after));
     List<Listed> markers =
         filesOf(page).stream().filter(entry -> entry.current() && entry.deleteMarker()).toList();
-    return new Listing(folders(folder, page), markers, false, next(page));
+    List<Folder> folders =
+        folders(folder, page).stream().filter(inner -> mayHaveDeleted(files, inner)).toList();
+    return new Listing(folders, markers, false, next(page));
+  }
+
+  /// A folder with more versions than one page shows is not searched further.
+  private static boolean mayHaveDeleted(Files files, Folder folder) {
+    ListPage first = files.list(request(folder, "", true, "").limitedTo(PAGE_ENTRIES));
+    return first.next().isPresent()
+        || first.entries().stream().anyMatch(entry -> entry.current() && entry.deleteMarker());
   }
 
   /// The files and marked folders at any depth whose paths within the folder contain `text`.

@@ -1,0 +1,24 @@
+package dev.millrace.console.files;
+
+import dev.millrace.client.operation.UseOperations;
+import dev.millrace.console.frame.Visit;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The keys and prefixes in a listing that have a working link.
+public final class SharedNames {
+  private SharedNames() {}
+
+  public static Set<String> of(Visit visit, Folder folder, Listing listing) {
+    List<String> paths =
+        Stream.concat(
+                listing.folders().stream().map(Folder::prefix),
+                listing.files().stream().map(file -> file.key().value()))
+            .toList();
+    return Set.copyOf(
+        visit
+            .call(UseOperations.FIND_SHARED, new UseOperations.Paths(folder.bucket(), paths))
+            .paths());
+  }
+}

@@ -1,0 +1,2 @@
+@param boolean shared
+@if(shared)<b class="badge badge--live">Shared</b>@endif

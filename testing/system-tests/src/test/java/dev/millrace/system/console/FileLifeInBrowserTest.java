@@ -1,0 +1,95 @@
+package dev.millrace.system.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.system.process.Cli;
+import java.nio.file.Files;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// A patient's folder is shared, renamed, deleted, restored and erased.
+@Tag("full")
+final class FileLifeInBrowserTest extends AbstractConsoleTest {
+  @Test
+  void linksAndResultsFollowAFolderToItsEnd() throws Exception {
+    Window window = firstRun();
+    Files.writeString(folder.resolve("pulse.csv"), "Time [s],HR\n0,60\n1,61\n");
+    Files.writeString(folder.resolve("notes.txt"), "Slept well\n");
+    Cli.Result made =
+        cli.shell(
+            """
+            set -e
+            "$MILLRACE" put pulse.csv admin/bed-1/
+            "$MILLRACE" put notes.txt admin/
+            "$MILLRACE" run sort mr://admin/bed-1/pulse.csv mr://admin/notes.txt -o mr://admin/both.txt
+            "$MILLRACE" analyse mr://admin/bed-1/pulse.csv -o mr://admin/results/
+            "$MILLRACE" keep admin --files by-requests
+            """);
+    assertThat(made.status()).as(made.err()).isZero();
+    window.open("/files/admin");
+    share(window, "bed-1");
+    window.open("/files/admin");
+    share(window, "both.txt");
+    window.see("The file ends before the link");
+    window.checkBothWidths("file-ends");
+    renameAndDelete(window);
+    useTheTrash(window);
+    erase(window);
+  }
+
+  private static void share(Window window, String name) {
+    window.select(name);
+    window.press("Share");
+    window.page().selectOption("#share-days", "30");
+    window.press("Make the link");
+    window.see("Your link");
+  }
+
+  private static void renameAndDelete(Window window) {
+    window.open("/files/admin");
+    window.select("bed-1");
+    window.checkBothWidths("shared-badge");
+    window.press("Rename");
+    window.fill("New name", "January");
+    window.press("Rename");
+    window.see("1 link follows");
+    window.select("January");
+    window.select("notes.txt");
+    window.press("Delete");
+    window.press("Delete the data");
+    window.see("1 link is suspended");
+    window.open("/links");
+    window.see("Folder deleted");
+    window.checkBothWidths("link-states");
+    window.press("Keep it until the link ends");
+    window.see("The file is kept until");
+  }
+
+  private static void useTheTrash(Window window) {
+    window.open("/files/admin?deleted=1");
+    window.select("January");
+    window.checkBothWidths("trash");
+    window.press("Restore");
+    window.see("Restored 1 file. 1 link works again");
+    window.open("/files/admin?deleted=1");
+    window.press("Empty the trash");
+    window.see("Files that are not deleted stay");
+    window.checkBothWidths("empty-trash");
+    window.press("Empty the trash");
+    window.see("Deleted 2 files for good");
+    window.see("No deleted files here");
+  }
+
+  private static void erase(Window window) {
+    window.open("/files/admin");
+    window.select("January");
+    window.press("Erase");
+    window.page().getByLabel("Destroy these results too").check();
+    window.checkBothWidths("erase");
+    window.press("Erase for good");
+    window.see("Erased January");
+    window.checkBothWidths("erased");
+    window.follow("Close");
+    window.see("This folder is empty");
+  }
+}
