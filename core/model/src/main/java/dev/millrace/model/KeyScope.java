@@ -38,7 +38,7 @@ public record KeyScope(BucketName bucket, String path) {
   public List<KeyScope> withAncestors() {
     List<KeyScope> all = new ArrayList<>(List.of(this));
     for (String rest = path; !rest.isEmpty(); ) {
-      rest = rest.substring(0, rest.lastIndexOf('/', rest.length() - 2) + 1);
+      rest = KeyPaths.parent(rest);
       all.add(new KeyScope(bucket, rest));
     }
     return all;

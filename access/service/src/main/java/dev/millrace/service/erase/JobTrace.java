@@ -9,8 +9,8 @@ import dev.millrace.model.EachNames;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobSpec;
+import dev.millrace.model.KeyPaths;
 import dev.millrace.model.KeyScope;
-import dev.millrace.model.ObjectKey;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogQuery;
@@ -40,7 +40,7 @@ record JobTrace(Catalog catalog, Subject subject, Findings findings, SameBytes s
     Set<String> names =
         findings.existing().stream()
             .filter(it -> subject.names(it.name(), it.createdMillis()))
-            .map(it -> lastName(it.key()))
+            .map(it -> KeyPaths.name(it.key().value()))
             .collect(Collectors.toSet());
     for (JobId id : ids.reversed()) {
       unlessMissing(() -> catalog.query(new CatalogQuery.GetJob(id)))
@@ -52,16 +52,12 @@ record JobTrace(Catalog catalog, Subject subject, Findings findings, SameBytes s
     }
   }
 
-  private static String lastName(ObjectKey key) {
-    return key.value().substring(key.value().lastIndexOf('/') + 1);
-  }
-
   /// What one job has read.
   private final class Inputs {
     private final Job job;
     private final Set<String> names;
 
-    /// Empty for a job from before format 9.
+    /// A job from before format 9 lacks those that were gone at the upgrade.
     private final Map<VersionId, Source> sources = new HashMap<>();
 
     /// @param names of the named files, without their folders
@@ -142,7 +138,7 @@ record JobTrace(Catalog catalog, Subject subject, Findings findings, SameBytes s
     /// Of an expired local input, release 0.2 has kept nothing but its path.
     private Optional<Lead> byName(ObjectRef input) {
       return input.bucket().equals(BucketName.INPUTS)
-              && names.contains(lastName(input.key()))
+              && names.contains(KeyPaths.name(input.key().value()))
               && isGone(input)
           ? Optional.of(new Lead(Group.POSSIBLE, ""))
           : Optional.empty();

@@ -63,15 +63,16 @@ public final class CatalogCore {
     Overlay overlay = new Overlay(tables);
     long timeMillis = time(entry, overlay);
     var usage = new UsageCounter(overlay);
+    Replay replay = new Replay(overlay, entry.format(), usage);
     if (entry.format() >= FeatureFormat.IDS
         && entry.format() > new Rows(overlay).last(Rows.Counter.FORMAT)) {
       overlay.put(Table.META, Rows.Counter.FORMAT.key(), Keys.number(entry.format()));
       if (entry.format() >= FeatureFormat.INDEXES) {
-        JobIndex.extend(overlay); // A catalog with few jobs needs no further step.
+        replay.indexJobs(); // A catalog with few jobs needs no further step.
         usage.extend();
       }
     }
-    Replay replay = new Replay(overlay, entry.format(), usage);
+
     Sessions sessions = new Sessions(overlay);
     List<Outcome> outcomes = new ArrayList<>(entry.commands().size());
     for (int i = 0; i < entry.commands().size(); i++) {

@@ -46,11 +46,12 @@ final class JobIndex {
 
   private JobIndex() {}
 
-  /// Covers the next older jobs.
-  static void extend(Overlay tables) {
+  /// Covers the next older jobs, and returns them.
+  static List<Job> extend(Overlay tables) {
+    List<Job> added = new ArrayList<>();
     byte[] through = tables.get(Table.META, THROUGH);
     if (through != null && through.length == 0) {
-      return;
+      return added;
     }
     try (CatalogView.RowCursor rows = tables.rows(Table.JOBS)) {
       rows.seek(through == null ? NO_BYTES : Keys.after(through));
@@ -60,12 +61,14 @@ final class JobIndex {
           jobs++) {
         Job job = RowCodec.job(rows.value());
         add(tables, job);
+        added.add(job);
         inputs += job.spec().inputs().size();
         last = rows.key();
         rows.next();
       }
       tables.put(Table.META, THROUGH, rows.valid() ? last : NO_BYTES);
     }
+    return added;
   }
 
   /// Notes a new or changed job. Call it before the job's row is written.

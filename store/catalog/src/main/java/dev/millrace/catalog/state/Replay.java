@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// Writes records into the tables: the only code that changes them, the same on a leader, on a
 /// follower and after a restart.
@@ -105,15 +106,12 @@ final class Replay {
         set.job().reusedFrom().ifPresent(origin -> descend(origin, set.job().id().value()));
       }
       case CatalogRecord.JobForgotten forgotten -> forget(forgotten.job());
-      case CatalogRecord.SourcesRead read -> {
-        RecordRows.write(tables, SourceRecords.ofJob(read.id(), read.sources()));
-        producers(read.sources()).forEach(job -> descend(job, read.id().value()));
-      }
+      case CatalogRecord.SourcesRead read -> keepSources(read.id(), read.sources());
       case CatalogRecord.JobRedacted(JobId id) -> {
         dropParts(id);
         HistoryRows.remove(tables, id);
       }
-      case CatalogRecord.JobsIndexed _ -> JobIndex.extend(tables);
+      case CatalogRecord.JobsIndexed _ -> indexJobs();
       case CatalogRecord.PartsKept kept -> {
         tables.put(Table.PARTS, Keys.job(kept.id()), ProvenanceCodec.write(kept.parts()));
         tables.put(Table.KIN, Keys.kin(kept.parts().kin(), kept.id()), NO_BYTES);
@@ -194,6 +192,25 @@ final class Replay {
           tables.remove(Table.PARTS, Keys.job(id));
           tables.remove(Table.KIN, Keys.kin(parts.kin(), id));
         });
+  }
+
+  /// Indexes the next jobs from before format 9, and notes those of their sources that still exist.
+  void indexJobs() {
+    for (Job job : JobIndex.extend(tables)) {
+      keepSources(
+          job.id(),
+          Stream.concat(
+                  job.spec().inputs().stream(),
+                  SourceRecords.furtherFiles(job.spec().program()).stream())
+              .flatMap(ref -> rows.stored(ref).stream())
+              .map(SourceRecords.Source::of)
+              .toList());
+    }
+  }
+
+  private void keepSources(JobId id, List<SourceRecords.Source> sources) {
+    RecordRows.write(tables, SourceRecords.ofJob(id, sources));
+    producers(sources).forEach(job -> descend(job, id.value()));
   }
 
   private static List<JobId> producers(List<SourceRecords.Source> sources) {

@@ -1,22 +1,31 @@
 package dev.millrace.system.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.Clock;
+import dev.millrace.client.Files.PutRequest;
+import dev.millrace.client.Millrace;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ListRequest;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.StoragePolicy;
 import dev.millrace.system.process.Cli;
+import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster erases a popular file under a running job, and then loses its catalog.
 @Tag("full")
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class ClusterEraseTest {
   @TempDir Path work;
 
@@ -29,13 +38,7 @@ final class ClusterEraseTest {
             "[catalog]\nbackup-every = 1\n");
       }
       Cluster cluster = machines.found("master,storage,gateway,worker,balancer");
-      Files.writeString(work.resolve("large"), "Zebulon,60\n".repeat(400_000));
-      Files.writeString(work.resolve("small"), "Zebulon\n");
-      Files.writeString(work.resolve("other"), "Other\n");
-      cluster.ok("mb", "ward", "--policy", "replicated(1)");
-      cluster.ok("mb", "safe");
-      cluster.ok("put", "large", "small", "ward/bed/");
-      cluster.ok("put", "other", "safe/");
+      store(cluster.client());
       // The target asks for more copies, so the bytes are written again.
       cluster.ok("cp", "-r", "ward/bed/", "safe/copy/");
       cluster.ok("run", "sort", "mr://safe/copy/large", "-o", "mr://safe/sorted");
@@ -82,6 +85,24 @@ final class ClusterEraseTest {
       var _ = cluster.awaitHealth();
       assertOnlyTheOtherIsLeft(cluster);
     }
+  }
+
+  private static void store(Millrace client) {
+    var ward = new BucketName("ward");
+    var safe = new BucketName("safe");
+    client.files().createBucket(ward, Optional.of(new StoragePolicy.Replicated(1)));
+    client.files().createBucket(safe, Optional.empty());
+    put(client, ward, "bed/large", "Zebulon,60\n".repeat(400_000));
+    put(client, ward, "bed/small", "Zebulon\n");
+    put(client, safe, "other", "Other\n");
+  }
+
+  private static void put(Millrace client, BucketName bucket, String key, String text) {
+    client
+        .files()
+        .put(
+            PutRequest.of(bucket, new ObjectKey(key)),
+            new ByteArrayInputStream(text.getBytes(UTF_8)));
   }
 
   private static void assertOnlyTheOtherIsLeft(Cluster cluster) {

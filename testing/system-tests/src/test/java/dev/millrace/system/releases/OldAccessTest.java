@@ -12,6 +12,7 @@ import dev.millrace.client.operation.QuotaOperations.AccountUsage;
 import dev.millrace.client.operation.QuotaOperations.BucketUsage;
 import dev.millrace.client.operation.QuotaOperations.SetAccountQuota;
 import dev.millrace.client.operation.RetentionOperations;
+import dev.millrace.client.operation.TrashOperations;
 import dev.millrace.client.operation.UseOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ByteRange;
@@ -117,6 +118,9 @@ final class OldAccessTest {
                       new UseOperations.OfFiles(writer, List.of(new ObjectKey("moved.csv"))))
                   .byKey())
           .containsOnlyKeys("moved.csv");
+      node.call(
+          TrashOperations.PURGE,
+          new TrashOperations.Purge(new KeyScope(writer, ""), Optional.empty()));
       assertThat(erase(node, new KeyScope(writer, "moved.csv")))
           .contains("analysis writer/results/bed/", "version writer/results/report.json");
       assertThat(node.files().list(ListRequest.all(writer, "results/")).entries()).isEmpty();
