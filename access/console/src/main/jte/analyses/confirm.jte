@@ -1,4 +1,3 @@
-@import dev.millrace.console.analyses.Figures
 @import dev.millrace.console.analyses.ListPages
 @import dev.millrace.console.frame.Crumb
 @param dev.millrace.console.frame.Visit visit
@@ -7,58 +6,42 @@
 !{var folder = view.selection().folder();}
 !{var plan = view.plan();}
 !{var questions = plan.questions();}
+!{var open = plan.openQuestions();}
+!{var failures = plan.failures();}
+!{var previews = plan.previews();}
 @template.frame.layout(visit = visit, title = "Confirm the template", above = java.util.List.of(new Crumb("Analyses", "/analyses")), content = @`
 <form class="page__body" method="post" action="${ListPages.url(folder, "/start")}">
   @template.files.selected(view.selection())
-  @for(var answer : plan.answered().entrySet())
-    <input type="hidden" name="${answer.getKey()}" value="${answer.getValue()}">
-  @endfor
-  <div class="status">
-    <span class="status__mark">@template.frame.icon(questions.isEmpty() ? "check" : "question")</span>
-    <p class="voice">${formats.count(plan.items().size(), "recording")} to analyse. <span>${questions.isEmpty() ? "No question is open." : formats.count(questions.size(), "question") + (questions.size() == 1 ? " is open." : " are open.")}</span></p>
-    <p class="status__detail">An answer counts for all files that raise its question. Your files are never changed.</p>
+  <div class="status status--${!failures.isEmpty() ? "bad" : open > 0 ? "warn" : "ok"}">
+    <span class="status__mark">@template.frame.icon(!failures.isEmpty() ? "warning" : open > 0 ? "question" : "check")</span>
+    <p class="voice">${formats.count(plan.items().size(), "recording")} to analyse. <span>${failures.isEmpty() ? "" : failures.size() + " will fail. "}${open == 0 ? "No question is open." : formats.count(open, "question") + (open == 1 ? " is open." : " are open.")}</span></p>
+    <p class="status__detail">Check how each table is read. Your files are never changed.</p>
   </div>
   <div class="split">
     <div class="stack">
       @for(int i = 0; i < questions.size(); i++)
-        !{var question = questions.get(i);}
-        <div class="card doubt">
-          <span class="doubt__number" aria-hidden="true"><span>${i + 1}</span>@template.frame.icon("check")</span>
-          <fieldset>
-            <legend>${question.title()}</legend>
-            <p>In ${formats.name(question.files().getFirst())}, ${question.doubt().question()}.${question.files().size() > 1 ? " The same goes for " + formats.count(question.files().size() - 1, "other file") + "." : ""}</p>
-            <div class="choices">
-              @for(var choice : question.doubt().choices())
-                <label class="choice"><input type="radio" name="${question.field()}" value="${choice.value()}" required><span>${choice.value()}<small>${choice.meaning()}</small></span></label>
-              @endfor
-            </div>
-          </fieldset>
-        </div>
+        @template.analyses.question(visit, questions.get(i), i + 1)
       @endfor
-      @if(!plan.unreadable().isEmpty())
+      @if(!failures.isEmpty())
         <section class="card card--padded stack" aria-labelledby="unreadable">
-          <h2 id="unreadable">${formats.count(plan.unreadable().size(), "file")} will fail with this template</h2>
-          <ul class="small">@for(var message : plan.unreadable())<li>${message}</li>@endfor</ul>
+          <h2 id="unreadable">${formats.count(failures.size(), "file")} will fail with this template</h2>
+          <ul class="small">@for(var message : failures)<li>${message}</li>@endfor</ul>
         </section>
       @endif
-      <section class="card" aria-labelledby="columns">
-        <div class="card__head">
-          <h2 id="columns">Columns</h2>
-          <p class="muted small">${plan.columns().isEmpty() ? "The result lists the channels." : "Recognised by their names. Check the units."}</p>
-        </div>
-        @if(!plan.columns().isEmpty())
-          <div class="scroll" tabindex="0" role="group" aria-label="Columns of the template">
-            <table class="table table--dense">
-              <thead><tr><th scope="col">Column</th><th scope="col">Unit</th><th scope="col">Possible</th><th scope="col">Limits</th></tr></thead>
-              <tbody>
-                @for(var column : plan.columns())
-                  <tr><th scope="row">${column.name()}</th><td>${column.unit().orElse("")}</td><td>${Figures.range(column.min(), column.max())}</td><td>${Figures.range(column.low(), column.high())}</td></tr>
-                @endfor
-              </tbody>
-            </table>
-          </div>
-        @endif
-      </section>
+      @for(int i = 0; i < previews.size(); i++)
+        @template.analyses.preview(visit, plan, previews.get(i), i < 1)
+      @endfor
+      @if(plan.moreTables() > 0)
+        <p class="muted small">Select fewer files to see the preview of ${formats.count(plan.moreTables(), "other table")}.</p>
+      @elseif(previews.isEmpty() && open == 0 && failures.isEmpty())
+        <p class="card card--padded muted">These files name their channels, and the results list them.</p>
+      @endif
+      @if(!plan.leftOut().isEmpty())
+        <section class="card card--padded stack" aria-labelledby="left-out">
+          <h2 id="left-out">${formats.count(plan.leftOut().size(), "file")} left out</h2>
+          <ul class="small">@for(var file : plan.leftOut().entrySet().stream().limit(100).toList())<li>${formats.name(file.getKey())}: ${file.getValue()}</li>@endfor</ul>
+        </section>
+      @endif
     </div>
     <div class="card card--padded stack aside">
       <div class="field">
@@ -71,6 +54,7 @@
       </div>
       @template.frame.field(label = "Time zone of the monitor", name = "zone", value = visit.form().text("zone"), required = false, hint = "Such as Europe/London. It is needed across a change of daylight saving time.")
       @template.frame.field(label = "Save as a template", name = "save", value = visit.form().text("save"), required = false, hint = "A name for these answers, so that the next files need none.")
+      <button class="button" type="submit" formaction="${ListPages.url(folder, "/confirm")}">Update the preview</button>
       <button class="button button--primary button--large" type="submit">Start the analysis</button>
     </div>
   </div>

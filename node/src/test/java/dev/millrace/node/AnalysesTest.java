@@ -54,11 +54,32 @@ final class AnalysesTest {
   }
 
   @Test
+  void answersDifferFromFileToFileAndOtherFilesAreNamed() {
+    String dates = "Time,HR\n01/02/2025 08:00,60\n";
+    Lab.put(anna, "anna/in/uk.csv", dates);
+    Lab.put(anna, "anna/in/us.csv", dates);
+    Lab.put(anna, "anna/in/ring.csv", "SpO2\n97\n96\n");
+    Lab.put(anna, "anna/in/feed.hl7", "MSH|^~");
+    String command = "analyse mr://anna/in/ -o mr://anna/out/ --answer clock.format=day-first";
+
+    assertThat(run(2, command + " --answer usa.csv:clock.format=month-first"))
+        .contains("no recording has this name");
+    assertThat(run(1, command + " --answer us.csv:clock.format=month-first"))
+        .contains(
+            "2 done, 1 failed",
+            "--answer clock.rate=1",
+            "feed.hl7: left out: Millrace does not read HL7");
+    assertThat(Lab.get(anna, Lab.ref("anna/out/uk/cleaned.csv"))).contains("2025-02-01");
+    assertThat(Lab.get(anna, Lab.ref("anna/out/us/cleaned.csv"))).contains("2025-01-02");
+    assertThat(Lab.get(anna, Lab.ref("anna/out/report.json"))).contains("feed.hl7");
+  }
+
+  @Test
   void aBadFileFailsAloneAndOnlyNewFilesAreComputed() {
     Lab.put(anna, "anna/in/a.csv", TABLE);
     Lab.put(anna, "anna/in/bad.csv", "no table");
     assertThat(run(1, "analyse mr://anna/in/ -o mr://anna/in/out"))
-        .contains("1 done, 1 failed, 0 reused", "bad.csv: no row has");
+        .contains("1 done, 1 failed, 0 reused", "bad.csv: no column has");
     Lab.put(anna, "anna/in/ward/b.csv", TABLE);
     assertThat(run(1, "analyze mr://anna/in -o mr://anna/in/out/"))
         .contains("2 done, 1 failed, 2 reused");

@@ -79,6 +79,8 @@ final class ConsoleAnalysesTest {
 
     Answer confirm = ben.post("/analyses/ben/start", "subfolder", "ward/");
     assertThat(confirm.text()).contains("4 recordings", "1 question is open", "1 file will fail");
+    assertThat(confirm.text()).contains("1 file left out", "notes.md");
+    assertThat(confirm.html().select(".status--ok")).isEmpty();
     assertThat(confirm.html().select("input[checked]")).isEmpty();
     assertThat(new Analyses(console.node()).list("ben/")).isEmpty();
     String field = confirm.one("[type=radio]").attr("name");
@@ -94,6 +96,45 @@ final class ConsoleAnalysesTest {
             ben.post("/analyses/ben/confirm", "file", "ward/a.csv", "template", "bedside").text())
         .contains("No question is open");
     assertThat(ben.post("/analyses/ben/confirm", "file", "ward/notes.md").status()).isEqualTo(400);
+  }
+
+  @Test
+  void eachFileCanHaveItsOwnAnswersAndATemplateKeepsThem() {
+    ConsoleUser ida = console.add("ida", Role.USER);
+    console.put("ida", "w/a.csv", "x\n60\n61\n");
+    console.put("ida", "w/b.csv", "y\n97\n96\n");
+    Answer asked = ida.post("/analyses/ida/confirm", "subfolder", "w/");
+    ida.post(
+        "/analyses/ida/start",
+        "subfolder",
+        "w/",
+        "save",
+        "mine",
+        asked.one("[name$=-other]").attr("name"),
+        "4",
+        asked.one("[name^=own-]").attr("name"),
+        "1/60",
+        asked.one("[name^=columns-]").attr("name"),
+        "columns.x=HR");
+    finished(ida, "ida");
+
+    assertThat(Lab.get(console.node(), Lab.ref("ida/w/analyses/a.csv/cleaned.csv")))
+        .isEqualTo("Time [s],HR\n0,60\n60,61\n");
+    assertThat(ida.post("/analyses/ida/confirm", "subfolder", "w/", "template", "mine").text())
+        .contains("No question is open", "First times: 0 s, 60 s", "First times: 0 s, 0.25 s");
+  }
+
+  @Test
+  void aQuestionThatOnlyTheJobFindsIsAskedAtTheNextStart() {
+    ConsoleUser jan = console.add("jan", Role.USER);
+    console.put("jan", "a.csv", "Time,HR\n" + "08:00,60\n".repeat(2100) + "18:00,61\n07:00,62\n");
+    jan.post("/analyses/jan/start", "file", "a.csv");
+    assertThat(finished(jan, "jan").text()).contains("1 failed");
+
+    String field =
+        jan.post("/analyses/jan/start", "file", "a.csv").one("[type=radio]").attr("name");
+    jan.post("/analyses/jan/start", "file", "a.csv", field, "time-of-day-oldest-first");
+    assertThat(finished(jan, "jan").text()).contains("1 of 1 recording");
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectRef;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -36,6 +37,13 @@ public interface TaskContext {
   default void withoutSlot(Runnable wait) {
     wait.run();
   }
+
+  /// If the worker has a free slot, another thread repeats `step` in it, until that returns false
+  /// or a task wants the slot. It may never be called, so the task must be able to do all its work
+  /// alone.
+  ///
+  /// @param step takes some milliseconds, and does not throw
+  default void assist(BooleanSupplier step) {}
 
   /// The number of this task in its stage, from 0.
   int task();

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -53,6 +54,7 @@ final class LocalAttempt implements Runnable {
       SliceGate gate,
       ToolShed tools,
       TaskThreads threads,
+      Assistants assistants,
       Semaphore ending) {}
 
   private final TaskOrder order;
@@ -317,6 +319,11 @@ final class LocalAttempt implements Runnable {
     @Override
     public void withoutSlot(Runnable wait) {
       outside(wait);
+    }
+
+    @Override
+    public void assist(BooleanSupplier step) {
+      parts.assistants().offer(job(), order.job().options().priority(), step);
     }
 
     @Override

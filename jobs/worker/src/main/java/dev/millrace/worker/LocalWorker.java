@@ -67,14 +67,16 @@ public final class LocalWorker implements Worker {
     int most = slots * (PLACES_PER_SLOT + ENDING_PER_SLOT);
     this.jobs = new Recent<>(most);
     this.threads = new TaskThreads(most);
+    var gate = new SliceGate(slots, clock, CpuTime.ofSystem());
     this.parts =
         new LocalAttempt.Parts(
             data,
             node,
             clock,
-            new SliceGate(slots, clock, CpuTime.ofSystem()),
+            gate,
             tools,
             threads,
+            new Assistants(gate, threads, slots),
             new Semaphore(slots * ENDING_PER_SLOT));
   }
 

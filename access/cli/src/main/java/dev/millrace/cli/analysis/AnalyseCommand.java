@@ -2,6 +2,7 @@ package dev.millrace.cli.analysis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.analysis.dialect.Doubt;
 import dev.millrace.analysis.io.Json;
 import dev.millrace.analysis.io.Source;
 import dev.millrace.analysis.job.Redaction;
@@ -39,6 +40,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,24 +82,24 @@ public final class AnalyseCommand implements Command {
             .orElseThrow(() -> new UsageException("no folder for the results: add -o DIR"));
     VolunteerUse volunteers = VolunteerOptions.of(arguments);
     Template template = AnalysisWords.template(arguments, session);
-    List<Recordings.Found> recordings = AnalysisWords.recordings(arguments.words(), session);
+    Recordings files = AnalysisWords.recordings(arguments.words(), session);
+    List<Recordings.Found> recordings = files.found();
+    AnalysisWords.checkAnswers(arguments, recordings);
+    sum.addLeftOut(files.leftOut());
     if (volunteers.wanted()
         && !arguments.words().stream().allMatch(word -> word.startsWith(ObjectName.SCHEME))) {
       throw new UsageException(
           "--volunteers: local files never go to volunteers: store them in a bucket that allows them");
     }
     AnalysisFolder folder = AnalysisFolder.of(output, session);
-    for (Recordings.Found recording : recordings) {
-      session.stop().check();
-      AnalysisWords.report(recording, recording.doubts(template), session);
-    }
+    ask(recordings, template, session);
     if (session.status() != 0) {
       session.remark("nothing was analysed");
       return;
     }
     if (volunteers.wanted()) {
       recordings.stream()
-          .filter(one -> Redaction.staysInCluster(one.files(), template))
+          .filter(one -> Redaction.staysInCluster(one.files(), one.template(template)))
           .forEach(one ->
               session.remark(
                   one.name()
@@ -114,7 +116,8 @@ public final class AnalyseCommand implements Command {
                 running.add(
                     new Started(
                         one.name(),
-                        folder.start(one.name(), inputs(one, session), template, volunteers))),
+                        folder.start(
+                            one.name(), inputs(one, session), one.template(template), volunteers))),
             e -> fail(recording.name(), e, session));
       }
       while (!running.isEmpty()) {
@@ -129,6 +132,23 @@ public final class AnalyseCommand implements Command {
     folder.writeTotals(Json.indented(totals).getBytes(UTF_8));
     print(totals, session);
     volunteered.ifPresent(work -> session.remark(work.describe()));
+  }
+
+  /// Reports the questions. A table without a clock may be no recording at all, so among other
+  /// files it holds nothing up, and fails alone with its question.
+  private static void ask(List<Recordings.Found> recordings, Template template, Session session) {
+    boolean alone = recordings.size() == 1;
+    Map<Recordings.Found, List<Doubt>> doubts = new LinkedHashMap<>();
+    for (Recordings.Found recording : recordings) {
+      session.stop().check();
+      doubts.put(recording, recording.doubts(template));
+    }
+    if (alone
+        || doubts.values().stream()
+            .flatMap(List::stream)
+            .anyMatch(doubt -> !doubt.id().equals("clock.rate"))) {
+      doubts.forEach((recording, own) -> AnalysisWords.report(recording, own, alone, session));
+    }
   }
 
   /// Stores the local files of a recording, unless they are stored already.

@@ -2,13 +2,14 @@ package dev.millrace.cli.analysis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.analysis.dialect.Doubt;
 import dev.millrace.analysis.io.Recording;
 import dev.millrace.analysis.io.Source;
 import dev.millrace.analysis.run.Recordings;
 import dev.millrace.analysis.run.StoredSource;
 import dev.millrace.analysis.run.Templates;
 import dev.millrace.analysis.template.BuiltIn;
-import dev.millrace.analysis.template.Doubt;
+import dev.millrace.analysis.template.FileAnswer;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.template.TemplateJson;
 import dev.millrace.base.ErrorCode;
@@ -26,12 +27,20 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The arguments that `analyse` and `templates` share: recordings, a template, and answers.
 final class AnalysisWords {
+  private static final int MOST_NAMED = 20;
+  private static final Pattern ANSWER =
+      Pattern.compile(
+          "(?s)(?:(?!columns\\.)(.+?):)??((?:[a-zA-Z]+)(?:\\.\\w+)?|columns\\.[^=]+)=(.*)");
+
   private AnalysisWords() {}
 
   static Syntax defineTemplate(Syntax syntax) {
@@ -42,7 +51,9 @@ final class AnalysisWords {
             "-t",
             "--template")
         .values(
-            "SETTING=VALUE", "Settle a doubt, or change one setting of the template", "--answer");
+            "SETTING=VALUE",
+            "Settle a doubt, or change one setting of the template. FILE:SETTING=VALUE does it for some files",
+            "--answer");
   }
 
   /// The template of the options.
@@ -65,12 +76,17 @@ final class AnalysisWords {
   private static Template answered(Template given, Arguments arguments) {
     Template template = given;
     for (String answer : arguments.values("--answer")) {
-      String[] parts = answer.split("=", 2);
-      if (parts.length < 2) {
+      Matcher parts = ANSWER.matcher(answer);
+      if (!parts.matches()) {
         throw new UsageException(
-            "--answer '" + Text.printable(answer) + "': it has no '=': write SETTING=VALUE");
+            "--answer '"
+                + Text.printable(answer)
+                + "': it has no setting with '=': write SETTING=VALUE");
       }
-      template = template.answer(parts[0], parts[1]);
+      template =
+          parts.group(1) == null
+              ? template.answer(parts.group(2), parts.group(3))
+              : template.answer(new FileAnswer(parts.group(1), parts.group(2), parts.group(3)));
     }
     return template;
   }
@@ -95,8 +111,8 @@ final class AnalysisWords {
         : LocalSource.of(session.path(word));
   }
 
-  /// The recordings that files and folders have. At least one.
-  static List<Recordings.Found> recordings(List<String> words, Session session) {
+  /// The recordings that files and folders have. At least one. Files that are left out are named.
+  static Recordings recordings(List<String> words, Session session) {
     var recordings = new Recordings();
     for (String word : words) {
       if (word.startsWith(ObjectName.SCHEME)) {
@@ -105,14 +121,21 @@ final class AnalysisWords {
         addLocal(recordings, session.path(word).toAbsolutePath().normalize());
       }
     }
-    List<Recordings.Found> found = recordings.found();
-    if (found.isEmpty()) {
+    Map<String, String> leftOut = recordings.leftOut();
+    leftOut.entrySet().stream()
+        .limit(MOST_NAMED)
+        .forEach(file ->
+            session.remark(Text.printable(file.getKey()) + ": left out: " + file.getValue()));
+    if (leftOut.size() > MOST_NAMED) {
+      session.remark(leftOut.size() + " files are left out in all, and report.json names them");
+    }
+    if (recordings.found().isEmpty()) {
       throw new MillraceException(
           ErrorCode.NO_SUCH_FILE,
           Text.printable(String.join(" ", words))
               + ": no recordings: give files of the types csv, tsv, txt, xlsx, hea or edf");
     }
-    return found;
+    return recordings;
   }
 
   private static void addStored(Recordings recordings, ObjectName name, Session session) {
@@ -131,7 +154,7 @@ final class AnalysisWords {
 
   private static void addLocal(Recordings recordings, Path path) {
     if (!Files.isDirectory(path)) {
-      add(recordings, path, String.valueOf(path.getFileName()));
+      recordings.add(path.toString(), String.valueOf(path.getFileName()), recording(path));
       return;
     }
     try {
@@ -141,7 +164,7 @@ final class AnalysisWords {
             all.filter(Files::isRegularFile)
                 .map(file -> folder.relativize(file).toString())
                 .toList();
-        Recordings.mainFiles(paths).forEach(main -> add(recordings, folder.resolve(main), main));
+        recordings.addFolder(folder + "/", paths, file -> recording(folder.resolve(file)));
       }
     } catch (IOException e) {
       throw LocalErrors.reading(path, e);
@@ -150,17 +173,48 @@ final class AnalysisWords {
     }
   }
 
-  private static void add(Recordings recordings, Path path, String name) {
+  private static Recording recording(Path path) {
     LocalSource file = LocalSource.of(path);
-    recordings.add(path.toString(), name, new Recording(file, file::sibling));
+    return new Recording(file, file::sibling);
   }
 
   /// Reports the doubts of a recording.
-  static void report(Recordings.Found recording, List<Doubt> doubts, Session session) {
+  ///
+  /// @param alone whether the command has no other recording. Otherwise the answers name the file
+  static void report(
+      Recordings.Found recording, List<Doubt> doubts, boolean alone, Session session) {
+    String file =
+        recording.name().substring(0, recording.name().lastIndexOf('/') + 1)
+            + recording.files().getFirst().name();
     for (Doubt doubt : doubts) {
       session.report(
           new MillraceException(
-              ErrorCode.BAD_INPUT, recording.files().getFirst().name() + ": " + doubt.message()));
+              ErrorCode.BAD_INPUT,
+              file
+                  + ": "
+                  + doubt.message()
+                  + (alone
+                      ? ""
+                      : ". For this file alone, write "
+                          + Doubt.quoted(file + ":" + doubt.id() + "=VALUE"))));
+    }
+  }
+
+  /// Refuses an answer for files that the command does not have, which is usually a typing error.
+  static void checkAnswers(Arguments arguments, List<Recordings.Found> recordings) {
+    for (String answer : arguments.values("--answer")) {
+      Matcher parts = ANSWER.matcher(answer);
+      if (parts.matches()
+          && parts.group(1) != null
+          && recordings.stream()
+              .map(Recordings.Found::place)
+              .noneMatch(
+                  new FileAnswer(parts.group(1), parts.group(2), parts.group(3))::holdsFor)) {
+        throw new UsageException(
+            "--answer '"
+                + Text.printable(answer)
+                + "': no recording has this name: write the file's name with its ending");
+      }
     }
   }
 }

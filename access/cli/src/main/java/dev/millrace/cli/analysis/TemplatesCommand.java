@@ -2,9 +2,10 @@ package dev.millrace.cli.analysis;
 
 import dev.millrace.analysis.io.BadRecording;
 import dev.millrace.analysis.io.Json;
+import dev.millrace.analysis.layout.Layout;
+import dev.millrace.analysis.layout.Proposal;
 import dev.millrace.analysis.run.Recordings;
 import dev.millrace.analysis.run.Templates;
-import dev.millrace.analysis.table.Proposal;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -75,13 +76,13 @@ public final class TemplatesCommand implements Command {
   private static void propose(Arguments arguments, Session session) {
     Template given = AnalysisWords.template(arguments, session);
     Recordings.Found recording =
-        AnalysisWords.recordings(List.of(arguments.word(1)), session).getFirst();
+        AnalysisWords.recordings(List.of(arguments.word(1)), session).found().getFirst();
     try {
-      Proposal proposal = recording.propose(given);
+      Proposal proposal = recording.propose(given, Layout.Depth.COMPLETE);
       print(
           proposal.template().answer("name", arguments.value("--name").orElse("proposed")),
           session);
-      AnalysisWords.report(recording, proposal.doubts(), session);
+      AnalysisWords.report(recording, proposal.doubts(), true, session);
     } catch (BadRecording e) {
       throw new MillraceException(ErrorCode.BAD_INPUT, String.valueOf(e.getMessage()), e);
     }

@@ -1,137 +1,246 @@
 package dev.millrace.console.analyses;
 
+import dev.millrace.analysis.run.Analyses;
+import dev.millrace.client.operation.AnalysisOperations;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.analysis.dialect.Doubt;
 import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.layout.Layout;
+import dev.millrace.analysis.layout.Preview;
+import dev.millrace.analysis.layout.Proposal;
 import dev.millrace.analysis.run.Recordings.Found;
-import dev.millrace.analysis.table.Proposal;
-import dev.millrace.analysis.template.Column;
-import dev.millrace.analysis.template.Doubt;
+import dev.millrace.analysis.run.StoredSource;
+import dev.millrace.analysis.template.FileAnswer;
 import dev.millrace.analysis.template.Template;
+import dev.millrace.base.MillraceException;
 import dev.millrace.console.frame.Form;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/// The template of each selected recording, and the questions that are still open. An answer
+/// The template of each selected recording, and the questions that its file raises. An answer
 /// changes the template only for the files that raise its question.
 public final class Plan {
-  private static final int MOST_COLUMNS = 100;
+  private static final int MOST_PREVIEWS = 10;
 
-  /// A recording, and its template with the answers so far.
-  public record Item(Found recording, Template template) {}
+  /// These answers change nothing in a file that does not raise their question.
+  private static final Pattern HARMLESS =
+      Pattern.compile("clock.format=(?:day|month)-first|clock.zone=.*");
 
-  /// A doubt, as the first of its files words it.
+  /// A recording, and how it is read with the answers so far.
   ///
-  /// @param field of the form
-  public record Question(String field, Doubt doubt, List<String> files) {
-    public String title() {
-      return switch (doubt.id()) {
-        case "clock.format" -> "How is the time written?";
-        case "dialect.decimal" -> "How are decimals written?";
-        case "dialect.sheet" -> "Which sheet has the recording?";
-        default -> "How should this be read?";
-      };
+  /// @param file its key
+  /// @param answers each as `SETTING=VALUE`
+  /// @param failure present when it is known that it will fail
+  public record Item(
+      Found recording,
+      String file,
+      Template template,
+      List<String> answers,
+      Optional<Preview> preview,
+      boolean asks,
+      Optional<String> failure) {
+    /// The form's field for the meanings that a person gives to its columns.
+    public String field() {
+      return columnsField(file);
     }
   }
 
   private final List<Item> items = new ArrayList<>();
   private final Map<String, Question> questions = new LinkedHashMap<>();
-  private final Map<String, String> answered = new LinkedHashMap<>();
-  private final Map<String, Set<String>> answersBySetting = new LinkedHashMap<>();
-  private final Map<String, Column> columns = new LinkedHashMap<>();
-  private final List<String> unreadable = new ArrayList<>();
-  private final Template given;
+  private final Map<String, String> leftOut;
+  private final Analyses analyses; private final Template given;
+  private final Form form;
 
   /// Reads the first rows of each table.
   ///
-  /// @param answers a form with the fields of questions
-  Plan(List<Found> recordings, Template given, Form answers) {
+  /// @param leftOut the selected files that are not recordings, each with the reason
+  Plan(Analyses analyses, List<Found> recordings, Map<String, String> leftOut, Template given, Form form) {
+    this.analyses = analyses; this.leftOut = leftOut;
     this.given = given;
-    for (Found recording : recordings) {
-      items.add(new Item(recording, settle(recording, answers)));
-    }
+    this.form = form;
+    recordings.forEach(recording -> items.add(settle(recording)));
+  }
+
+  /// A short text that stands for another in the name of a field.
+  static String digest(String text) {
+    return Long.toHexString(UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).getLeastSignificantBits());
+  }
+
+  private static String columnsField(String file) {
+    return "columns-" + digest(file);
   }
 
   /// One answer can bring up another question.
-  private Template settle(Found recording, Form answers) {
-    Template template = given;
-    Set<String> settled = new HashSet<>();
-    try {
-      while (true) {
-        Proposal proposal = recording.propose(template);
-        int before = settled.size();
-        Map<String, Doubt> open = new LinkedHashMap<>();
-        for (Doubt doubt : proposal.doubts()) {
-          List<String> values = doubt.choices().stream().map(Doubt.Choice::value).toList();
-          String field = "answer-" + doubt.id() + "-" + Integer.toHexString(values.hashCode());
-          String answer = answers.text(field);
-          if (values.contains(answer) && settled.add(field)) {
-            template = template.answer(doubt.id(), answer);
-            answered.put(field, answer);
-            answersBySetting.computeIfAbsent(doubt.id(), _ -> new HashSet<>()).add(answer);
-          } else if (!settled.contains(field)) {
-            open.put(field, doubt);
-          }
-        }
-        if (settled.size() == before) {
-          note(recording, proposal, open);
-          return template;
-        }
+  private Item settle(Found recording) {
+    var main = (StoredSource) recording.files().getFirst();
+    String file = main.ref().key().value();
+    Set<String> answers = new LinkedHashSet<>(form.all(columnsField(file)));
+    answers.removeIf(answer -> !answer.contains("="));
+    while (true) {
+      Template template = recording.template(given);
+      for (String answer : answers) {
+        template = template.answer(setting(answer), value(answer));
       }
-    } catch (BadRecording e) {
-      unreadable.add(String.valueOf(e.getMessage()));
-      return template;
+      try {
+        Proposal proposal = recording.propose(template, Layout.Depth.QUESTIONS);
+        List<Doubt> doubts =
+            proposal.doubts().isEmpty() ? lateDoubts(main, template) : proposal.doubts();
+        int before = answers.size();
+        for (Doubt doubt : doubts) {
+          questions
+              .computeIfAbsent(Question.field(doubt), _ -> new Question(doubt, form))
+              .ask(file)
+              .ifPresent(answer -> answers.add(doubt.id() + "=" + answer));
+        }
+        if (answers.size() == before) {
+          return new Item(
+              recording,
+              file,
+              template,
+              List.copyOf(answers),
+              proposal.preview(),
+              !doubts.isEmpty(),
+              proposal.preview().flatMap(Preview::failure));
+        }
+      } catch (BadRecording e) {
+        return new Item(
+            recording,
+            file,
+            template,
+            List.copyOf(answers),
+            Optional.empty(),
+            false,
+            Optional.ofNullable(e.getMessage()));
+      }
     }
   }
 
-  private void note(Found recording, Proposal proposal, Map<String, Doubt> open) {
-    String file = recording.files().getFirst().name();
-    open.forEach((field, doubt) ->
-        questions
-            .computeIfAbsent(field, _ -> new Question(field, doubt, new ArrayList<>()))
-            .files()
-            .add(file));
-    // A signal's proposal is the template itself, with columns that the file need not have.
-    if (!proposal.template().columns().equals(given.columns()) && columns.size() < MOST_COLUMNS) {
-      proposal.template().columns().forEach(column -> columns.putIfAbsent(column.name(), column));
+  /// A step of the clock far into a file is found only by its job, whose report has the question.
+  private List<Doubt> lateDoubts(StoredSource main, Template template) {
+    boolean zoned = template.clock().flatMap(Template.Timing::zone).isPresent();
+    boolean ordered =
+        template.clock().flatMap(Template.Timing::format).orElse("").startsWith("time-of-day-");
+    try {
+      return analyses.dependingOn(main.ref().bucket(), main.ref().key().value()).stream().filter(one -> one.state() == AnalysisOperations.State.FAILED).flatMap(one -> ResultFolder.of(one).report(main.files()).doubts().stream())
+          .filter(doubt ->
+              doubt.id().equals("clock.zone")
+                  ? !zoned
+                  : !ordered
+                      && doubt.choices().stream()
+                          .anyMatch(choice -> choice.value().startsWith("time-of-day-")))
+          .toList();
+    } catch (MillraceException _) {
+      // Without a readable report, the job raises the question again.
+      return List.of();
     }
   }
 
-  /// The template with all answers, under a new name.
+  private static String setting(String answer) {
+    return answer.substring(0, answer.indexOf('='));
+  }
+
+  private static String value(String answer) {
+    return answer.substring(answer.indexOf('=') + 1);
+  }
+
+  /// The template with all answers, under a new name. An answer that does not suit all tables is
+  /// kept with the names of its files.
   Template named(String name) {
     Template template = given.answer("name", name);
-    for (var answers : answersBySetting.entrySet()) {
-      if (answers.getValue().size() > 1) {
-        throw Form.invalid(
-            "template: these files need different answers: analyse each kind separately to save one");
+    List<String> answers =
+        items.stream().flatMap(item -> item.answers().stream()).distinct().toList();
+    for (String answer : answers) {
+      List<Item> having = items.stream().filter(item -> item.answers().contains(answer)).toList();
+      boolean undisputed =
+          answers.stream().filter(other -> setting(other).equals(setting(answer))).count() == 1;
+      if (having.size() >= tables().count() || (undisputed && HARMLESS.matcher(answer).matches())) {
+        template = template.answer(setting(answer), value(answer));
+      } else {
+        for (Item item : having) {
+          template =
+              template.answer(new FileAnswer(shortestName(item), setting(answer), value(answer)));
+        }
       }
-      template = template.answer(answers.getKey(), answers.getValue().iterator().next());
     }
     return template;
+  }
+
+  private String shortestName(Item item) {
+    String name = item.recording().files().getFirst().name();
+    return items.stream()
+                .filter(other -> other.recording().files().getFirst().name().equals(name))
+                .count()
+            == 1
+        ? name
+        : item.recording().place();
   }
 
   public List<Item> items() {
     return List.copyOf(items);
   }
 
+  /// All questions, also those that are answered.
   public List<Question> questions() {
     return List.copyOf(questions.values());
   }
 
-  /// The fields of the form that were used.
-  public Map<String, String> answered() {
-    return Map.copyOf(answered);
+  public long openQuestions() {
+    return questions.values().stream().filter(Question::open).count();
   }
 
-  /// The columns that were found in the tables.
-  public List<Column> columns() {
-    return columns.values().stream().limit(MOST_COLUMNS).toList();
+  private Stream<Item> tables() {
+    return items.stream().filter(item -> item.preview().isPresent());
+  }
+
+  /// The tables that the page shows. Those with chosen meanings come first, so that the form keeps
+  /// them.
+  public List<Item> previews() {
+    return tables()
+        .sorted(
+            Comparator.<Item, Boolean>comparing(
+                    item -> form.all(item.field()).stream().allMatch(String::isEmpty))
+                .thenComparing(
+                    item -> !item.asks() && item.failure().isEmpty() && item.answers().isEmpty())
+                .thenComparing(item -> item.preview().orElseThrow().warnings().isEmpty()))
+        .limit(MOST_PREVIEWS)
+        .toList();
+  }
+
+  public long moreTables() {
+    return Math.max(0, tables().count() - MOST_PREVIEWS);
+  }
+
+  /// What a person can say that a column is: each answer with its label.
+  public Map<String, String> meanings(String column) {
+    // Names are compared by their letters and digits.
+    String name = column.replace('=', ' ');
+    Map<String, String> meanings = new LinkedHashMap<>();
+    meanings.put("clock.column=" + name, "Time");
+    meanings.put("person=" + name, "Person");
+    meanings.put("algorithm.lead=" + name, "Lead of an ECG");
+    given
+        .columns()
+        .forEach(sign -> meanings.put("columns." + name + "=" + sign.name(), sign.name()));
+    meanings.put("columns." + name + "=" + Template.NONE, "Other numbers");
+    return meanings;
   }
 
   /// The failures that are already known.
-  public List<String> unreadable() {
-    return List.copyOf(unreadable);
+  public List<String> failures() {
+    return items.stream().flatMap(item -> item.failure().stream()).toList();
+  }
+
+  public Map<String, String> leftOut() {
+    return leftOut;
   }
 }

@@ -11,6 +11,7 @@ import dev.millrace.analysis.template.BuiltIn;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
 import dev.millrace.client.Files;
 import dev.millrace.client.operation.AnalysisOperations.NamedTemplate;
 import dev.millrace.console.files.Folder;
@@ -50,7 +51,7 @@ public final class StartPages {
 
   private static void start(Visit visit) {
     Plan plan = plan(visit);
-    if (!plan.questions().isEmpty()) {
+    if (plan.openQuestions() > 0) {
       confirm(visit, plan);
       return;
     }
@@ -94,8 +95,10 @@ public final class StartPages {
   private static Plan plan(Visit visit) {
     Template template = new Templates(visit.millrace()).get(templateName(visit));
     String zone = visit.form().text("zone").strip();
-    return new Plan(
-        recordings(visit),
+    Recordings recordings = recordings(visit);
+    return new Plan(new Analyses(visit.millrace()), 
+        found(recordings),
+        recordings.leftOut(),
         zone.isEmpty() ? template : template.answer("clock.zone", zone),
         visit.form());
   }
@@ -105,7 +108,7 @@ public final class StartPages {
   }
 
   /// Files of other kinds are left out, so that a person can select a whole page.
-  private static List<Found> recordings(Visit visit) {
+  private static Recordings recordings(Visit visit) {
     Selection selection = Selection.of(visit);
     Files files = visit.millrace().files();
     BucketName bucket = selection.folder().bucket();
@@ -113,13 +116,27 @@ public final class StartPages {
     for (ObjectKey key : selection.files()) {
       if (Recordings.isMain(Folder.nameOf(key)) || key.value().endsWith(".dat")) {
         recordings.add(StoredSource.of(files, ObjectRef.current(bucket, key)), key.value());
+      } else {
+        recordings.addOther(
+            bucket + "/" + key,
+            key.value(),
+            () -> StoredSource.of(files, ObjectRef.current(bucket, key)));
       }
     }
     selection.folders().forEach(folder -> recordings.addFolder(files, bucket, folder.prefix()));
+    return recordings;
+  }
+
+  private static List<Found> found(Recordings recordings) {
     List<Found> found = recordings.found();
     if (found.isEmpty()) {
+      String why =
+          recordings.leftOut().entrySet().stream()
+              .findFirst()
+              .map(file -> " (" + Text.printable(file.getKey()) + ": " + file.getValue() + ")")
+              .orElse("");
       throw Form.invalid(
-          "selection: it has no recording: select CSV, TSV, xlsx, EDF or WFDB files");
+          "selection: it has no recording" + why + ": select CSV, TSV, xlsx, EDF or WFDB files");
     }
     if (found.size() > MOST_RECORDINGS) {
       throw new MillraceException(

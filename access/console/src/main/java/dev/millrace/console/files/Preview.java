@@ -2,7 +2,7 @@ package dev.millrace.console.files;
 
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
-import dev.millrace.analysis.table.WorkbookHead;
+import dev.millrace.analysis.dialect.WorkbookHead;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.client.Files;
 import dev.millrace.model.ByteRange;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigDecimal;
+import java.util.Arrays;
 import java.util.regex.Pattern;
 
 /// Writes CSV (RFC 4180) in UTF-8, with a line feed after each row. Not thread-safe.
@@ -12,7 +13,8 @@ public final class CsvWriter {
   private static final Pattern NUMBER = Pattern.compile("[-+]?\\d+(?:\\.\\d+)?");
 
   private final OutputStream out;
-  private final StringBuilder row = new StringBuilder();
+  private byte[] row = new byte[128];
+  private int length;
   private boolean first = true;
 
   public CsvWriter(OutputStream out) {
@@ -21,6 +23,9 @@ public final class CsvWriter {
 
   /// Adds a text. One that a spreadsheet would take for a formula gets an apostrophe before it.
   public CsvWriter text(String text) {
+    if (addPlain(text)) {
+      return this;
+    }
     String start = text.stripLeading();
     boolean formula =
         !start.isEmpty() && "=+-@".indexOf(start.charAt(0)) >= 0 && !NUMBER.matcher(text).matches();
@@ -34,9 +39,33 @@ public final class CsvWriter {
     return cell(cell);
   }
 
+  /// Adds a text that is ASCII and needs neither quotes nor an apostrophe. False for most others.
+  private boolean addPlain(String text) {
+    int at = reserve(text.length());
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c <= ',' || c > 'z' || c == ';' || (i == 0 && (c == '-' || c == '=' || c == '@'))) {
+        return false;
+      }
+      row[at++] = (byte) c;
+    }
+    endCell(at);
+    return true;
+  }
+
   public CsvWriter number(long value) {
-    cell("").row.append(value);
-    return this;
+    if (value < 0 || value > Integer.MAX_VALUE) {
+      return cell(Long.toString(value));
+    }
+    int digits = 1;
+    for (long power = 10; power <= value; power *= 10) {
+      digits++;
+    }
+    int start = reserve(digits);
+    for (int at = start + digits - 1, rest = (int) value; at >= start; at--, rest /= 10) {
+      row[at] = (byte) ('0' + rest % 10);
+    }
+    return endCell(start + digits);
   }
 
   /// Adds a number, or an empty cell for NaN.
@@ -48,7 +77,8 @@ public final class CsvWriter {
     // Most vital signs have at most one decimal.
     number(tenths / 10);
     if (tenths % 10 != 0) {
-      row.append('.').append(tenths % 10);
+      row[length++] = '.';
+      row[length++] = (byte) ('0' + tenths % 10);
     }
     return this;
   }
@@ -66,17 +96,31 @@ public final class CsvWriter {
   }
 
   private CsvWriter cell(String cell) {
-    if (!first) {
-      row.append(',');
+    byte[] bytes = cell.getBytes(UTF_8);
+    int at = reserve(bytes.length);
+    System.arraycopy(bytes, 0, row, at, bytes.length);
+    return endCell(at + bytes.length);
+  }
+
+  /// Makes space for a cell, a decimal and the end of the row. Returns where the cell begins.
+  private int reserve(int bytes) {
+    if (length + bytes + ",.0\n".length() > row.length) {
+      row = Arrays.copyOf(row, 2 * row.length + bytes);
     }
+    row[length] = ',';
+    return first ? length : length + 1;
+  }
+
+  private CsvWriter endCell(int end) {
+    length = end;
     first = false;
-    row.append(cell);
     return this;
   }
 
   public void endRow() throws IOException {
-    out.write(row.append('\n').toString().getBytes(UTF_8));
-    row.setLength(0);
+    row[length] = '\n';
+    out.write(row, 0, length + 1);
+    length = 0;
     first = true;
   }
 }

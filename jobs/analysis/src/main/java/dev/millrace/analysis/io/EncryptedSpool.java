@@ -79,16 +79,18 @@ public final class EncryptedSpool extends OutputStream {
     buffered = 0;
   }
 
+  /// Encrypts or decrypts in place. The cipher would make its own copy of each slice.
   private static ByteBuffer crypt(Cipher cipher, byte[] block) {
-    byte[] result = new byte[BUFFER_BYTES];
+    byte[] slice = new byte[SLICE_BYTES];
     try {
       for (int at = 0; at < BUFFER_BYTES; at += SLICE_BYTES) {
-        cipher.update(block, at, SLICE_BYTES, result, at);
+        System.arraycopy(block, at, slice, 0, SLICE_BYTES);
+        cipher.update(slice, 0, SLICE_BYTES, block, at);
       }
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("bug: counter mode has changed the length", e);
     }
-    return ByteBuffer.wrap(result);
+    return ByteBuffer.wrap(block);
   }
 
   private static Spill open() throws IOException {
@@ -124,6 +126,7 @@ public final class EncryptedSpool extends OutputStream {
     }
     Cipher cipher = cipher(from.key());
     return new BlockInput() {
+      private final ByteBuffer encrypted = ByteBuffer.allocate(BUFFER_BYTES);
       private long position;
       private ByteBuffer block = ByteBuffer.allocate(0);
 
@@ -139,7 +142,7 @@ public final class EncryptedSpool extends OutputStream {
       }
 
       private ByteBuffer decrypt() throws IOException {
-        ByteBuffer encrypted = ByteBuffer.allocate(BUFFER_BYTES);
+        encrypted.clear();
         while (encrypted.hasRemaining()) {
           if (from.file().read(encrypted, position + encrypted.position()) < 0) {
             throw new EOFException("a temporary file has become shorter");

@@ -8,17 +8,39 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /// The files of one recording's result. Any number of them can be written at the same time. They
 /// are published after the analysis has ended. Not thread-safe.
 public final class Output implements Closeable {
+  /// So many pieces of one kind are under way at most.
+  private static final int PARALLEL_PIECES = 4;
+
   private final Runnable check;
+  private final WorkQueue queue;
   private final SortedMap<String, EncryptedSpool> files = new TreeMap<>();
   private final List<EncryptedSpool> spools = new ArrayList<>();
 
   /// @param check throws when the work is cancelled
   public Output(Runnable check) {
+    this(check, _ -> {});
+  }
+
+  /// @param assistance as [dev.millrace.program.TaskContext#assist]
+  public Output(Runnable check, Consumer<BooleanSupplier> assistance) {
     this.check = check;
+    this.queue = new WorkQueue(assistance);
+  }
+
+  /// Work whose pieces do not depend on each other.
+  public <T> OrderedWork<T> inParallel(OrderedWork.Sink<T> sink) {
+    return new OrderedWork<>(queue, PARALLEL_PIECES, sink);
+  }
+
+  /// Work of which each piece begins after the one before has ended, while the task goes on.
+  public <T> OrderedWork<T> inSequence(OrderedWork.Sink<T> sink) {
+    return new OrderedWork<>(queue, 1, sink);
   }
 
   /// Begins a file. The stream is buffered, and need not be closed.

@@ -56,7 +56,7 @@ record AnalyseCall(Template template) implements Call {
           ErrorCode.BAD_INPUT,
           "recording: several inputs, and the first is not a WFDB header: use 'millrace analyse'");
     }
-    try (Output output = new Output(context::check)) {
+    try (Output output = new Output(context::check, context::assist)) {
       Pipeline.run(Recording.of(files), template, output);
       for (Map.Entry<String, EncryptedSpool> file : output.files().entrySet()) {
         context.beginFile(file.getKey());

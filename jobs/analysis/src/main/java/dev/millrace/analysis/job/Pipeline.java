@@ -2,17 +2,17 @@ package dev.millrace.analysis.job;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.analysis.dialect.Doubt;
+import dev.millrace.analysis.dialect.OpenDoubts;
 import dev.millrace.analysis.io.BadRecording;
 import dev.millrace.analysis.io.Json;
 import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.io.Recording;
+import dev.millrace.analysis.layout.OtherFormats;
 import dev.millrace.analysis.report.Findings;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.signal.Signals;
 import dev.millrace.analysis.table.TableAnalysis;
-import dev.millrace.analysis.table.TableFile;
-import dev.millrace.analysis.template.Doubt;
-import dev.millrace.analysis.template.OpenDoubts;
 import dev.millrace.analysis.template.Template;
 import java.io.IOException;
 import java.util.List;
@@ -29,9 +29,9 @@ public final class Pipeline {
   /// rows, and nothing else.
   ///
   /// @throws IOException when temporary data can't be written
-  public static Report run(Recording recording, Template template, Output output)
-      throws IOException {
+  public static Report run(Recording recording, Template given, Output output) throws IOException {
     String file = recording.main().name();
+    Template template = given.forFile(file);
     var findings = new Findings();
     Report report;
     try {
@@ -39,7 +39,7 @@ public final class Pipeline {
         Signals.analyse(recording, template, output, findings);
       } else {
         TableAnalysis.run(
-            file, TableFile.of(recording.main(), template), template, output, findings);
+            file, OtherFormats.openTable(recording.main(), template), template, output, findings);
       }
       report = findings.report(file, template.name(), Optional.empty(), List.of());
     } catch (BadRecording | OpenDoubts e) {

@@ -1,11 +1,11 @@
 package dev.millrace.analysis.job;
 
+import dev.millrace.analysis.dialect.OpenDoubts;
 import dev.millrace.analysis.io.BadRecording;
 import dev.millrace.analysis.io.Source;
+import dev.millrace.analysis.layout.TableRedaction;
 import dev.millrace.analysis.signal.SignalRedaction;
 import dev.millrace.analysis.signal.Signals;
-import dev.millrace.analysis.table.TableRedaction;
-import dev.millrace.analysis.template.OpenDoubts;
 import dev.millrace.analysis.template.Template;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,7 +33,7 @@ public final class Redaction {
   /// The files as they may leave. Absent when they must stay, also when they can't be read.
   static Optional<List<Source>> of(
       List<Source> files, Template template, long mostLines, Runnable check) throws IOException {
-    if (!template.person().isEmpty()) {
+    if (!template.person().isEmpty() || template.files().isPresent()) {
       return Optional.empty();
     }
     try {

@@ -1,6 +1,6 @@
 package dev.millrace.analysis.report;
 
-import dev.millrace.analysis.template.Doubt;
+import dev.millrace.analysis.dialect.Doubt;
 import dev.millrace.base.Text;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,18 +31,18 @@ public final class Findings {
     kept += rows;
   }
 
-  public void duplicate() {
-    duplicates++;
+  public void duplicates(long rows) {
+    duplicates += rows;
   }
 
   public void rejected(long rows) {
     rejected += rows;
   }
 
-  /// Counts a row that is rejected because it contradicts a kept one.
-  public void conflict() {
-    conflicts++;
-    rejected++;
+  /// Counts rows that are rejected because they contradict a kept one.
+  public void conflicts(long rows) {
+    conflicts += rows;
+    rejected += rows;
   }
 
   public long rowsIn() {

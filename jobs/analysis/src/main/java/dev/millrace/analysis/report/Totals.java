@@ -11,6 +11,7 @@ import java.util.Optional;
 /// are those of the recordings that are done.
 ///
 /// @param warnings the first 1,000, each after the name of its recording
+/// @param leftOut the files of folders that belong to no recording, each with the reason
 public record Totals(
     int version,
     long done,
@@ -23,7 +24,8 @@ public record Totals(
     List<String> warnings,
     Map<String, Report.Channel> channels,
     List<Entry> recordings,
-    String notice) {
+    String notice,
+    Map<String, String> leftOut) {
   private static final int MOST_WARNINGS = 1000;
 
   /// The counts of one recording.
@@ -41,6 +43,7 @@ public record Totals(
     private final List<String> warnings = new ArrayList<>();
     private final Map<String, ChannelCounter> channels = new LinkedHashMap<>();
     private final Map<String, String> units = new HashMap<>();
+    private final Map<String, String> leftOut = new LinkedHashMap<>();
     private long conflicts;
 
     public void add(String name, Report report) {
@@ -74,6 +77,10 @@ public record Totals(
       entries.add(new Entry(name, Optional.of(failure), 0, 0, 0, 0));
     }
 
+    public void addLeftOut(Map<String, String> reasons) {
+      leftOut.putAll(reasons);
+    }
+
     public Totals totals() {
       List<Entry> done = entries.stream().filter(entry -> entry.failure().isEmpty()).toList();
       Map<String, Report.Channel> counted = new LinkedHashMap<>();
@@ -90,7 +97,8 @@ public record Totals(
           List.copyOf(warnings),
           counted,
           List.copyOf(entries),
-          Report.NOTICE);
+          Report.NOTICE,
+          leftOut);
     }
   }
 }

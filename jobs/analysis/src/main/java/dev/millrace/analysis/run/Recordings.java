@@ -1,13 +1,15 @@
 package dev.millrace.analysis.run;
 
+import dev.millrace.analysis.dialect.Doubt;
+import dev.millrace.analysis.dialect.TableFile;
 import dev.millrace.analysis.io.BadRecording;
 import dev.millrace.analysis.io.Recording;
 import dev.millrace.analysis.io.Source;
+import dev.millrace.analysis.layout.Layout;
+import dev.millrace.analysis.layout.OtherFormats;
+import dev.millrace.analysis.layout.Proposal;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.signal.Signals;
-import dev.millrace.analysis.table.Proposal;
-import dev.millrace.analysis.table.TableFile;
-import dev.millrace.analysis.template.Doubt;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.client.Files;
 import dev.millrace.model.BucketName;
@@ -24,6 +26,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /// Finds the recordings among files, and names them. Not thread-safe.
@@ -31,21 +36,33 @@ public final class Recordings {
   private static final Pattern ENDING =
       Pattern.compile("(?i)(?<=[^./])(?:\\.[a-z]{2,4})?(?:\\.gz|\\.zst)?$");
 
+  /// So many files that are left out are opened, to name their formats.
+  private static final int MOST_OPENED = 100;
+
+  /// The files that are not main files, by their whole paths.
+  private final Map<String, Other> others = new TreeMap<>();
+
   private final Map<String, Candidate> candidates = new LinkedHashMap<>();
 
   /// A recording with all its files, the main one first.
   ///
   /// @param name of the folder for its result
-  public record Found(String name, List<Source> files) {
+  /// @param place the whole path of the main file
+  public record Found(String name, String place, List<Source> files) {
+    /// The template with the settings for this recording.
+    public Template template(Template given) {
+      return given.forFile(place);
+    }
+
     /// Completes a template for this recording. That reads the first rows of a table, and more only
     /// while they leave something open.
     ///
     /// @throws BadRecording when it can't be analysed
-    public Proposal propose(Template given) {
+    public Proposal propose(Template given, Layout.Depth depth) {
       try {
         return Signals.isMain(files.getFirst().name())
-            ? new Proposal(given, List.of())
-            : Proposal.of(files.getFirst(), given);
+            ? new Proposal(given, List.of(), Optional.empty())
+            : Proposal.of(files.getFirst(), template(given), depth);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -54,12 +71,14 @@ public final class Recordings {
     /// The questions that must be answered first. A file that can't be read has none: it fails.
     public List<Doubt> doubts(Template given) {
       try {
-        return propose(given).doubts();
+        return propose(given, Layout.Depth.QUESTIONS).doubts();
       } catch (BadRecording e) {
         return List.of();
       }
     }
   }
+
+  private record Other(String path, Supplier<Source> file) {}
 
   private record Candidate(String place, String path, List<Source> files) {}
 
@@ -79,13 +98,54 @@ public final class Recordings {
   public static List<String> mainFiles(Collection<String> paths) {
     Set<String> all = new HashSet<>(paths);
     return paths.stream()
-        .filter(path -> {
-          String folder = path.substring(0, path.lastIndexOf('/') + 1);
-          return isMain(path.substring(folder.length()))
-              && !(all.contains(folder + Report.FILE) && all.contains(folder + "rejects.csv"));
-        })
+        .filter(path -> isMain(path.substring(path.lastIndexOf('/') + 1)) && !isResult(path, all))
         .sorted()
         .toList();
+  }
+
+  private static boolean isResult(String path, Set<String> all) {
+    String folder = path.replaceFirst("(?:charts/\\d+\\.levels|[^/]*)$", "");
+    return all.contains(folder + Report.FILE)
+        && (all.contains(folder + "rejects.csv")
+            || path.equals(folder + Report.FILE)
+            || path.equals(folder + "cohort.csv"));
+  }
+
+  /// Adds the recordings among the files of a folder, and notes the other files.
+  ///
+  /// @param folder the whole path of the folder, with a final `/`
+  /// @param open gives the file with a path in the folder
+  public void addFolder(String folder, Collection<String> paths, Function<String, Recording> open) {
+    Set<String> all = new HashSet<>(paths);
+    mainFiles(paths).forEach(path -> add(folder + path, path, open.apply(path)));
+    paths.stream()
+        .filter(path -> !isResult(path, all))
+        .forEach(path -> addOther(folder + path, path, () -> open.apply(path).main()));
+  }
+
+  /// Notes a file that is left out, unless it turns out to belong to a recording.
+  public void addOther(String place, String path, Supplier<Source> file) {
+    others.put(place, new Other(path, file));
+  }
+
+  /// The paths of the files that belong to no recording, each with the reason.
+  public Map<String, String> leftOut() {
+    Set<String> parts = parts();
+    Map<String, String> reasons = new LinkedHashMap<>();
+    others.forEach((place, other) -> {
+      if (!candidates.containsKey(place) && !parts.contains(place)) {
+        Optional<String> format =
+            reasons.size() < MOST_OPENED && OtherFormats.hasEnding(place)
+                ? OtherFormats.of(other.file().get())
+                : Optional.empty();
+        reasons.put(
+            reasons.containsKey(other.path()) ? place : other.path(),
+            format
+                .map(name -> "Millrace does not read " + name)
+                .orElse("its name is not that of a recording"));
+      }
+    });
+    return reasons;
   }
 
   /// Adds a file. The signal file of a WFDB record stands for its header.
@@ -129,21 +189,19 @@ public final class Recordings {
     Map<String, StoredSource> byPath = new HashMap<>();
     StoredSource.under(files, bucket, prefix)
         .forEach(file -> byPath.put(file.ref().key().value().substring(prefix.length()), file));
-    mainFiles(byPath.keySet()).forEach(path -> add(Objects.requireNonNull(byPath.get(path)), path));
+    addFolder(
+        bucket + "/" + prefix,
+        byPath.keySet(),
+        path -> {
+          StoredSource file = Objects.requireNonNull(byPath.get(path));
+          return new Recording(file, file::sibling);
+        });
   }
 
   /// The recordings, by name. Those whose names would be equal keep their endings, and if that is
   /// not enough, the folders in which they differ.
   public List<Found> found() {
-    Set<String> parts = new HashSet<>();
-    for (Candidate one : candidates.values()) {
-      String folder = one.place().substring(0, one.place().lastIndexOf('/') + 1);
-      one.files().stream()
-          .skip(1)
-          .map(part -> folder + part.name())
-          .filter(part -> !part.equals(one.place()))
-          .forEach(parts::add);
-    }
+    Set<String> parts = parts();
     List<Candidate> mains =
         candidates.values().stream().filter(one -> !parts.contains(one.place())).toList();
     Map<String, Integer> stems = new HashMap<>();
@@ -163,7 +221,7 @@ public final class Recordings {
               : paths.getOrDefault(one.path(), 0) == 1
                   ? one.path()
                   : one.place().substring(sharedFolder(one, mains));
-      found.add(new Found(name, one.files()));
+      found.add(new Found(name, one.place(), one.files()));
     }
     found.sort(Comparator.comparing(Found::name));
     return found;
@@ -183,5 +241,19 @@ public final class Recordings {
       }
     }
     return end;
+  }
+
+  /// The whole paths of the files that belong to the main file of another.
+  private Set<String> parts() {
+    Set<String> parts = new HashSet<>();
+    for (Candidate one : candidates.values()) {
+      String folder = one.place().substring(0, one.place().lastIndexOf('/') + 1);
+      one.files().stream()
+          .skip(1)
+          .map(part -> folder + part.name())
+          .filter(part -> !part.equals(one.place()))
+          .forEach(parts::add);
+    }
+    return parts;
   }
 }

@@ -1,8 +1,12 @@
 package dev.millrace.analysis.table;
 
+import dev.millrace.analysis.clock.TimeWriter;
 import dev.millrace.analysis.io.BadRecording;
-import dev.millrace.analysis.table.Reading.Cell;
-import dev.millrace.analysis.table.Reading.State;
+import dev.millrace.analysis.layout.Field;
+import dev.millrace.analysis.layout.Layout;
+import dev.millrace.analysis.vitals.Cells;
+import dev.millrace.analysis.vitals.Cells.Cell;
+import dev.millrace.analysis.vitals.Cells.State;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides among sorted readings which are kept. Not thread-safe.
@@ -17,57 +22,54 @@ import org.jspecify.annotations.Nullable;
 /// Of the rows with one key, a row that contradicts a kept value is a conflict. A row that adds
 /// nothing is a duplicate. Any other row is kept, with the cells that it adds.
 final class Duplicates implements ExternalSort.Sink {
+  private static final int MOST_TEXTS = 1000;
+
   private final String file;
   private final Layout layout;
-  private final TimeReader clock;
+  private final TimeWriter clock;
   private final Trace trace;
   private final boolean conflictFails;
   private final ExternalSort.Sink kept;
   private final Set<Integer> notCompared = new HashSet<>();
   private final Map<Integer, Cell> known = new HashMap<>();
+  private final Map<String, Long> lineOfText = new HashMap<>();
   private @Nullable Reading first;
 
   Duplicates(
-      String file,
-      Layout layout,
-      TimeReader clock,
-      Trace trace,
-      boolean conflictFails,
-      ExternalSort.Sink kept) {
-    this.file = file;
+      Layout layout, TimeWriter clock, Trace trace, boolean conflictFails, ExternalSort.Sink kept) {
+    this.file = layout.table().file();
     this.layout = layout;
     this.clock = clock;
     this.trace = trace;
     this.conflictFails = conflictFails;
     this.kept = kept;
-    for (int i = 0; i < layout.fieldOfColumn().size(); i++) {
-      if (layout.header().numbersRows(i)) {
-        notCompared.add(layout.fieldOfColumn().get(i));
-      }
-    }
+    IntStream.of(layout.fields().where(field -> field.use() == Field.Use.ROW_NUMBER))
+        .forEach(notCompared::add);
   }
 
   @Override
   public void add(Reading row) throws IOException {
     Reading earlier = first;
-    if (earlier == null
-        || earlier.micros() != row.micros()
-        || !earlier.labels().equals(row.labels())) {
+    if (earlier == null || !earlier.hasKeyOf(row)) {
       begin(row);
       return;
     }
+    if (!layout.header().wide() && row.cells().state(0) == State.TEXT) {
+      addText(row, earlier);
+      return;
+    }
     if (known.isEmpty()) {
-      earlier.cells().forEach(cell -> known.put(cell.field(), cell));
+      earlier.cells().list().forEach(cell -> known.put(cell.field(), cell));
     }
     List<Cell> added = new ArrayList<>();
-    for (Cell cell : row.cells()) {
+    for (Cell cell : row.cells().list()) {
       Cell before = known.get(cell.field());
       if (notCompared.contains(cell.field())) {
         continue;
       }
-      if (before == null || (cell.kept() && !before.kept())) {
+      if (before == null || (cell.state().kept() && !before.state().kept())) {
         added.add(cell);
-      } else if (cell.state() != State.MISSING && before.kept() && !cell.equals(before)) {
+      } else if (cell.state() != State.MISSING && before.state().kept() && !cell.equals(before)) {
         conflict(row, earlier);
         return;
       }
@@ -76,7 +78,7 @@ final class Duplicates implements ExternalSort.Sink {
       addDuplicate(row, earlier.line());
       return;
     }
-    if (added.size() < row.cells().size()) {
+    if (added.size() < row.cells().list().size()) {
       trace.note(
           row.line(),
           "",
@@ -84,12 +86,26 @@ final class Duplicates implements ExternalSort.Sink {
           text(row));
     }
     added.forEach(cell -> known.put(cell.field(), cell));
-    kept.add(new Reading(row.person(), row.micros(), row.labels(), row.line(), added));
+    kept.add(new Reading(row.series(), row.stretch(), row.micros(), row.line(), Cells.of(added)));
+  }
+
+  /// An item may have several texts at one time, as a list of ticked boxes does.
+  private void addText(Reading row, Reading earlier) throws IOException {
+    lineOfText.put(earlier.cells().text(0), earlier.line());
+    Long equal =
+        lineOfText.size() < MOST_TEXTS
+            ? lineOfText.putIfAbsent(row.cells().text(0), row.line())
+            : null;
+    if (equal == null) {
+      kept.add(row);
+    } else {
+      addDuplicate(row, equal);
+    }
   }
 
   /// Keeps a row although it may have the time of the one before.
   void addSample(Reading row) throws IOException {
-    if (first != null && first.micros() == row.micros() && first.labels().equals(row.labels())) {
+    if (first != null && first.hasKeyOf(row)) {
       trace.tally(
           "samples with the time of the one before are kept in the order of the file",
           row.line(),
@@ -104,12 +120,13 @@ final class Duplicates implements ExternalSort.Sink {
 
   /// The cells that are equal in a row and its duplicate.
   List<Cell> compared(Reading row) {
-    return row.cells().stream().filter(cell -> !notCompared.contains(cell.field())).toList();
+    return row.cells().list().stream().filter(cell -> !notCompared.contains(cell.field())).toList();
   }
 
   private void begin(Reading row) throws IOException {
     first = row;
     known.clear();
+    lineOfText.clear();
     kept.add(row);
   }
 
@@ -128,8 +145,9 @@ final class Duplicates implements ExternalSort.Sink {
     List<String> parts = new ArrayList<>(List.of(clock.write(row.micros())));
     parts.addAll(row.labels());
     row.cells()
+        .list()
         .forEach(
-            cell -> parts.add(layout.fields().get(cell.field()).name() + "=" + cell.written()));
+            cell -> parts.add(layout.fields().column(cell.field()).name() + "=" + cell.written()));
     return String.join(", ", parts);
   }
 }

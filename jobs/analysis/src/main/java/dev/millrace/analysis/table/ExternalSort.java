@@ -31,12 +31,14 @@ final class ExternalSort {
     void add(Reading reading) throws IOException;
   }
 
-  /// Sorted readings in blocks, each after its length. It is written first, and then read once.
+  /// Sorted readings in blocks, each after its length. It is written first, and then read any
+  /// number of times.
   private final class Run implements Sink {
     final EncryptedSpool spool = output.scratch();
     final int level;
     private ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
     private @Nullable DataInputStream in;
+    private long count;
     private long left;
 
     /// The reading that was written or read last.
@@ -48,13 +50,13 @@ final class ExternalSort {
 
     @Override
     public void add(Reading reading) throws IOException {
-      int most = Math.toIntExact(reading.heapBytes());
+      int most = reading.heapBytes();
       if (block.remaining() < most) {
         writeBlock();
         block = most > block.capacity() ? ByteBuffer.allocate(most) : block;
       }
       reading.write(block, last);
-      left++;
+      count++;
       last = reading;
     }
 
@@ -66,14 +68,19 @@ final class ExternalSort {
       }
     }
 
-    /// Reads the next reading into `last`. False at the end.
-    boolean advance() throws IOException {
+    /// Prepares to read from the beginning.
+    void rewind() throws IOException {
       if (in == null) {
         writeBlock();
-        block.limit(0);
-        in = new DataInputStream(spool.read());
       }
-      if (left == 0) {
+      block.limit(0);
+      in = new DataInputStream(spool.read());
+      left = count;
+    }
+
+    /// Reads the next reading into `last`. False at the end.
+    boolean advance() throws IOException {
+      if (in == null || left == 0) {
         return false;
       }
       if (!block.hasRemaining()) {
@@ -125,39 +132,58 @@ final class ExternalSort {
   private void mergeFullLevels() throws IOException {
     while (runs.size() >= FAN_IN && runs.get(runs.size() - FAN_IN).level == runs.getLast().level) {
       Run merged = new Run(runs.getLast().level + 1);
-      merge(runs.subList(runs.size() - FAN_IN, runs.size()), merged);
+      List<Run> full = runs.subList(runs.size() - FAN_IN, runs.size());
+      merge(full, merged);
+      discard(full);
       runs.add(merged);
     }
   }
 
-  /// Passes all readings on, in order.
-  void finish(Sink sink) throws IOException {
+  /// Passes all readings on, in order. None may be added afterwards.
+  void forEach(Sink sink) throws IOException {
     if (!batch.isEmpty()) {
       spill();
     }
     merge(runs, sink);
   }
 
-  private void merge(List<Run> sources, Sink sink) throws IOException {
-    PriorityQueue<Run> heads = new PriorityQueue<>(Comparator.comparing(Run::head, order));
-    for (Run run : sources) {
-      if (run.advance()) {
-        heads.add(run);
-      }
-    }
-    for (long done = 0; !heads.isEmpty(); done++) {
-      if (done % 1024 == 0) {
-        output.check();
-      }
-      Run run = heads.remove();
-      sink.add(run.head());
-      if (run.advance()) {
-        heads.add(run);
-      }
-    }
+  /// Like [#forEach], for the last time.
+  void finish(Sink sink) throws IOException {
+    forEach(sink);
+    discard();
+  }
+
+  void discard() throws IOException {
+    discard(runs);
+  }
+
+  private static void discard(List<Run> sources) throws IOException {
     for (Run run : sources) {
       run.spool.discard();
     }
     sources.clear();
+  }
+
+  private void merge(List<Run> sources, Sink sink) throws IOException {
+    PriorityQueue<Run> heads = new PriorityQueue<>(Comparator.comparing(Run::head, order));
+    for (Run run : sources) {
+      run.rewind();
+      if (run.advance()) {
+        heads.add(run);
+      }
+    }
+    Run run = heads.poll();
+    for (long done = 0; run != null; done++) {
+      if (done % 1024 == 0) {
+        output.check();
+      }
+      sink.add(run.head());
+      if (!run.advance()) {
+        run = heads.poll();
+      } else if (!heads.isEmpty() && order.compare(run.head(), heads.element().head()) > 0) {
+        heads.add(run);
+        run = heads.poll();
+      }
+    }
   }
 }

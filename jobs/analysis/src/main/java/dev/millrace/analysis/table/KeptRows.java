@@ -1,63 +1,67 @@
 package dev.millrace.analysis.table;
 
-import dev.millrace.analysis.io.CsvWriter;
+import dev.millrace.analysis.clock.TimeWriter;
+import dev.millrace.analysis.io.OrderedWork;
 import dev.millrace.analysis.io.Output;
-import dev.millrace.analysis.report.Findings;
-import dev.millrace.analysis.table.Reading.Cell;
-import dev.millrace.analysis.table.Reading.State;
-import dev.millrace.analysis.template.BuiltIn;
+import dev.millrace.analysis.layout.Fields;
+import dev.millrace.analysis.layout.Layout;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.vitals.Algorithm;
+import dev.millrace.analysis.vitals.Cells;
 import dev.millrace.analysis.vitals.Moment;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Writes `cleaned.csv`, and passes all values of one person and time to an algorithm. Not
-/// thread-safe.
-final class KeptRows implements ExternalSort.Sink {
+/// Writes `cleaned.csv`, and passes all values of one person and time to the algorithms. Both
+/// happen in blocks, on other slots if there are any. Not thread-safe.
+final class KeptRows implements ExternalSort.Sink, AutoCloseable {
   private static final int MOST_ROWS_AT_A_TIME = 256;
+  private static final int BLOCK_BYTES = 1 << 18;
 
-  private final Layout layout;
-  private final List<Column> columns;
-  private final TimeReader clock;
+  private final Fields fields;
   private final Trace trace;
-  private final Findings findings;
-  private final Algorithm algorithm;
-  private final CsvWriter cleaned;
-  private final List<Integer> written;
-  private final List<List<Integer>> companions;
-  private final List<Reading> moment = new ArrayList<>();
+  private final List<Algorithm> algorithms;
+  private final boolean samples;
+  private final boolean writesCleaned;
+  private final CleanedTable cleaned;
+  private final OrderedWork<byte[]> writing;
+  private final OrderedWork<Integer> computing;
+
+  /// For each field, the values that mean a loose sensor only when another sensor is loose too.
+  private final double[][] doubtfulCodes;
+
+  private List<Reading> rows = new ArrayList<>();
+  private List<Moment> moments = new ArrayList<>();
+  private int momentStart;
+  private int blockBytes;
   private long damaged;
 
+  /// @param samples whether rows with one time follow each other, and are not parts of one moment
   KeptRows(
       Layout layout,
-      TimeReader clock,
+      TimeWriter clock,
       Trace trace,
       Output output,
-      Findings findings,
-      Algorithm algorithm)
+      List<Algorithm> algorithms,
+      boolean samples)
       throws IOException {
-    this.layout = layout;
-    this.columns = layout.fields().all();
-    this.clock = clock;
+    this.fields = layout.fields();
     this.trace = trace;
-    this.findings = findings;
-    this.algorithm = algorithm;
-    this.written = layout.fieldOfColumn().stream().filter(field -> field >= 0).toList();
-    this.companions =
-        columns.stream()
-            .map(column -> column.noSignalWith().stream().map(layout.fields()::find).toList())
-            .toList();
-    Header header = layout.header();
-    List<String> names = new ArrayList<>(List.of(clock.hasCalendar() ? "Time" : "Time [s]"));
-    header.person().forEach(column -> names.add(header.name(column)));
-    header.key().forEach(column -> names.add(header.name(column)));
-    if (header.channel() >= 0) {
-      names.addAll(List.of("channel", "value", "unit"));
-    }
-    written.forEach(field -> names.add(BuiltIn.heading(columns.get(field))));
-    this.cleaned = output.csv("cleaned.csv", names.toArray(String[]::new));
+    this.algorithms = algorithms;
+    this.samples = samples;
+    this.writesCleaned = layout.template().writesCleaned();
+    this.cleaned = new CleanedTable(layout, clock);
+    OutputStream file =
+        writesCleaned ? output.create("cleaned.csv") : OutputStream.nullOutputStream();
+    cleaned.writeHeader(file);
+    this.writing = output.inParallel(file::write);
+    this.computing = output.inSequence(trace::kept);
+    this.doubtfulCodes =
+        fields.all().stream()
+            .map(field -> field.column().noSignal().stream().mapToDouble(code -> code).toArray())
+            .toArray(double[][]::new);
   }
 
   /// The kept rows that have a text in place of a number.
@@ -67,106 +71,133 @@ final class KeptRows implements ExternalSort.Sink {
 
   @Override
   public void add(Reading row) throws IOException {
-    if (!moment.isEmpty()) {
-      Reading first = moment.getFirst();
-      boolean same = first.micros() == row.micros() && first.person().equals(row.person());
-      if (!same || layout.lead() >= 0 || moment.size() == MOST_ROWS_AT_A_TIME) {
-        flush();
+    if (!rows.isEmpty()
+        && (samples
+            || !row.simultaneous(rows.getLast())
+            || rows.size() - momentStart == MOST_ROWS_AT_A_TIME)) {
+      endMoment();
+      if (blockBytes >= BLOCK_BYTES) {
+        endBlock();
       }
     }
-    moment.add(row);
+    rows.add(row);
+    blockBytes += row.heapBytes();
   }
 
-  void flush() throws IOException {
-    if (moment.isEmpty()) {
-      return;
+  /// Completes the file and the algorithms, after at least one row.
+  void finish() throws IOException {
+    endMoment();
+    endBlock();
+    writing.finish();
+    computing.finish();
+    for (Algorithm algorithm : algorithms) {
+      algorithm.finish();
     }
-    List<Moment.Value> values = new ArrayList<>();
-    String time = clock.write(moment.getFirst().micros());
-    for (Reading row : moment) {
-      int first = values.size();
-      boolean text = false;
-      for (Cell cell : row.cells()) {
-        values.add(value(row, cell));
-        text |= cell.state() == State.NOT_A_NUMBER;
-      }
-      damaged += text ? 1 : 0;
-      findings.kept(1);
-      write(time, row, values.subList(first, values.size()));
-    }
-    algorithm.add(new Moment(moment.getFirst().person(), moment.getFirst().micros(), values));
-    moment.clear();
   }
 
-  private Moment.Value value(Reading row, Cell cell) throws IOException {
-    Column column = columns.get(cell.field());
-    State state = cell.state();
-    if (cell.kept()
-        && !column.noSignalWith().isEmpty()
-        && column.noSignal().contains(cell.value())) {
-      if (anyWithoutSignal(companions.get(cell.field()))) {
-        state = State.NO_SIGNAL;
-      } else {
-        trace.tally(
-            column.name() + ": kept, but may mean a loose sensor", row.line(), cell.written());
+  private void endMoment() throws IOException {
+    for (int i = momentStart; i < rows.size(); i++) {
+      check(rows.get(i));
+    }
+    Reading last = rows.getLast();
+    moments.add(
+        new Moment(
+            last.person(),
+            last.micros(),
+            momentStart + 1 == rows.size() ? last.cells() : cellsOfMoment()));
+    momentStart = rows.size();
+  }
+
+  private Cells cellsOfMoment() {
+    var all = new Cells(rows.size() - momentStart);
+    for (Reading row : rows.subList(momentStart, rows.size())) {
+      Cells cells = row.cells();
+      for (int i = 0; i < cells.size(); i++) {
+        all.add(cells.field(i), cells.state(i), cells.number(i), "");
       }
     }
+    return all;
+  }
+
+  private void endBlock() throws IOException {
+    List<Reading> blockRows = rows;
+    List<Moment> blockMoments = moments;
+    computing.add(() -> {
+      for (Algorithm algorithm : algorithms) {
+        for (Moment moment : blockMoments) {
+          algorithm.add(moment);
+        }
+      }
+      return blockRows.size();
+    });
+    if (writesCleaned) {
+      writing.add(() -> cleaned.format(blockRows));
+    }
+    rows = new ArrayList<>(blockRows.size());
+    moments = new ArrayList<>(blockMoments.size());
+    momentStart = 0;
+    blockBytes = 0;
+  }
+
+  private void check(Reading row) throws IOException {
+    Cells cells = row.cells();
+    boolean text = false;
+    for (int i = 0; i < cells.size(); i++) {
+      for (double code : doubtfulCodes[cells.field(i)]) {
+        if (cells.value(i) == code) {
+          decideCode(row, i);
+        }
+      }
+      if (cells.state(i) != Cells.State.VALUE) {
+        note(row.line(), cells.get(i));
+        text |= cells.state(i) == Cells.State.NOT_A_NUMBER;
+      }
+    }
+    damaged += text ? 1 : 0;
+  }
+
+  private void decideCode(Reading row, int index) {
+    Column column = fields.column(row.cells().field(index));
+    boolean loose =
+        cellsOfMoment().list().stream()
+            .filter(cell -> cell.state() == Cells.State.NO_SIGNAL)
+            .map(cell -> Column.fold(fields.column(cell.field()).name()))
+            .anyMatch(
+                name -> column.noSignalWith().stream().map(Column::fold).anyMatch(name::equals));
+    if (loose) {
+      row.cells().change(index, Cells.State.NO_SIGNAL);
+    } else {
+      trace.tally(
+          column.name() + ": kept, but may mean a loose sensor",
+          row.line(),
+          row.cells().get(index).written());
+    }
+  }
+
+  private void note(long line, Cells.Cell cell) throws IOException {
+    Column column = fields.column(cell.field());
     String reason =
-        switch (state) {
-          case VALUE, TEXT, MISSING -> "";
+        switch (cell.state()) {
+          case VALUE, MISSING -> "";
+          case TEXT ->
+              column.numeric()
+                  ? "kept as text, and left out of the figures"
+                  : column.news2().isPresent() && Double.isNaN(cell.number())
+                      ? "not understood, so NEWS2 lacks it"
+                      : "";
           case FLAGGED -> "flagged, outside the range";
           case NO_SIGNAL -> "dropped, no signal";
           case IMPOSSIBLE -> "dropped, outside the range";
           case NOT_A_NUMBER -> "dropped, not a number";
         };
     if (!reason.isEmpty()) {
-      trace.value(row.line(), column.name(), reason, cell.written());
+      trace.value(line, column.name(), reason, cell.written());
     }
-    return switch (state) {
-      case VALUE, TEXT ->
-          new Moment.Value(cell.field(), Moment.Status.KEPT, cell.value(), cell.text());
-      case FLAGGED -> new Moment.Value(cell.field(), Moment.Status.FLAGGED, cell.value(), "");
-      case MISSING -> new Moment.Value(cell.field(), Moment.Status.MISSING, Double.NaN, "");
-      case NO_SIGNAL, IMPOSSIBLE, NOT_A_NUMBER ->
-          new Moment.Value(cell.field(), Moment.Status.DROPPED, Double.NaN, "");
-    };
   }
 
-  private boolean anyWithoutSignal(List<Integer> fields) {
-    return moment.stream()
-        .flatMap(row -> row.cells().stream())
-        .anyMatch(cell -> cell.state() == State.NO_SIGNAL && fields.contains(cell.field()));
-  }
-
-  /// The values of a row are in the order of its columns, after that of a row's own channel.
-  private void write(String time, Reading row, List<Moment.Value> values) throws IOException {
-    cleaned.text(time);
-    row.labels().forEach(cleaned::text);
-    int next = 0;
-    if (layout.header().channel() >= 0) {
-      boolean measured = !values.isEmpty() && !written.contains(values.getFirst().field());
-      if (measured) {
-        write(values.getFirst());
-        cleaned.text(columns.get(values.get(next++).field()).unit().orElse(""));
-      } else {
-        cleaned.text("").text("");
-      }
-    }
-    for (int field : written) {
-      if (next < values.size() && values.get(next).field() == field) {
-        write(values.get(next++));
-      } else {
-        cleaned.text("");
-      }
-    }
-    cleaned.endRow();
-  }
-
-  private void write(Moment.Value value) {
-    if (value.text().isEmpty()) {
-      cleaned.number(value.number());
-    } else {
-      cleaned.text(value.text());
-    }
+  @Override
+  public void close() {
+    computing.close();
+    writing.close();
   }
 }

@@ -1,8 +1,6 @@
 package dev.millrace.analysis.table;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.millrace.analysis.io.CsvWriter;
+import dev.millrace.analysis.vitals.Cells;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,44 +9,26 @@ import org.jspecify.annotations.Nullable;
 
 /// One row of a table after its checks.
 ///
-/// @param labels the cells that identify it besides the time: those of the person, of the key, and
-///   the channel when each measurement has its own row
-/// @param cells those that are not empty
-record Reading(String person, long micros, List<String> labels, long line, List<Cell> cells) {
-  enum State {
-    VALUE,
-    FLAGGED,
-    TEXT,
-    MISSING,
-    NO_SIGNAL,
-    IMPOSSIBLE,
-    NOT_A_NUMBER
-  }
+/// @param stretch how often the clock of its series was set back before it
+record Reading(Series series, int stretch, long micros, long line, Cells cells) {
+  private static final short SAME_SERIES = -1;
 
-  /// The content of one field.
+  /// The rows whose times follow each other.
   ///
-  /// @param value NaN for a text
-  /// @param text only for a text
-  record Cell(int field, State state, double value, String text) {
-    boolean kept() {
-      return state == State.VALUE || state == State.FLAGGED || state == State.TEXT;
-    }
+  /// @param labels the cells of the person and of the key, and the channel when each measurement
+  ///   has its own row
+  record Series(String person, List<String> labels) {}
 
-    String written() {
-      return text.isEmpty() ? CsvWriter.plain(value) : text;
-    }
-  }
-
-  private static final short SAME_NAMES = -1;
-  private static final List<State> STATES = List.of(State.values());
-
-  /// By person, time and key, and then by line.
+  /// By person, stretch, time and key, and then by line.
   static Comparator<Reading> order(boolean lastLineFirst) {
     return (a, b) -> {
-      int order = a.person.compareTo(b.person);
+      int order =
+          a.person().equals(b.person())
+              ? Integer.compare(a.stretch, b.stretch)
+              : a.person().compareTo(b.person());
       order = order != 0 ? order : Long.compare(a.micros, b.micros);
-      for (int i = 0; order == 0 && i < a.labels.size(); i++) {
-        order = a.labels.get(i).compareTo(b.labels.get(i));
+      for (int i = 0; order == 0 && i < a.labels().size(); i++) {
+        order = a.labels().get(i).compareTo(b.labels().get(i));
       }
       return order != 0
           ? order
@@ -56,77 +36,56 @@ record Reading(String person, long micros, List<String> labels, long line, List<
     };
   }
 
+  String person() {
+    return series.person();
+  }
+
+  List<String> labels() {
+    return series.labels();
+  }
+
+  /// Whether both are of one person at one time.
+  boolean simultaneous(Reading other) {
+    return micros == other.micros && stretch == other.stretch && person().equals(other.person());
+  }
+
+  boolean hasKeyOf(Reading other) {
+    return simultaneous(other) && series.equals(other.series);
+  }
+
   /// An upper estimate of its size on the heap.
-  long heapBytes() {
-    long bytes = 160 + 3L * person.length();
-    for (String label : labels) {
-      bytes += 48 + 3L * label.length();
-    }
-    for (Cell cell : cells) {
-      bytes += cell.text.isEmpty() ? 40 : 88 + 3L * cell.text.length();
+  int heapBytes() {
+    int bytes = 96 + 3 * person().length() + cells.heapBytes();
+    for (int i = 0; i < labels().size(); i++) {
+      bytes += 48 + 3 * labels().get(i).length();
     }
     return bytes;
   }
 
   /// Writes at most [#heapBytes].
   ///
-  /// @param before the reading that was written last, whose names are not repeated
+  /// @param before the reading that was written last, whose series is not repeated
   void write(ByteBuffer out, @Nullable Reading before) {
-    if (before != null && person.equals(before.person) && labels.equals(before.labels)) {
-      out.putShort(SAME_NAMES);
+    if (before != null && stretch == before.stretch && series.equals(before.series)) {
+      out.putShort(SAME_SERIES);
     } else {
-      out.putShort((short) labels.size());
-      writeText(out, person);
-      labels.forEach(label -> writeText(out, label));
+      out.putShort((short) labels().size()).putInt(stretch);
+      Cells.writeText(out, person());
+      labels().forEach(label -> Cells.writeText(out, label));
     }
-    out.putLong(micros).putLong(line).putShort((short) cells.size());
-    for (Cell cell : cells) {
-      out.put((byte) cell.field).put((byte) STATES.indexOf(cell.state));
-      if (cell.state == State.TEXT || cell.state == State.NOT_A_NUMBER) {
-        writeText(out, cell.text);
-      } else {
-        out.putDouble(cell.value);
-      }
-    }
+    cells.write(out.putLong(micros).putLong(line));
   }
 
   static Reading read(ByteBuffer in, @Nullable Reading before) {
     int labelCount = in.getShort();
-    String person;
-    List<String> labels;
-    if (before != null && labelCount == SAME_NAMES) {
-      person = before.person;
-      labels = before.labels;
-    } else {
-      person = readText(in);
-      labels = new ArrayList<>(labelCount);
-      while (labels.size() < labelCount) {
-        labels.add(readText(in));
-      }
+    if (before != null && labelCount == SAME_SERIES) {
+      return new Reading(before.series, before.stretch, in.getLong(), in.getLong(), Cells.read(in));
     }
-    long micros = in.getLong();
-    long line = in.getLong();
-    int cellCount = in.getShort();
-    List<Cell> cells = new ArrayList<>(cellCount);
-    while (cells.size() < cellCount) {
-      int field = Byte.toUnsignedInt(in.get());
-      State state = STATES.get(in.get());
-      cells.add(
-          state == State.TEXT || state == State.NOT_A_NUMBER
-              ? new Cell(field, state, Double.NaN, readText(in))
-              : new Cell(field, state, in.getDouble(), ""));
+    int stretch = in.getInt();
+    var series = new Series(Cells.readText(in), new ArrayList<>(labelCount));
+    while (series.labels().size() < labelCount) {
+      series.labels().add(Cells.readText(in));
     }
-    return new Reading(person, micros, labels, line, cells);
-  }
-
-  private static void writeText(ByteBuffer out, String text) {
-    byte[] bytes = text.getBytes(UTF_8);
-    out.putInt(bytes.length).put(bytes);
-  }
-
-  private static String readText(ByteBuffer in) {
-    byte[] bytes = new byte[in.getInt()];
-    in.get(bytes);
-    return new String(bytes, UTF_8);
+    return new Reading(series, stretch, in.getLong(), in.getLong(), Cells.read(in));
   }
 }

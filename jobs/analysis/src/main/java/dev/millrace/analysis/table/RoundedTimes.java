@@ -1,5 +1,7 @@
 package dev.millrace.analysis.table;
 
+import dev.millrace.analysis.clock.SampleClock;
+import dev.millrace.analysis.vitals.Cells;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -43,6 +45,7 @@ final class RoundedTimes implements ExternalSort.Sink {
   }
 
   private final SampleClock clock;
+  private final boolean even;
   private final Duplicates duplicates;
   private final List<Entry> stamp = new ArrayList<>();
   private final List<Entry> waiting = new ArrayList<>();
@@ -52,7 +55,10 @@ final class RoundedTimes implements ExternalSort.Sink {
   private double surplus;
   private int ties;
 
-  RoundedTimes(SampleClock clock, Duplicates duplicates) {
+  /// @param even whether the rate is steady. Otherwise only rows from another part of the file are
+  ///   duplicates
+  RoundedTimes(SampleClock clock, boolean even, Duplicates duplicates) {
+    this.even = even;
     this.clock = clock;
     this.duplicates = duplicates;
     this.stepMicros = clock.stepMicros();
@@ -62,7 +68,7 @@ final class RoundedTimes implements ExternalSort.Sink {
   public void add(Reading row) throws IOException {
     if (!stamp.isEmpty()) {
       Reading last = stamp.getLast().row;
-      if (!last.labels().equals(row.labels())) {
+      if (!last.labels().equals(row.labels()) || last.stretch() != row.stretch()) {
         finish();
       } else if (last.micros() != row.micros()) {
         long step = row.micros() - last.micros();
@@ -88,7 +94,7 @@ final class RoundedTimes implements ExternalSort.Sink {
   private void endStamp(long nextStepMicros) throws IOException {
     double fitting = clock.samples(stepMicros + nextStepMicros) / 2;
     stepMicros = nextStepMicros;
-    if (Math.abs(fitting - 1) < 0.001) {
+    if (even && Math.abs(fitting - 1) < 0.001) {
       stamp.forEach(entry -> entry.verdict = Verdict.BY_KEY);
     } else {
       surplus += (stamp.size() == 1 ? 1 : markEqualRows()) - fitting;
@@ -108,7 +114,7 @@ final class RoundedTimes implements ExternalSort.Sink {
 
   /// Returns the number of rows that may be samples.
   private int markEqualRows() {
-    Map<List<Reading.Cell>, Long> lines = new HashMap<>();
+    Map<List<Cells.Cell>, Long> lines = new HashMap<>();
     long lastLine = stamp.getFirst().row.line();
     boolean far = false;
     int samples = 0;
@@ -122,7 +128,9 @@ final class RoundedTimes implements ExternalSort.Sink {
           entry.verdict = Verdict.DUPLICATE;
           continue;
         }
-        doubtful.add(entry);
+        if (even) {
+          doubtful.add(entry);
+        }
       }
       samples++;
     }

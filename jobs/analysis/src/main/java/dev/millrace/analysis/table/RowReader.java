@@ -1,162 +1,176 @@
 package dev.millrace.analysis.table;
 
-import dev.millrace.analysis.table.Reading.Cell;
-import dev.millrace.analysis.table.Reading.State;
+import dev.millrace.analysis.clock.TimeParser;
+import dev.millrace.analysis.dialect.DateText;
+import dev.millrace.analysis.dialect.PlainCells;
+import dev.millrace.analysis.dialect.Rows;
+import dev.millrace.analysis.dialect.Table;
+import dev.millrace.analysis.layout.Field;
+import dev.millrace.analysis.layout.Fields;
+import dev.millrace.analysis.layout.Header;
+import dev.millrace.analysis.layout.Layout;
+import dev.millrace.analysis.layout.MissingCodes;
+import dev.millrace.analysis.layout.TimeColumns;
+import dev.millrace.analysis.layout.Timing;
 import dev.millrace.analysis.template.Column;
-import dev.millrace.analysis.template.Template;
-import java.io.IOException;
+import dev.millrace.analysis.vitals.Cells;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks each row of a table against the template. Not thread-safe.
+/// Checks rows against the template, as far as a row does not depend on others. Thread-safe.
 final class RowReader {
-  private static final int MOST_CHARS = 20_000;
-  private static final int MOST_SPELLINGS = 4096;
+  private static final int MOST_CHARS = 200_000;
 
-  private final Layout layout;
+  /// What a row turned out to be.
+  sealed interface Outcome {}
+
+  /// A row with all that it needs.
+  ///
+  /// @param stamp of the [TimeParser]
+  record Valid(long line, String text, Reading.Series series, long stamp, Cells cells)
+      implements Outcome {}
+
+  record Rejected(Rows.Line line, String reason) implements Outcome {}
+
+  record TitleOrHeader(Rows.Line line) implements Outcome {}
+
   private final Header header;
   private final Fields fields;
-  private final TimeReader clock;
-  private final Trace trace;
-  private final MissingCodes missing;
-  private final char mark;
-  private final Map<List<String>, Integer> channels = new HashMap<>();
+  private final TimeColumns time;
+  private final TimeParser parser;
+  private final int[] labelColumns;
+  private final int[] columns;
+  private final CellReader[][] ofColumns;
+  private final Map<Header.Item, CellReader[]> ofItems = new HashMap<>();
+  private final Map<Header.Item, String> channels = new HashMap<>();
 
-  RowReader(Layout layout, Template template, TimeReader clock, Trace trace) {
-    this.layout = layout;
+  RowReader(Layout layout) {
+    Timing timing = layout.timing().orElseThrow();
     this.header = layout.header();
     this.fields = layout.fields();
-    this.clock = clock;
-    this.trace = trace;
-    this.missing = new MissingCodes(template);
-    this.mark = Layout.mark(layout.decimal());
-  }
-
-  /// Names the rows whose times follow each other.
-  static String series(Header header, List<String> cells) {
-    if (header.channel() < 0 && header.key().isEmpty() && header.person().size() == 1) {
-      return cells.get(header.person().getFirst());
-    }
-    StringBuilder name = new StringBuilder(header.channel() < 0 ? "" : cells.get(header.channel()));
-    header.person().forEach(column -> name.append('\n').append(cells.get(column)));
-    header.key().forEach(column -> name.append('\n').append(cells.get(column)));
-    return name.toString();
-  }
-
-  /// The reading, or null when the row was rejected.
-  @Nullable Reading read(Rows.Line row) throws IOException {
-    List<String> texts = row.cells();
-    if (row.text().length() > MOST_CHARS) {
-      return reject(row, "more than 20,000 characters");
-    }
-    if (!layout.evidence().fits(row)) {
-      return reject(
-          row,
-          texts.size() < header.headings().size()
-              ? "fewer cells than the header"
-              : "more cells than the header");
-    }
-    List<String> labels = new ArrayList<>();
-    header.person().forEach(column -> labels.add(texts.get(column)));
-    String person = labels.size() == 1 ? labels.getFirst() : String.join(" / ", labels);
-    if (!labels.isEmpty() && Collections.frequency(labels, "") == labels.size()) {
-      return reject(row, "no person");
-    }
-    long micros = clock.read(header.timeOf(texts), series(header, texts), row.number());
-    if (micros == TimeReader.NONE) {
-      return reject(row, texts.get(header.time()).isEmpty() ? "no time" : "not a valid time");
-    }
-    header.key().forEach(column -> labels.add(texts.get(column)));
-    List<Cell> cells = new ArrayList<>(texts.size());
-    if (header.channel() >= 0) {
-      int field = channel(texts);
-      if (field < 0) {
-        return reject(row, "no channel, or another unit than in its first row");
-      }
-      labels.add(fields.get(field).name());
-      cells.add(cell(field, texts.get(header.value())));
-    }
-    for (int i = 0; i < header.headings().size(); i++) {
-      int field = layout.fieldOfColumn().get(i);
-      if (field >= 0 && !texts.get(i).isEmpty()) {
-        cells.add(cell(field, texts.get(i)));
-      }
-    }
-    for (Cell cell : cells) {
-      Column column = fields.get(cell.field());
-      if (cell.state() == State.IMPOSSIBLE
-          && column.outside().equals(Optional.of(Column.Outside.REJECT))) {
-        return reject(row, column.name() + " is outside its range");
-      }
-    }
-    if (row.text().indexOf('\uFFFD') >= 0) {
-      trace.value(
-          row.number(),
-          "text",
-          "bytes of another encoding were replaced: set dialect.encoding",
-          row.text());
-    }
-    return new Reading(person, micros, labels, row.number(), cells);
-  }
-
-  private @Nullable Reading reject(Rows.Line row, String reason) throws IOException {
-    trace.reject(row.number(), reason, row.text());
-    return null;
-  }
-
-  /// The field of a row that is one measurement, or -1.
-  private int channel(List<String> texts) {
-    List<String> spelling =
-        List.of(texts.get(header.channel()), header.unit() < 0 ? "" : texts.get(header.unit()));
-    if (channels.size() > MOST_SPELLINGS) {
-      channels.clear();
-    }
-    return channels.computeIfAbsent(
-        spelling,
-        _ -> {
-          Column rules =
-              fields.rules(
-                  Heading.of(spelling.get(0)).withUnit(spelling.get(1)), Column.Type.NUMBER);
-          if (Column.fold(rules.name()).isEmpty()) {
-            return -1;
-          }
-          int known = fields.find(rules.name());
-          if (known < 0) {
-            return fields.add(rules);
-          }
-          Optional<String> unit = fields.get(known).unit();
-          boolean same =
-              spelling.get(1).isEmpty()
-                  || unit.isEmpty()
-                  || unit.map(Column::fold).equals(rules.unit().map(Column::fold));
-          return same && !layout.fieldOfColumn().contains(known) ? known : -1;
+    this.time = timing.columns();
+    this.parser = new TimeParser(timing.clock());
+    this.labelColumns =
+        Stream.concat(header.person().stream(), header.key().stream())
+            .mapToInt(column -> column)
+            .toArray();
+    this.columns = fields.ofColumns().keySet().stream().mapToInt(column -> column).toArray();
+    var missing = new MissingCodes(layout.template());
+    Function<List<Integer>, CellReader[]> readers =
+        own ->
+            own.stream()
+                .map(field ->
+                    new CellReader(
+                        field,
+                        layout.fields().all().get(field),
+                        !layout.header().wide(),
+                        missing,
+                        timing.clock().mark()))
+                .toArray(CellReader[]::new);
+    this.ofColumns = fields.ofColumns().values().stream().map(readers).toArray(CellReader[][]::new);
+    fields
+        .ofItems()
+        .forEach((item, own) -> {
+          ofItems.put(item, readers.apply(own));
+          channels.put(item, own.size() > 1 ? item.name() : fields.column(own.getFirst()).name());
         });
   }
 
-  private Cell cell(int field, String text) {
-    Column column = fields.get(field);
-    double value = column.numeric() ? Numbers.parse(text, mark) : Double.NaN;
-    if (text.isEmpty()
-        || ((column.numeric() || column.news2().isPresent()) && missing.has(text, value))) {
-      return new Cell(field, State.MISSING, Double.NaN, "");
+  /// Reads rows, and removes each from the queue, so that its cells can be collected at once.
+  List<Outcome> read(Queue<Table.Row> rows) {
+    List<Outcome> outcomes = new ArrayList<>(rows.size());
+    Reading.Series last = null;
+    for (Table.Row row; (row = rows.poll()) != null; ) {
+      Outcome outcome = row.isData() ? read(row, last) : new TitleOrHeader(row.line());
+      last = outcome instanceof Valid valid ? valid.series() : last;
+      outcomes.add(outcome);
     }
-    if (Double.isNaN(value)) {
-      return new Cell(field, column.numeric() ? State.NOT_A_NUMBER : State.TEXT, value, text);
+    return outcomes;
+  }
+
+  private Outcome read(Table.Row row, Reading.@Nullable Series last) {
+    Rows.Line line = row.line();
+    if (line.text().length() > MOST_CHARS) {
+      return new Rejected(line, "more than 200,000 characters");
     }
-    State state = State.VALUE;
-    if (column.noSignalWith().isEmpty() && column.noSignal().contains(value)) {
-      state = State.NO_SIGNAL;
-    } else if (!column.inRange(value)) {
-      state =
-          column.outside().equals(Optional.of(Column.Outside.FLAG))
-              ? State.FLAGGED
-              : State.IMPOSSIBLE;
+    List<String> texts = row.cells();
+    if (texts == null) {
+      return new Rejected(line, (row.tooLong() ? "more" : "fewer") + " cells than the header");
     }
-    return new Cell(field, state, value, "");
+    Reading.Series series = last != null && continues(last, texts) ? last : series(texts);
+    if (series == null) {
+      return new Rejected(line, "no person");
+    }
+    long stamp = parser.parse(time.text(texts));
+    if (stamp == DateText.NONE) {
+      return new Rejected(line, time.text(texts).isEmpty() ? "no time" : "not a valid time");
+    }
+    var cells = new Cells(Math.min(columns.length, 64));
+    if (!header.wide()) {
+      CellReader[] item = ofItems.get(header.item(texts));
+      if (item == null) {
+        return new Rejected(line, "no channel");
+      }
+      read(texts.get(header.value()), item, cells);
+    }
+    for (int i = 0; i < columns.length; i++) {
+      if (ofColumns[i][0].readNumber(texts, columns[i], cells)) {
+        continue;
+      }
+      String text = texts.get(columns[i]);
+      if (!ofColumns[i][0].isEmpty(text)) {
+        read(text, ofColumns[i], cells);
+      }
+    }
+    for (int i = 0; i < cells.size(); i++) {
+      if (cells.state(i) == Cells.State.IMPOSSIBLE
+          && fields.column(cells.field(i)).outside().equals(Optional.of(Column.Outside.REJECT))) {
+        return new Rejected(line, fields.column(cells.field(i)).name() + " is outside its range");
+      }
+    }
+    return new Valid(line.number(), line.text(), series, stamp, cells);
+  }
+
+  private static void read(String text, CellReader[] readers, Cells into) {
+    List<String> parts = readers.length == 1 ? List.of() : Field.pressures(text);
+    if (parts.isEmpty()) {
+      readers[0].read(text, into);
+    }
+    for (int i = 0; i < Math.min(parts.size(), readers.length); i++) {
+      readers[i].read(parts.get(i), into);
+    }
+  }
+
+  private boolean continues(Reading.Series series, List<String> texts) {
+    for (int i = 0; i < labelColumns.length; i++) {
+      if (!PlainCells.has(texts, labelColumns[i], series.labels().get(i))) {
+        return false;
+      }
+    }
+    return header.wide();
+  }
+
+  /// Null when the row lacks its person.
+  private Reading.@Nullable Series series(List<String> texts) {
+    List<String> labels = new ArrayList<>(labelColumns.length + 1);
+    for (int column : labelColumns) {
+      labels.add(texts.get(column));
+    }
+    if (!header.wide()) {
+      labels.add(channels.getOrDefault(header.item(texts), ""));
+    }
+    List<String> person = labels.subList(0, header.person().size());
+    return !person.isEmpty() && Collections.frequency(person, "") == person.size()
+        ? null
+        : new Reading.Series(
+            person.size() == 1 ? person.getFirst() : String.join(" / ", person), labels);
   }
 }

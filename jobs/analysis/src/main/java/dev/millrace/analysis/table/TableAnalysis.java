@@ -1,21 +1,75 @@
 package dev.millrace.analysis.table;
 
+import dev.millrace.analysis.clock.RowClock;
+import dev.millrace.analysis.clock.TimeReader;
+import dev.millrace.analysis.clock.TimeWriter;
+import dev.millrace.analysis.dialect.DateText;
+import dev.millrace.analysis.dialect.Rows;
+import dev.millrace.analysis.dialect.Table;
 import dev.millrace.analysis.io.BadRecording;
 import dev.millrace.analysis.io.CsvWriter;
+import dev.millrace.analysis.io.OrderedWork;
 import dev.millrace.analysis.io.Output;
+import dev.millrace.analysis.layout.Field;
+import dev.millrace.analysis.layout.Fields;
+import dev.millrace.analysis.layout.Layout;
+import dev.millrace.analysis.layout.Timing;
 import dev.millrace.analysis.report.Findings;
-import dev.millrace.analysis.template.OpenDoubts;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.vitals.Algorithm;
 import dev.millrace.analysis.vitals.Timeline;
 import dev.millrace.analysis.vitals.VitalSigns;
 import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/// The pipeline for a table: check the rows, sort them, remove duplicates, run the algorithm.
+/// The pipeline for a table: check the rows, sort them, remove duplicates, run the algorithms.
 public final class TableAnalysis {
   private static final long SORT_BYTES = 8 << 20;
+  private static final int BLOCK_CHARS = 1 << 15;
 
-  private TableAnalysis() {}
+  /// What a row takes on the heap besides its text, in the measure of [#BLOCK_CHARS].
+  private static final int ROW_CHARS = 32;
+
+  private final String file;
+  private final Layout layout;
+  private final Timing timing;
+  private final Output output;
+  private final Findings findings;
+  private final Template.Conflict conflict;
+  private final Trace trace;
+  private final TimeReader clock;
+  private final ClockSteps steps;
+  private ExternalSort sort;
+  private long earliest = Long.MAX_VALUE;
+  private @Nullable String firstPerson;
+  private boolean severalPersons;
+  private long lastLine;
+
+  private TableAnalysis(Layout layout, Output output, Findings findings) throws IOException {
+    layout.check();
+    this.file = layout.table().file();
+    this.layout = layout;
+    this.timing = layout.timing().orElseThrow();
+    this.output = output;
+    this.findings = findings;
+    this.conflict =
+        layout
+            .template()
+            .duplicates()
+            .flatMap(Template.Duplicates::conflict)
+            .orElse(Template.Conflict.FIRST);
+    this.trace = new Trace(output);
+    this.clock = new TimeReader(file, timing.clock());
+    this.steps = new ClockSteps(layout.fields());
+    this.sort = newSort();
+  }
 
   /// Analyses a table.
   ///
@@ -24,107 +78,212 @@ public final class TableAnalysis {
   public static void run(
       String file, Rows.Opener table, Template template, Output output, Findings findings)
       throws IOException {
-    Layout layout = Layout.detect(file, table, template, findings::warn, output::check);
-    if (!layout.evidence().doubts().isEmpty()) {
-      throw new OpenDoubts(file, layout.evidence().doubts());
+    Layout layout = Layout.detect(file, table, template, Layout.Depth.COMPLETE, output::check);
+    var analysis = new TableAnalysis(layout, output, findings);
+    try {
+      analysis.read();
+    } catch (Table.MoreColumns _) {
+      analysis.sort.discard();
+      output.files().keySet().removeAll(Trace.FILES);
+      analysis = new TableAnalysis(layout.withAllColumns(output::check), output, findings);
+      analysis.read();
     }
-    TimeReader clock =
-        Layout.clock(
-            file, layout.header(), template, layout.timeFormat().orElseThrow(), layout.decimal());
-    Template.Conflict conflict =
-        template
-            .duplicates()
-            .flatMap(Template.Duplicates::conflict)
-            .orElse(Template.Conflict.FIRST);
-    var trace = new Trace(output, findings);
-    var sort =
-        new ExternalSort(
-            Reading.order(conflict == Template.Conflict.LAST && !layout.fast()),
-            output,
-            SORT_BYTES);
-    var reader = new RowReader(layout, template, clock, trace);
-    long earliest = read(file, table, layout, reader, trace, sort::add, output::check);
-    layout.fields().checkRequired();
-    if (!layout.fast()) {
-      layout.fields().warnOfMissingRules();
+    analysis.analyse();
+  }
+
+  private ExternalSort newSort() {
+    return new ExternalSort(
+        Reading.order(conflict == Template.Conflict.LAST && !hasSamples()), output, SORT_BYTES);
+  }
+
+  /// Whether rows with one time follow each other, because the clock is coarser than the rate.
+  private boolean hasSamples() {
+    return layout.fast()
+        || intervals().isPresent()
+        || (conflict == Template.Conflict.FIRST && timing.sampling().shared() > 0.5);
+  }
+
+  private OptionalInt intervals() {
+    return IntStream.of(layout.fields().where(field -> field.use().intervals())).findFirst();
+  }
+
+  private void read() throws IOException {
+    var reader = new RowReader(layout);
+    try (Table.Cursor rows = layout.table().open(output::check);
+        OrderedWork<List<RowReader.Outcome>> work = output.inParallel(this::take)) {
+      while (true) {
+        Queue<Table.Row> block = nextBlock(rows);
+        if (block.isEmpty()) {
+          break;
+        }
+        work.add(() -> reader.read(block));
+      }
+      work.finish();
     }
-    if (clock.hasCalendar()) {
-      findings.start(clock.write(earliest));
+  }
+
+  private static Queue<Table.Row> nextBlock(Table.Cursor rows) throws IOException {
+    Queue<Table.Row> block = new ArrayDeque<>(BLOCK_CHARS / ROW_CHARS);
+    int chars = 0;
+    for (Table.Row row; chars < BLOCK_CHARS && (row = rows.next()) != null; ) {
+      block.add(row);
+      chars += ROW_CHARS + row.line().text().length();
     }
-    var timeline = new Timeline(clock.hasCalendar() ? earliest : 0, clock::write);
-    Algorithm algorithm =
-        layout.lead() >= 0
-            ? new EcgTable(file, layout, output, findings)
-            : new VitalSigns(
-                file,
-                layout.fields().all(),
-                layout.header().channel() < 0,
-                template,
-                timeline,
-                output,
-                findings);
-    var kept = new KeptRows(layout, clock, trace, output, findings, algorithm);
-    var duplicates =
-        new Duplicates(file, layout, clock, trace, conflict == Template.Conflict.FAIL, kept);
-    if (layout.fast()) {
-      var rounded = new RoundedTimes(layout.sampling(), duplicates);
-      sort.finish(rounded);
-      rounded.finish();
-    } else {
-      sort.finish(duplicates);
+    return block;
+  }
+
+  private void take(List<RowReader.Outcome> outcomes) throws IOException {
+    for (RowReader.Outcome outcome : outcomes) {
+      switch (outcome) {
+        case RowReader.Valid row -> take(row);
+        case RowReader.TitleOrHeader(Rows.Line line) -> {
+          lastLine = line.number();
+          trace.note(line.number(), "", "title or header", line.text());
+        }
+        case RowReader.Rejected(Rows.Line line, String reason) -> {
+          clock.skip();
+          lastLine = line.number();
+          trace.reject(line.number(), reason, line.text());
+        }
+      }
     }
-    kept.flush();
-    algorithm.finish();
-    trace.finish();
-    long damaged = findings.rejectedRows() + kept.damaged();
-    if (damaged > template.damageThreshold() * findings.rowsIn()) {
+  }
+
+  private void take(RowReader.Valid row) throws IOException {
+    long micros = clock.read(row.stamp(), row.series(), row.line());
+    if (micros == DateText.NONE) {
+      trace.reject(row.line(), "not a valid time", row.text());
+      return;
+    }
+    if (row.text().indexOf('\uFFFD') >= 0) {
+      trace.value(
+          row.line(),
+          "text",
+          "bytes of another encoding were replaced: set dialect.encoding",
+          row.text());
+    }
+    if (timing.clock().basis() == RowClock.Basis.ROWS
+        && firstPerson != null
+        && row.line() > lastLine + 1) {
+      trace.tally("empty rows before a sample take no time", row.line(), row.text());
+    }
+    lastLine = row.line();
+    var reading = new Reading(row.series(), 0, micros, row.line(), row.cells());
+    earliest = Math.min(earliest, micros);
+    firstPerson = firstPerson == null ? reading.person() : firstPerson;
+    severalPersons = severalPersons || !firstPerson.equals(reading.person());
+    steps.add(reading);
+    sort.add(reading);
+  }
+
+  private void analyse() throws IOException {
+    layout.warnings().forEach(findings::warn);
+    long damaged;
+    try {
+      if (earliest == Long.MAX_VALUE) {
+        throw trace
+            .firstReject()
+            .map(first ->
+                new BadRecording(
+                    file,
+                    "it has no valid row, and " + first,
+                    "see rejects.csv, and check the clock of the template"))
+            .orElseGet(
+                () -> new BadRecording(file, "it has no row after the header", "export it again"));
+      }
+      for (Field field : layout.fields().all()) {
+        if (field.hasRules() && !field.listed()) {
+          trace.note(
+              layout.table().start().lastLine(),
+              field.column().name(),
+              "known by the words of its name",
+              field.source());
+        }
+      }
+      separateStretches();
+      damaged = clean();
+    } finally {
+      trace.addTo(findings);
+    }
+    damaged += findings.rejectedRows();
+    double share = layout.template().damageThreshold();
+    if (damaged > share * findings.rowsIn()) {
       throw new BadRecording(
           file,
           damaged
               + " of "
               + findings.rowsIn()
               + " rows are damaged, and the template allows a share of "
-              + CsvWriter.plain(template.damageThreshold()),
+              + CsvWriter.plain(share),
           "see rejects.csv and changes.csv, or raise maxDamaged");
     }
   }
 
-  /// Passes the valid rows on, and returns their earliest time.
-  private static long read(
-      String file,
-      Rows.Opener table,
-      Layout layout,
-      RowReader reader,
-      Trace trace,
-      ExternalSort.Sink sink,
-      Runnable check)
-      throws IOException {
-    long earliest = Long.MAX_VALUE;
-    try (Rows rows = table.open()) {
-      for (Rows.Line row; (row = Layout.nextFilled(rows, check)) != null; ) {
-        if (row.number() > layout.header().lastLine()) {
-          Reading reading = reader.read(row);
-          if (reading != null) {
-            earliest = Math.min(earliest, reading.micros());
-            sink.add(reading);
-          }
-        } else {
-          trace.note(row.number(), "", "title or header", row.text());
-        }
+  /// A template that prefers later rows, or allows no conflict, has said what repeated times mean.
+  private void separateStretches() throws IOException {
+    if (conflict == Template.Conflict.FIRST && steps.decide(sort, trace, clock.writer())) {
+      ExternalSort byTime = sort;
+      sort = newSort();
+      byTime.finish(row -> sort.add(steps.place(row)));
+    }
+  }
+
+  /// Returns the number of kept rows that are damaged.
+  private long clean() throws IOException {
+    try (var kept =
+        new KeptRows(layout, clock.writer(), trace, output, algorithms(), hasSamples())) {
+      var duplicates =
+          new Duplicates(layout, clock.writer(), trace, conflict == Template.Conflict.FAIL, kept);
+      if (hasSamples() && timing.clock().basis() == RowClock.Basis.TIMES) {
+        var rounded =
+            new RoundedTimes(
+                timing.sampling(), layout.fast() && timing.sampling().steady(), duplicates);
+        sort.finish(rounded);
+        rounded.finish();
+      } else {
+        sort.finish(duplicates);
       }
+      kept.finish();
+      return kept.damaged();
     }
-    if (earliest == Long.MAX_VALUE) {
-      trace.finish();
-      throw trace
-          .firstReject()
-          .map(first ->
-              new BadRecording(
-                  file,
-                  "it has no valid row, and " + first,
-                  "see rejects.csv, and check the clock of the template"))
-          .orElseGet(
-              () -> new BadRecording(file, "it has no row after the header", "export it again"));
+  }
+
+  private List<Algorithm> algorithms() throws IOException {
+    Fields fields = layout.fields();
+    TimeWriter times = clock.writer();
+    if (times.hasCalendar()) {
+      findings.start(times.write(earliest));
     }
-    return earliest;
+    Predicate<Field> wave = field -> field.use() == Field.Use.LEAD || field.use() == Field.Use.WAVE;
+    boolean waves = fields.where(wave).length > 0;
+    var timeline =
+        new Timeline(
+            times.hasCalendar()
+                    || waves
+                    || (intervals().isPresent() && timing.clock().basis() == RowClock.Basis.TIMES)
+                ? earliest
+                : 0,
+            times::write);
+    List<Algorithm> algorithms = new ArrayList<>();
+    if (waves) {
+      algorithms.add(new WaveTable(layout, timeline::at, output, findings));
+    }
+    if (intervals().isPresent() && severalPersons) {
+      findings.warn(
+          "the RR intervals give no variability, because they are of several persons: save one file for each");
+    } else if (intervals().isPresent()) {
+      algorithms.add(new IntervalTable(layout, intervals().getAsInt(), timeline, output, findings));
+    }
+    List<Integer> signs =
+        IntStream.of(fields.where(wave.negate().and(field -> field.column().numeric())))
+            .boxed()
+            .toList();
+    if (!signs.isEmpty()) {
+      var columns =
+          new VitalSigns.Columns(
+              fields.all().stream().map(Field::column).toList(), signs, layout.header().wide());
+      algorithms.add(new VitalSigns(file, columns, layout.template(), timeline, output, findings));
+    }
+    return algorithms;
   }
 }

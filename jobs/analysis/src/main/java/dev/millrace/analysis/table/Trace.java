@@ -7,28 +7,39 @@ import dev.millrace.base.Text;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// Writes down every row and value that does not reach `cleaned.csv` as it was. Not thread-safe.
 final class Trace {
+  static final Set<String> FILES = Set.of("rejects.csv", "changes.csv");
+
   private static final int SHOWN_CHARS = 60;
 
-  private final Findings findings;
   private final CsvWriter rejects;
   private final CsvWriter changes;
   private final Map<String, Tally> tallies = new TreeMap<>();
   private Optional<String> firstReject = Optional.empty();
 
+  private long kept;
+  private long duplicates;
+  private long rejected;
+  private long conflicts;
+
   private record Tally(long count, long firstLine, String firstText) {}
 
-  Trace(Output output, Findings findings) throws IOException {
-    this.findings = findings;
+  Trace(Output output) throws IOException {
+
     this.rejects = output.csv("rejects.csv", "line", "reason", "text");
     this.changes = output.csv("changes.csv", "line", "column", "reason", "text");
   }
 
+  void kept(int rows) {
+    kept += rows;
+  }
+
   void reject(long line, String reason, String text) throws IOException {
-    findings.rejected(1);
+    rejected++;
     rejected(line, reason, text);
     if (firstReject.isEmpty()) {
       firstReject =
@@ -49,7 +60,7 @@ final class Trace {
   }
 
   void conflict(long line, long keptLine, String text) throws IOException {
-    findings.conflict();
+    conflicts++;
     rejects.number(line).text("conflict with line " + keptLine).text(text).endRow();
     tally("rows rejected: conflict, another row has the same key and other values", line, text);
   }
@@ -60,7 +71,7 @@ final class Trace {
   }
 
   void duplicate(long line, long keptLine, String text) throws IOException {
-    findings.duplicate();
+    duplicates++;
     note(line, "", "duplicate of line " + keptLine, text);
   }
 
@@ -85,8 +96,12 @@ final class Trace {
             : new Tally(count, before.firstLine(), before.firstText()));
   }
 
-  /// Gives one warning for each kind of finding.
-  void finish() {
+  /// Passes the counts on, and gives one warning for each kind of finding.
+  void addTo(Findings findings) {
+    findings.kept(kept);
+    findings.duplicates(duplicates);
+    findings.rejected(rejected);
+    findings.conflicts(conflicts);
     tallies.forEach((what, tally) ->
         findings.warn(
             what

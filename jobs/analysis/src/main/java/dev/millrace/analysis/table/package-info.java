@@ -1,4 +1,5 @@
-/// Tables as people save them: finds their layout, checks their rows, and removes duplicates.
+/// Cleans the rows of a table: checks and sorts them, removes duplicates, and passes each column to
+/// its algorithm.
 @NullMarked
 package dev.millrace.analysis.table;
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 /// The templates that come with Millrace. All have the rules for the usual vital signs.
 public final class BuiltIn {
   /// Chooses the algorithm by the recording.
-  public static final Template STANDARD = load();
+  public static final Template STANDARD = TemplateJson.parse(resource("standard.json"));
 
   public static final List<Template> ALL = List.of(STANDARD, only("vitals"), only("ecg"));
 
@@ -43,9 +43,9 @@ public final class BuiltIn {
     return STANDARD.answer("name", algorithm).answer("algorithm.name", algorithm);
   }
 
-  private static Template load() {
-    try (InputStream in = BuiltIn.class.getResourceAsStream("standard.json")) {
-      return TemplateJson.parse(new String(Objects.requireNonNull(in).readAllBytes(), UTF_8));
+  static String resource(String name) {
+    try (InputStream in = BuiltIn.class.getResourceAsStream(name)) {
+      return new String(Objects.requireNonNull(in).readAllBytes(), UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// One column of a table, or one channel of a signal.
 ///
@@ -13,8 +14,8 @@ import java.util.function.UnaryOperator;
 /// @param min the lowest possible value
 /// @param outside what happens to a value outside `min` to `max`; it is dropped by default
 /// @param noSignal values that a monitor writes for a loose sensor. They are dropped
-/// @param noSignalWith when it names columns, a value of `noSignal` is dropped only at times when
-///   one of them has no signal either
+/// @param noSignalWith when it names columns, a possible value of `noSignal` is dropped only at
+///   times when one of them has no signal either
 /// @param low a kept value under it belongs to an episode
 /// @param high a kept value over it belongs to an episode
 /// @param required whether a file without this column fails
@@ -76,9 +77,13 @@ public record Column(
 
   /// The form in which names are compared: letters and digits, in lower case.
   public static String fold(String name) {
-    return Normalizer.normalize(name, Normalizer.Form.NFKC)
+    StringBuilder folded = new StringBuilder();
+    Normalizer.normalize(name, Normalizer.Form.NFKC)
         .toLowerCase(Locale.ROOT)
-        .replaceAll("[^\\p{L}\\p{N}]", "");
+        .codePoints()
+        .filter(Character::isLetterOrDigit)
+        .forEach(folded::appendCodePoint);
+    return folded.toString();
   }
 
   /// The same rules under another name and unit.
@@ -99,6 +104,29 @@ public record Column(
         high.map(convert),
         required,
         news2);
+  }
+
+  /// The same column with other aliases and another type.
+  public Column with(List<String> otherAliases, Optional<Type> otherType) {
+    return new Column(
+        name,
+        otherAliases,
+        unit,
+        otherType,
+        min,
+        max,
+        outside,
+        noSignal,
+        noSignalWith,
+        low,
+        high,
+        required,
+        news2);
+  }
+
+  /// The same column, which also has this name in files.
+  public Column withAlias(String alias) {
+    return with(Stream.concat(aliases.stream(), Stream.of(alias)).toList(), type);
   }
 
   public boolean numeric() {

@@ -1,7 +1,11 @@
 package dev.millrace.analysis.template;
 
+import dev.millrace.analysis.dialect.Dialect;
+import dev.millrace.analysis.dialect.Numbers;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.stream.Stream;
 
 /// How a recording is read, checked and analysed. What a template leaves out is found in the file,
 /// or has a default. `docs/analysis.md` describes every field.
@@ -10,6 +14,7 @@ import java.util.Optional;
 /// @param missing the texts that mean that a value is missing
 /// @param person the columns that identify a person
 /// @param maxDamaged the share of damaged rows above which a recording fails
+/// @param files settings that hold only for some files
 public record Template(
     int version,
     String name,
@@ -21,26 +26,35 @@ public record Template(
     List<String> missing,
     Optional<Duplicates> duplicates,
     Optional<Algorithm> algorithm,
-    Optional<Double> maxDamaged) {
+    Optional<Double> maxDamaged,
+    Optional<List<FileAnswer>> files) {
 
-  /// How a table is written.
-  ///
-  /// @param decimal `point` or `comma`
-  /// @param sheet of a workbook
-  public record Dialect(
-      Optional<String> separator,
-      Optional<String> decimal,
-      Optional<String> encoding,
-      Optional<String> sheet) {}
+  /// The answer that a table has no column of persons, or that a column is not a sign.
+  public static final String NONE = "none";
+
+  /// The `clock.rate` of a list of the intervals between beats.
+  public static final String BEATS = "beats";
 
   /// Where the time of a row is, and how it is written.
   ///
   /// @param date a column with the date, when `column` has only the time of day
+  /// @param rate of a table without times: rows per second, also as `1/60`, or [#BEATS]
   public record Timing(
       Optional<String> column,
       Optional<String> date,
       Optional<String> format,
-      Optional<String> zone) {}
+      Optional<String> zone,
+      Optional<String> rate) {
+    /// The rate, if it is a number or a fraction.
+    public OptionalDouble perSecond() {
+      return rate.stream()
+          .map(text -> text.split("/", 2))
+          .mapToDouble(parts ->
+              Numbers.parse(parts[0], '.') / (parts.length == 1 ? 1 : Numbers.parse(parts[1], '.')))
+          .filter(number -> number >= 1e-6 && number <= 1e6)
+          .findFirst();
+    }
+  }
 
   /// The columns of a table with one row for each measurement.
   public record Measurements(String channel, String value, Optional<String> unit) {}
@@ -77,8 +91,18 @@ public record Template(
     ECG
   }
 
-  /// The column that has this name or alias.
+  /// The column that a name stands for: by the template's names and aliases, or else by its words.
   public Optional<Column> column(String nameInFile) {
+    return listed(nameInFile)
+        .or(() ->
+            Optional.of(NameWords.of(nameInFile))
+                .filter(NameWords::understood)
+                .flatMap(NameWords::sign)
+                .flatMap(this::listed));
+  }
+
+  /// The column that has this name or alias.
+  public Optional<Column> listed(String nameInFile) {
     String folded = Column.fold(nameInFile);
     return columns.stream()
         .filter(column -> Column.fold(column.name()).equals(folded))
@@ -96,6 +120,39 @@ public record Template(
   /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT
   public Template answer(String setting, String value) {
     return TemplateJson.with(this, setting, value);
+  }
+
+  /// The same template with a setting that holds only for some files.
+  ///
+  /// @throws dev.millrace.base.MillraceException INVALID_ARGUMENT
+  public Template answer(FileAnswer answer) {
+    var _ = withFiles(List.of()).answer(answer.setting(), answer.value());
+    return withFiles(Stream.concat(files.orElse(List.of()).stream(), Stream.of(answer)).toList());
+  }
+
+  /// The template of one file, which has the settings for that file and names no other.
+  public Template forFile(String path) {
+    Template own = withFiles(List.of());
+    for (FileAnswer answer : files.orElse(List.of())) {
+      own = answer.holdsFor(path) ? own.answer(answer.setting(), answer.value()) : own;
+    }
+    return own;
+  }
+
+  Template withFiles(List<FileAnswer> answers) {
+    return new Template(
+        version,
+        name,
+        dialect,
+        clock,
+        measurements,
+        person,
+        columns,
+        missing,
+        duplicates,
+        algorithm,
+        maxDamaged,
+        Optional.of(answers).filter(list -> !list.isEmpty()));
   }
 
   public Optional<Method> method() {

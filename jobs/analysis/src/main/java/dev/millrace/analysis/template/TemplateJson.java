@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import dev.millrace.analysis.dialect.Dialect;
+import dev.millrace.analysis.dialect.TimeFormat;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -14,6 +16,7 @@ import java.nio.charset.Charset;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,6 +66,8 @@ public final class TemplateJson {
     String[] path = setting.split("\\.", 2);
     if (path.length == 1) {
       fields.put(setting, setting.equals("person") ? List.of(value) : value);
+    } else if (path[0].equals("columns")) {
+      fields.put("columns", withMeaning(template, path[1], value));
     } else {
       Map<Object, Object> inner = new LinkedHashMap<>();
       if (fields.get(path[0]) instanceof Map<?, ?> before) {
@@ -72,6 +77,33 @@ public final class TemplateJson {
       fields.put(path[0], inner);
     }
     return parse(new String(RecordJson.bytes(fields), UTF_8));
+  }
+
+  /// The columns of a template in which a name stands for a sign, or for none.
+  private static List<Column> withMeaning(Template template, String name, String sign) {
+    String folded = Column.fold(name);
+    Optional<String> meant = template.listed(sign).map(Column::name);
+    require(
+        meant.isPresent() || sign.equals(Template.NONE),
+        "columns." + name,
+        "a column of the template, such as HR, or none");
+    List<Column> columns = new ArrayList<>();
+    for (Column column : template.columns()) {
+      if (meant.equals(Optional.of(column.name()))) {
+        columns.add(column.withAlias(name));
+      } else if (!Column.fold(column.name()).equals(folded)) {
+        columns.add(
+            column.with(
+                column.aliases().stream()
+                    .filter(alias -> !Column.fold(alias).equals(folded))
+                    .toList(),
+                column.type()));
+      }
+    }
+    if (meant.isEmpty()) {
+      columns.add(Column.plain(name, Optional.empty(), Column.Type.NUMBER));
+    }
+    return columns;
   }
 
   private static MillraceException unreadable(IOException e) {
@@ -103,6 +135,9 @@ public final class TemplateJson {
     template.dialect().ifPresent(TemplateJson::check);
     template.clock().ifPresent(TemplateJson::check);
     template.algorithm().ifPresent(TemplateJson::check);
+    for (FileAnswer answer : template.files().orElse(List.of())) {
+      var _ = template.withFiles(List.of()).answer(answer);
+    }
     Set<String> names = new HashSet<>();
     for (Column column : template.columns()) {
       String field = "columns." + column.name();
@@ -117,7 +152,7 @@ public final class TemplateJson {
         && (low.isEmpty() || high.isEmpty() || low.get() <= high.get());
   }
 
-  private static void check(Template.Dialect dialect) {
+  private static void check(Dialect dialect) {
     require(
         dialect.separator().orElse(",").matches("[^\"\\r\\n\\w]"),
         "dialect.separator",
@@ -132,6 +167,10 @@ public final class TemplateJson {
 
   private static void check(Template.Timing clock) {
     require(accepts(clock.zone(), ZoneId::of), "clock.zone", "a zone such as Europe/Berlin or UTC");
+    require(
+        clock.perSecond().isPresent() || clock.rate().orElse(Template.BEATS).equals(Template.BEATS),
+        "clock.rate",
+        "the rows per second, such as 250 or 1/60, or beats");
     Optional<String> pattern = clock.format().filter(word -> TimeFormat.of(word).isEmpty());
     require(
         accepts(pattern, DateTimeFormatter::ofPattern),

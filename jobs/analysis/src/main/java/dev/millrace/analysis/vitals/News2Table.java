@@ -12,20 +12,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.regex.Pattern;
 
 /// Scores each time of a recording, and writes `news2.csv`. No value is carried over from an
 /// earlier time. Not thread-safe.
 final class News2Table {
   /// A time with fewer parameters is counted, but not written.
   private static final int LEAST_WRITTEN = 4;
-
-  private static final Pattern AIR = Pattern.compile("(?i)(?:room )?air|ra|no?|false|0");
-  private static final Pattern OXYGEN =
-      Pattern.compile("(?i)oxygen|o2|y(?:es)?|true|1|(?=.*[1-9])[\\d.,]+ ?l(?:pm|/min)?");
-  private static final Pattern ALERT = Pattern.compile("(?i)a|alert");
-  private static final Pattern NOT_ALERT =
-      Pattern.compile("(?i)[cvpu]|cvpu|(?:new )?confus(?:ed|ion)|voice|pain|unresponsive");
 
   private final List<Column> columns;
   private final int[] ranks;
@@ -75,7 +67,8 @@ final class News2Table {
             "atLeast");
   }
 
-  /// Of two columns for one parameter, the one that the template lists first counts.
+  /// Of two columns for one parameter, the one that the template lists first counts. Oxygen counts
+  /// if any column has it.
   void add(Moment moment) throws IOException {
     if (!enoughColumns) {
       incomplete++;
@@ -83,16 +76,19 @@ final class News2Table {
     }
     Map<Column.Parameter, Double> values = new EnumMap<>(Column.Parameter.class);
     Map<Column.Parameter, Integer> chosen = new EnumMap<>(Column.Parameter.class);
-    for (Moment.Value value : moment.values()) {
-      Column column = columns.get(value.field());
-      if (column.news2().isPresent() && value.status() == Moment.Status.KEPT) {
-        Column.Parameter parameter = column.news2().get();
-        double number = number(parameter, column, value);
-        if (!Double.isNaN(number)
-            && ranks[value.field()] < chosen.getOrDefault(parameter, Integer.MAX_VALUE)) {
-          chosen.put(parameter, ranks[value.field()]);
-          values.put(parameter, number);
-        }
+    Cells cells = moment.cells();
+    for (int i = 0; i < cells.size(); i++) {
+      int field = cells.field(i);
+      Column.Parameter parameter = columns.get(field).news2().orElse(null);
+      double number = cells.state(i) == Cells.State.FLAGGED ? Double.NaN : cells.value(i);
+      if (parameter == null || Double.isNaN(number)) {
+        continue;
+      }
+      if (parameter == Column.Parameter.OXYGEN) {
+        values.merge(parameter, News2Codes.ofAmount(number), Math::max);
+      } else if (ranks[field] < chosen.getOrDefault(parameter, Integer.MAX_VALUE)) {
+        chosen.put(parameter, ranks[field]);
+        values.put(parameter, fahrenheit[field] ? (number - 32) / 1.8 : number);
       }
     }
     if (values.size() < LEAST_WRITTEN) {
@@ -112,21 +108,6 @@ final class News2Table {
     int atLeast = points.values().stream().mapToInt(Integer::intValue).sum();
     highestAtLeast = Math.max(highestAtLeast, atLeast);
     csv.number(atLeast).endRow();
-  }
-
-  private double number(Column.Parameter parameter, Column column, Moment.Value value) {
-    if (column.numeric()) {
-      return fahrenheit[value.field()] ? (value.number() - 32) / 1.8 : value.number();
-    }
-    return switch (parameter) {
-      case OXYGEN -> either(value.text(), AIR, OXYGEN);
-      case CONSCIOUSNESS -> either(value.text(), ALERT, NOT_ALERT);
-      case RESPIRATION, SPO2, SYSTOLIC, PULSE, TEMPERATURE -> Double.NaN;
-    };
-  }
-
-  private static double either(String text, Pattern zero, Pattern one) {
-    return zero.matcher(text).matches() ? 0 : one.matcher(text).matches() ? 1 : Double.NaN;
   }
 
   /// The scores since the last call.

@@ -23,17 +23,20 @@ final class SignSeries {
   private final SignTables tables;
   private final String person;
   private final Column column;
-  private final @Nullable ChartWriter chart;
+
   private final ChannelCounter counter;
   private final Windows windows;
   private final Burden burden;
   private final Trend trend = new Trend();
   private final List<Sample> ahead = new ArrayList<>();
   private final long firstMicros;
+  private @Nullable ChartWriter chart;
+  private boolean lacksChart = true;
+  private long drawnMicros = NONE;
   private boolean measured;
   private boolean sparse;
   private long intervalMicros;
-  private long emptyCells;
+  private long lastMoment;
   private long lastCellMicros = NONE;
   private long lastValueMicros = NONE;
   private long absentMicros = NONE;
@@ -44,34 +47,43 @@ final class SignSeries {
   private record Sample(long micros, double value, long emptyBefore) {}
 
   /// @param firstMicros the time of the person's first row
-  SignSeries(
-      SignTables tables,
-      String person,
-      Column column,
-      long firstMicros,
-      @Nullable ChartWriter chart) {
+  SignSeries(SignTables tables, String person, Column column, long firstMicros) {
     this.tables = tables;
     this.person = person;
     this.column = column;
     this.firstMicros = firstMicros;
-    this.chart = chart;
+
     this.counter = new ChannelCounter(column.unit().orElse(""));
     this.windows = new Windows(tables, person, column);
     this.burden = new Burden(tables, person, column);
   }
 
-  void addEmpty() {
-    emptyCells++;
+  ChannelCounter counter() {
+    return counter;
   }
 
-  void add(long micros, Moment.Value value) throws IOException {
-    value.countIn(counter);
-    var sample = new Sample(micros, value.number(), emptyCells);
-    emptyCells = 0;
+  /// Whether [#drawOn] has not been called.
+  boolean lacksChart() {
+    return lacksChart;
+  }
+
+  void drawOn(@Nullable ChartWriter writer) {
+    chart = writer;
+    lacksChart = false;
+  }
+
+  /// Adds a cell.
+  ///
+  /// @param moment counts the person's times from 1, so that those without a cell are known. Always
+  ///   0 in a table that has no empty cells
+  /// @param value NaN when it is missing or was dropped
+  void add(long moment, long micros, double value) throws IOException {
+    long emptyBefore = Math.max(0, moment - lastMoment - 1);
+    lastMoment = moment;
     if (measured) {
-      take(sample);
+      take(micros, value, emptyBefore);
     } else {
-      ahead.add(sample);
+      ahead.add(new Sample(micros, value, emptyBefore));
       if (ahead.size() == LOOK_AHEAD) {
         measure();
       }
@@ -90,32 +102,49 @@ final class SignSeries {
     long adjacent = ahead.stream().skip(1).filter(sample -> sample.emptyBefore() == 0).count();
     sparse = !ahead.isEmpty() && (adjacent == 0 || adjacent * 2 < ahead.size() - 1);
     for (Sample sample : ahead) {
-      take(sample);
+      take(sample.micros(), sample.value(), sample.emptyBefore());
     }
     ahead.clear();
   }
 
-  private void take(Sample sample) throws IOException {
-    long micros = sample.micros();
+  private void take(long micros, double value, long emptyBefore) throws IOException {
+    if (micros < lastCellMicros) {
+      endStretch(lastCellMicros);
+    }
     if (lastCellMicros == NONE
         ? micros - firstMicros > intervalMicros / 2
         : micros - lastCellMicros > intervalMicros * 3 / 2) {
-      countEmpty(sample.emptyBefore());
+      countEmpty(emptyBefore);
     }
     lastCellMicros = micros;
-    if (Double.isNaN(sample.value())) {
+    if (Double.isNaN(value)) {
       absentMicros = absentMicros == NONE ? micros : absentMicros;
       return;
     }
     endGap(micros);
     lastValueMicros = micros;
-    double seconds = tables.timeline().seconds(micros);
-    windows.add(micros, sample.value());
-    burden.add(micros, sample.value());
-    trend.add(seconds, sample.value());
+    windows.add(micros, value);
+    burden.add(micros, value);
+    trend.add(tables.timeline().seconds(micros), value);
+    draw(micros, value);
+  }
+
+  /// A chart can't go back, so it has the values of repeated times at the step.
+  private void draw(long micros, double value) throws IOException {
     if (chart != null) {
-      chart.add(seconds, sample.value());
+      drawnMicros = Math.max(drawnMicros, micros);
+      chart.add(tables.timeline().seconds(drawnMicros), value);
     }
+  }
+
+  /// Ends the series, or its part before the clock is set back.
+  private void endStretch(long lastMicros) throws IOException {
+    if (absentMicros != NONE) {
+      endGap(lastMicros + intervalMicros);
+    }
+    windows.flush();
+    burden.interrupt(lastValueMicros + intervalMicros);
+    lastValueMicros = NONE;
   }
 
   private void countEmpty(long cells) {
@@ -153,26 +182,20 @@ final class SignSeries {
         .text(tables.timeline().text().apply(toMicros))
         .number((toMicros - from) / 1e6)
         .endRow();
-    if (chart != null) {
-      chart.add(tables.timeline().seconds(from), Double.NaN);
-    }
+    draw(from, Double.NaN);
   }
 
   /// Ends the series.
   ///
   /// @param lastMicros the time of the person's last row
-  Report.Sign finish(long lastMicros) throws IOException {
+  Report.Sign finish(long moments, long lastMicros) throws IOException {
     if (!measured) {
       measure();
     }
     if (lastCellMicros == NONE || lastMicros - lastCellMicros >= intervalMicros) {
-      countEmpty(emptyCells);
+      countEmpty(moments - lastMoment);
     }
-    if (absentMicros != NONE) {
-      endGap(lastMicros + intervalMicros);
-    }
-    windows.flush();
-    burden.interrupt(lastValueMicros + intervalMicros);
+    endStretch(lastMicros);
     if (chart != null) {
       chart.finish();
     }

@@ -7,7 +7,12 @@ import java.util.function.LongFunction;
 /// @param originMicros second 0 of the charts
 /// @param text writes a time for a CSV file
 public record Timeline(long originMicros, LongFunction<String> text) {
-  double seconds(long micros) {
+  /// Writes a time that is given in seconds after the origin.
+  public String at(double seconds) {
+    return text.apply(originMicros + Math.round(seconds * 1e6));
+  }
+
+  public double seconds(long micros) {
     return (micros - originMicros) / 1e6;
   }
 }

@@ -12,60 +12,65 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The algorithm for vital signs. It holds the state of one person at a time. Not thread-safe.
 public final class VitalSigns implements Algorithm {
-  private static final int MOST_SERIES = 10_000;
+  private static final int MOST_SERIES = 30_000;
   private static final int MOST_CHARTS = 256;
 
+  /// The columns of a table.
+  ///
+  /// @param signs the positions of those that get figures
+  /// @param wide whether each row has a cell for each sign
+  public record Columns(List<Column> all, List<Integer> signs, boolean wide) {}
+
   private final List<Column> columns;
+  private final int[] signs;
+  private final boolean[] isSign;
   private final boolean wide;
   private final Output output;
   private final Findings findings;
   private final SignTables tables;
   private final Grid grid;
   private final @Nullable News2Table news2;
-  private final SortedMap<Integer, SignSeries> series = new TreeMap<>();
+
+  /// By field; null while the person has no cell of it.
+  private final @Nullable SignSeries[] series;
+
   private final Map<Integer, String> chartFiles = new HashMap<>();
-  private final boolean[] filled;
+  private final Map<String, String> spellings = new HashMap<>();
   private @Nullable String person;
+  private long moments;
   private long firstMicros;
   private long lastMicros;
+  private long latestMicros;
+  private long passedMicros;
+  private int stretches;
   private int seriesCount;
+  private int chartCount;
 
-  /// @param wide whether each row has a cell for each sign
   public VitalSigns(
       String file,
-      List<Column> columns,
-      boolean wide,
+      Columns table,
       Template template,
       Timeline timeline,
       Output output,
       Findings findings)
       throws IOException {
-    if (columns.stream().noneMatch(Column::numeric)) {
-      throw new BadRecording(
-          file, "no column has numbers", "check the file, or give the columns in a template");
-    }
-    this.columns = columns;
-    this.wide = wide;
+    this.columns = table.all();
+    this.signs = table.signs().stream().mapToInt(field -> field).toArray();
+    this.isSign = new boolean[columns.size()];
+    table.signs().forEach(field -> isSign[field] = true);
+    this.wide = table.wide();
     this.output = output;
     this.findings = findings;
     this.tables = SignTables.create(file, template, timeline, output);
-    this.grid =
-        new Grid(
-            columns,
-            IntStream.range(0, columns.size()).filter(i -> columns.get(i).numeric()).toArray(),
-            template,
-            timeline,
-            output);
-    this.filled = new boolean[columns.size()];
+    this.grid = new Grid(columns, signs, template, timeline, output);
+    this.series = new SignSeries[columns.size()];
     boolean scored = columns.stream().anyMatch(column -> column.news2().isPresent());
     this.news2 = scored ? new News2Table(columns, template, timeline, output) : null;
   }
@@ -73,24 +78,27 @@ public final class VitalSigns implements Algorithm {
   @Override
   public void add(Moment moment) throws IOException {
     if (!moment.person().equals(person)) {
-      finish();
-      person = moment.person();
-      firstMicros = moment.micros();
+      begin(moment);
     }
+    stretches += moment.micros() < lastMicros ? 1 : 0;
+    passedMicros += Math.max(0, moment.micros() - lastMicros);
     lastMicros = moment.micros();
-    Arrays.fill(filled, false);
-    for (Moment.Value value : moment.values()) {
-      filled[value.field()] = true;
-      if (columns.get(value.field()).numeric()) {
-        series(moment.person(), value.field()).add(moment.micros(), value);
-        if (!Double.isNaN(value.number())) {
-          grid.add(moment, value.field(), value.number());
+    latestMicros = Math.max(latestMicros, lastMicros);
+    moments += wide ? 1 : 0;
+    Cells cells = moment.cells();
+    for (int i = 0; i < cells.size(); i++) {
+      int field = cells.field(i);
+      if (isSign[field]) {
+        SignSeries own = series(moment.person(), field);
+        double value = cells.value(i);
+        if (!Double.isNaN(value)) {
+          grid.add(moment, field, value);
+          if (own.lacksChart()) {
+            own.drawOn(chart(field));
+          }
         }
-      }
-    }
-    for (int field = 0; wide && field < filled.length; field++) {
-      if (!filled[field] && columns.get(field).numeric()) {
-        series(moment.person(), field).addEmpty();
+        cells.countIn(i, own.counter());
+        own.add(moments, moment.micros(), value);
       }
     }
     if (news2 != null) {
@@ -98,28 +106,43 @@ public final class VitalSigns implements Algorithm {
     }
   }
 
-  private SignSeries series(String name, int field) throws IOException {
-    SignSeries known = series.get(field);
-    if (known != null) {
-      return known;
+  private void begin(Moment moment) throws IOException {
+    finish();
+    person = moment.person();
+    firstMicros = moment.micros();
+    lastMicros = firstMicros;
+    latestMicros = firstMicros;
+    passedMicros = 0;
+    moments = 0;
+    stretches = 1;
+    String other =
+        spellings.putIfAbsent(
+            moment.person().toLowerCase(Locale.ROOT).replaceAll("[\\s_-]", ""), moment.person());
+    if (other != null) {
+      findings.warn(
+          "the names "
+              + other
+              + " and "
+              + person
+              + " differ only in case or spacing, and count as two persons");
     }
-    if (++seriesCount > MOST_SERIES) {
-      throw new BadRecording(
-          tables.file(),
-          "its persons have more than 10,000 channels in all",
-          "split it, or check which columns identify a person");
+  }
+
+  private SignSeries series(String name, int field) {
+    SignSeries own = series[field];
+    if (own == null) {
+      own = new SignSeries(tables, name, columns.get(field), firstMicros);
+      series[field] = own;
     }
-    ChartWriter chart = null;
-    if (seriesCount <= MOST_CHARTS) {
-      String file = findings.chartFile();
-      chartFiles.put(field, file);
-      chart = new ChartWriter(output, file);
-    } else {
+    return own;
+  }
+
+  private @Nullable ChartWriter chart(int field) {
+    if (++chartCount > MOST_CHARTS) {
       findings.warn("only the first 256 channels of all persons have a chart");
+      return null;
     }
-    var added = new SignSeries(tables, name, columns.get(field), firstMicros, chart);
-    series.put(field, added);
-    return added;
+    return new ChartWriter(output, chartFiles.computeIfAbsent(field, _ -> findings.chartFile()));
   }
 
   /// Ends the current person.
@@ -129,45 +152,63 @@ public final class VitalSigns implements Algorithm {
     if (name == null) {
       return;
     }
-    Map<String, Report.Sign> signs = new LinkedHashMap<>();
-    for (Map.Entry<Integer, SignSeries> entry : series.entrySet()) {
-      Column column = columns.get(entry.getKey());
-      String unit = column.unit().orElse("");
-      Report.Sign sign = entry.getValue().finish(lastMicros);
-      signs.put(column.name(), sign);
-      findings.channel(column.name(), unit).add(sign.values());
-      String file = chartFiles.get(entry.getKey());
-      if (file != null) {
-        Timeline time = tables.timeline();
-        findings.chart(
-            new Report.Chart(
-                file,
-                name,
-                column.name(),
-                unit,
-                time.seconds(firstMicros),
-                time.seconds(lastMicros),
-                column.low(),
-                column.high()));
+    Map<String, Report.Sign> figures = new LinkedHashMap<>();
+    long interval = 0;
+    for (int field : signs) {
+      Column column = columns.get(field);
+      if (series[field] == null && (!wide || (!name.isEmpty() && column.min().isEmpty()))) {
+        if (wide) {
+          findings.channel(column.name(), column.unit().orElse("")).missing(moments);
+        }
+        continue;
       }
+      SignSeries own = series(name, field);
+      figures.put(column.name(), finish(name, field, own));
+      interval =
+          interval == 0 || (own.intervalMicros() > 0 && own.intervalMicros() < interval)
+              ? own.intervalMicros()
+              : interval;
+    }
+    seriesCount += Math.max(1, figures.size());
+    if (seriesCount > MOST_SERIES) {
+      throw new BadRecording(
+          tables.file(),
+          "its persons have more than 30,000 channels in all",
+          "split it, or check which columns identify a person");
     }
     grid.flush();
-    long interval =
-        series.values().stream()
-            .mapToLong(SignSeries::intervalMicros)
-            .filter(micros -> micros > 0)
-            .min()
-            .orElse(0);
     findings.person(
         new Report.Person(
             name,
-            signs,
+            figures,
             Optional.ofNullable(news2).map(News2Table::endPerson),
             Optional.of(tables.timeline().text().apply(firstMicros)),
-            Optional.of(tables.timeline().text().apply(lastMicros)),
-            Optional.of((lastMicros - firstMicros + interval) / 1e6)));
-    series.clear();
+            Optional.of(tables.timeline().text().apply(latestMicros)),
+            Optional.of((passedMicros + stretches * interval) / 1e6)));
+    Arrays.fill(series, null);
     chartFiles.clear();
     person = null;
+  }
+
+  private Report.Sign finish(String name, int field, SignSeries own) throws IOException {
+    Column column = columns.get(field);
+    String unit = column.unit().orElse("");
+    Report.Sign sign = own.finish(moments, lastMicros);
+    findings.channel(column.name(), unit).add(sign.values());
+    String file = chartFiles.get(field);
+    if (file != null) {
+      Timeline time = tables.timeline();
+      findings.chart(
+          new Report.Chart(
+              file,
+              name,
+              column.name(),
+              unit,
+              time.seconds(firstMicros),
+              time.seconds(latestMicros),
+              column.low(),
+              column.high()));
+    }
+    return sign;
   }
 }

@@ -47,15 +47,47 @@ final class Windows {
     if (count == 0) {
       return;
     }
-    Arrays.sort(values, 0, count);
+    if (!sortByCounting()) {
+      Arrays.sort(values, 0, count);
+    }
+    double sum = 0;
+    for (int i = 0; i < count; i++) {
+      sum += values[i];
+    }
     CsvWriter row = tables.row(tables.windows(), person, column, window * tables.windowMicros());
     row.number(count).number(values[0]).number(values[count - 1]);
-    row.number(SignTables.rounded(Arrays.stream(values, 0, count).sum() / count));
+    row.number(SignTables.rounded(sum / count));
     for (double share : SHARES) {
       row.number(SignTables.rounded(percentile(share)));
     }
     row.endRow();
     count = 0;
+  }
+
+  /// Most signs have few values with at most one decimal, which need no comparisons. False for
+  /// others.
+  private boolean sortByCounting() {
+    int least = Integer.MAX_VALUE;
+    int most = Integer.MIN_VALUE;
+    for (int i = 0; i < count; i++) {
+      int tenths = (int) (values[i] * 10 + 0.5);
+      if (tenths / 10.0 != values[i]) {
+        return false;
+      }
+      least = Math.min(least, tenths);
+      most = Math.max(most, tenths);
+    }
+    if ((long) most - least > 4L * count) {
+      return false;
+    }
+    int[] counts = new int[most - least + 1];
+    for (int i = 0; i < count; i++) {
+      counts[(int) (values[i] * 10 + 0.5) - least]++;
+    }
+    for (int i = 0, at = 0; i < counts.length; at += counts[i++]) {
+      Arrays.fill(values, at, at + counts[i], (least + i) / 10.0);
+    }
+    return true;
   }
 
   /// Interpolates between the nearest ranks: definition 7 of Hyndman and Fan (1996).

@@ -102,9 +102,9 @@ final class HeadersAndClocksTest {
 
   @Test
   void columnsThatAreNotCheckedAreNamed() {
-    assertThat(Result.of("Time [s],Heart Rate 1,NIBP\n0,90,120/80\n").report().warnings())
-        .anyMatch(warning -> warning.startsWith("NIBP has two values"))
-        .anyMatch(warning -> warning.contains("no rules for Heart Rate 1"));
+    assertThat(Result.of("Time [s],Glucose,RR\n0,90,812 790\n").report().warnings())
+        .anyMatch(warning -> warning.startsWith("RR has no figures"))
+        .anyMatch(warning -> warning.contains("no rules for Glucose"));
   }
 
   @Test

@@ -2,12 +2,12 @@ package dev.millrace.analysis.job;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.analysis.dialect.Doubt;
 import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.io.Recording;
 import dev.millrace.analysis.io.Source;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.template.BuiltIn;
-import dev.millrace.analysis.template.Doubt;
 import dev.millrace.analysis.template.Template;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,6 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /// The report and the files of one recording, analysed in this process.
 record Result(Report report, Map<String, String> files) {
@@ -36,7 +41,11 @@ record Result(Report report, Map<String, String> files) {
   }
 
   static Result of(Source file, Template template) {
-    try (Output output = new Output(() -> {})) {
+    return of(file, template, _ -> {});
+  }
+
+  static Result of(Source file, Template template, Consumer<BooleanSupplier> assistance) {
+    try (Output output = new Output(() -> {}, assistance)) {
       Report report = Pipeline.run(Recording.of(List.of(file)), template, output);
       Map<String, String> files = new TreeMap<>();
       for (var entry : output.files().entrySet()) {
@@ -48,6 +57,11 @@ record Result(Report report, Map<String, String> files) {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /// A text of so many lines.
+  static String lines(int count, IntFunction<String> line) {
+    return IntStream.range(0, count).mapToObj(line).collect(Collectors.joining("\n", "", "\n"));
   }
 
   /// The lines of a file after its header.

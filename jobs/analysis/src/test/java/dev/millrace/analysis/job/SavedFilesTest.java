@@ -7,8 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.github.luben.zstd.Zstd;
 import dev.millrace.analysis.io.Json;
 import dev.millrace.analysis.io.Source;
+import dev.millrace.analysis.layout.Layout;
+import dev.millrace.analysis.layout.Proposal;
 import dev.millrace.analysis.report.Report;
-import dev.millrace.analysis.table.Proposal;
 import dev.millrace.analysis.template.BuiltIn;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.analysis.template.TemplateJson;
@@ -24,6 +25,8 @@ import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Files as people save them give the clean file's result, or a question.
 final class SavedFilesTest {
@@ -99,7 +102,7 @@ final class SavedFilesTest {
 
   @Test
   void aWorkbookIsReadWithItsDates() throws IOException {
-    StringBuilder sheet = new StringBuilder("<worksheet><sheetData>");
+    StringBuilder sheet = new StringBuilder();
     List<String> lines = CLEAN.lines().toList();
     for (int i = 0; i < lines.size(); i++) {
       sheet.append("<row r='").append(i + 1).append("'>");
@@ -116,6 +119,33 @@ final class SavedFilesTest {
       }
       sheet.append("</row>");
     }
+    byte[] bytes = workbook(sheet);
+
+    assertAsClean(Result.of(bytes));
+    assertThat(Result.of(Arrays.copyOf(bytes, 300)).report().failure().orElseThrow())
+        .contains("not a readable xlsx");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      quoteCharacter = '"',
+      value = {"s='3'><v>1.25, 108000", "t='d' s='1'><v>2027-01-13T10:00:00, 2027-01-13T10:00:00"})
+  void aWorkbookMayHavePercentagesDurationsAndIsoDates(String time, String read)
+      throws IOException {
+    byte[] bytes =
+        workbook(
+            "<row r='1'><c r='A1' t='str'><v>Time</v></c><c r='B1' t='str'><v>SpO2</v></c></row>"
+                + "<row r='2'><c r='A2' "
+                + time
+                + "</v></c><c r='B2' s='2'><v>1</v></c></row>");
+
+    assertThat(Result.of(bytes).rows("cleaned.csv")).containsExactly(read + ",100");
+    assertThat(Result.of(bytes).report().warnings()).isEmpty();
+  }
+
+  @Test void aCellBeyondTheLastColumnIsRefusedBeforeItTakesMemory() throws IOException { assertThat(Result.of(workbook("<row r='1'><c r='ZZZZZZ1'><v>1</v></c></row>")).report().failure().orElseThrow()).contains("not a readable xlsx"); }
+
+private static byte[] workbook(CharSequence rows) throws IOException {
     String type = "application/vnd.openxmlformats-officedocument.spreadsheetml.";
     String relations = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
     Map<String, String> parts =
@@ -134,9 +164,9 @@ final class SavedFilesTest {
             "xl/_rels/workbook.xml.rels",
             "<Relationships><Relationship Id='r1' Target='worksheets/sheet1.xml'/></Relationships>",
             "xl/styles.xml",
-            "<styleSheet><cellXfs><xf numFmtId='0'/><xf numFmtId='22'/></cellXfs></styleSheet>",
+            "<styleSheet><cellXfs><xf numFmtId='0'/><xf numFmtId='22'/><xf numFmtId='9'/><xf numFmtId='46'/></cellXfs></styleSheet>",
             "xl/worksheets/sheet1.xml",
-            sheet + "</sheetData></worksheet>");
+            "<worksheet><sheetData>" + rows + "</sheetData></worksheet>");
     var bytes = new ByteArrayOutputStream();
     try (var zip = new ZipOutputStream(bytes)) {
       for (var part : parts.entrySet()) {
@@ -144,9 +174,7 @@ final class SavedFilesTest {
         zip.write(part.getValue().getBytes(UTF_8));
       }
     }
-    assertAsClean(Result.of(bytes.toByteArray()));
-    assertThat(Result.of(Arrays.copyOf(bytes.toByteArray(), 300)).report().failure().orElseThrow())
-        .contains("not a readable xlsx");
+    return bytes.toByteArray();
   }
 
   @Test
@@ -184,8 +212,8 @@ final class SavedFilesTest {
 
   @Test
   void aTableWithoutAValidRowNamesItsFirst() {
-    assertThat(Result.of("Time,HR\n0 s,60\n1 s,61\n").report().failure().orElseThrow())
-        .contains("line 2 ('0 s,60')", "not a valid time");
+    assertThat(Result.of("Time,HR\nearly,60\nlate,61\n").report().failure().orElseThrow())
+        .contains("line 2 ('early,60')", "not a valid time");
   }
 
   @Test
@@ -210,7 +238,8 @@ final class SavedFilesTest {
   void aProposedTemplateReadsItsFileAsBefore() throws IOException {
     Source file = Source.of("in.csv", GERMAN.getBytes(UTF_8));
     Template proposed =
-        TemplateJson.parse(Json.indented(Proposal.of(file, BuiltIn.STANDARD).template()));
+        TemplateJson.parse(
+            Json.indented(Proposal.of(file, BuiltIn.STANDARD, Layout.Depth.COMPLETE).template()));
     assertThat(proposed.dialect().orElseThrow().decimal()).contains("comma");
     assertAsClean(Result.of(file, proposed));
   }

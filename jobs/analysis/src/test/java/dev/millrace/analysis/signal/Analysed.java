@@ -55,6 +55,7 @@ record Analysed(Report report, Map<String, byte[]> files) {
                 Optional.empty(),
                 lead,
                 Optional.empty())),
+        Optional.empty(),
         Optional.empty());
   }
 

@@ -3,6 +3,7 @@ package dev.millrace.analysis.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.analysis.io.Output;
+import dev.millrace.analysis.vitals.Cells;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +19,15 @@ final class ExternalSortTest {
     try (Output output = new Output(() -> {})) {
       var sort = new ExternalSort(Reading.order(false), output, 1000);
       for (int line = 0; line < 10_000; line++) {
-        var cell = new Reading.Cell(line % 256, Reading.State.VALUE, random.nextDouble(), "");
+        var cell = new Cells.Cell(line % 256, Cells.State.VALUE, random.nextDouble(), "");
         String label = line % 1000 == 0 ? "€".repeat(20_000) : "k";
         readings.add(
             new Reading(
-                "p" + random.nextInt(3), random.nextInt(500), List.of(label), line, List.of(cell)));
+                new Reading.Series("p" + random.nextInt(3), List.of(label)),
+                random.nextInt(2),
+                random.nextInt(500),
+                line,
+                Cells.of(List.of(cell))));
         sort.add(readings.getLast());
       }
       sort.finish(sorted::add);

@@ -56,6 +56,16 @@ public final class SliceGate {
     }
   }
 
+  /// How many have a slot now.
+  public int running() {
+    lock.lock();
+    try {
+      return queue.running();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   CpuTime cpu() {
     return cpu;
   }

@@ -136,6 +136,12 @@ final class AnalysesInBrowserTest extends AbstractConsoleTest {
     window.see("1 question is open");
     window.check("template");
     window.page().getByLabel("day-first").check();
+    window.page().getByText("Answer for single files").click();
+    window.find(AriaRole.COMBOBOX, "bed-2.csv").selectOption("month-first");
+    window.press("Update the preview");
+    window.see("First times: 2025-02-01T08:00:00");
+    window.see("First times: 2025-01-02T08:00:00");
+    window.check("template-answered");
     window.press("Start the analysis");
     window.see("4 of 4 recordings analysed");
     window.check("analyses");

@@ -1,0 +1,105 @@
+package dev.millrace.console.analyses;
+
+import dev.millrace.analysis.dialect.Doubt;
+import dev.millrace.console.frame.Form;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// A doubt that one or more files raise, and the answers to it in a form. An answer for one file
+/// goes before the answer for all.
+public final class Question {
+  /// A form has a limited number of fields.
+  private static final int MOST_OWN_ANSWERS = 200;
+
+  private final Doubt doubt;
+  private final Form form;
+  private final Set<String> files = new LinkedHashSet<>();
+
+  /// @param doubt as the first of its files words it
+  Question(Doubt doubt, Form form) {
+    this.doubt = doubt;
+    this.form = form;
+  }
+
+  /// The name of the form's field, which is equal for doubts with the same choices.
+  static String field(Doubt doubt) {
+    // The examples of rates change with the meanings of the columns, but the first shows their kind.
+int compared = doubt.id().equals("clock.rate") ? 1 : doubt.choices().size(); return "answer-"
+        + doubt.id()
+        + "-"
+        + Plan.digest(doubt.choices().stream().limit(compared).map(Doubt.Choice::value).toList().toString());
+  }
+
+  public String field() {
+    return field(doubt);
+  }
+
+  /// The field with the answer for one file.
+  public String field(String file) {
+    return "own-" + Plan.digest(field() + file);
+  }
+
+  /// The field for an answer that is not among the choices.
+  public String otherField() {
+    return field() + "-other";
+  }
+
+  /// Adds a file that raises the question, and returns its answer.
+  Optional<String> ask(String file) {
+    files.add(file);
+    return answer(file);
+  }
+
+  private Optional<String> answer(String file) {
+    return Stream.of(field(file), otherField(), field())
+        .map(name -> form.text(name).strip())
+        .filter(text ->
+            otherLabel().isPresent()
+                ? !text.isEmpty()
+                : doubt.choices().stream().anyMatch(choice -> choice.value().strip().equals(text)))
+        .findFirst();
+  }
+
+  public boolean open() {
+    return files.stream().map(this::answer).anyMatch(Optional::isEmpty);
+  }
+
+  public Doubt doubt() {
+    return doubt;
+  }
+
+  public List<String> files() {
+    return List.copyOf(files);
+  }
+
+  /// The files for which the page offers answers of their own.
+  public List<String> singleFiles() {
+    return files.stream().limit(files.size() > 1 ? MOST_OWN_ANSWERS : 0).toList();
+  }
+
+  public boolean hasSingleAnswers() {
+    return files.stream().anyMatch(file -> form.optional(field(file)).isPresent());
+  }
+
+  public String title() {
+    return switch (doubt.id()) {
+      case "clock.format" -> "How is the time written?";
+      case "clock.rate" -> "How many rows are there per second?";
+      case "clock.zone" -> "In which time zone was it recorded?";
+      case "dialect.decimal" -> "How are decimals written?";
+      case "dialect.sheet" -> "Which sheet has the recording?";
+      case "person" -> "Which column names the persons?";
+      default -> "How should this be read?";
+    };
+  }
+
+  /// Present when the choices are only examples.
+  public Optional<String> otherLabel() {
+    return Optional.ofNullable(
+        Map.of("clock.rate", "Another rate", "clock.zone", "Another zone").get(doubt.id()));
+  }
+}

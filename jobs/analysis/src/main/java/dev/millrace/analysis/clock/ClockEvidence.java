@@ -1,0 +1,223 @@
+package dev.millrace.analysis.clock;
+
+import dev.millrace.analysis.dialect.DateOrder;
+import dev.millrace.analysis.dialect.DateText;
+import dev.millrace.analysis.dialect.Doubt;
+import dev.millrace.analysis.dialect.OpenDoubts;
+import dev.millrace.analysis.dialect.Sightings;
+import dev.millrace.analysis.dialect.TimeFormat;
+import dev.millrace.analysis.io.CsvWriter;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.Quantity;
+import dev.millrace.analysis.template.Units;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// What the times of a table show of their format. Not thread-safe.
+public final class ClockEvidence {
+  /// The years 1982 to 2064, with a time of day.
+  private static final Pattern SPREADSHEET_DAY = Pattern.compile("[345]\\d{4}[.,]\\d{4,}");
+
+  /// Such as `20270314080000`.
+  private static final Pattern COMPACT_DATE =
+      Pattern.compile(
+          "(?:19|20)\\d\\d(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\\d|3[01])(?:[012]\\d(?:[0-5]\\d(?:[0-5]\\d(?:\\d{3})?)?)?)?");
+
+  private static final String COMPACT_PATTERN = "yyyyMMddHHmmssSSS";
+  private static final int MOST_NUMBERS = 2000;
+  private static final List<TimeFormat> UNITS =
+      List.of(
+          TimeFormat.SECONDS,
+          TimeFormat.MINUTES,
+          TimeFormat.HOURS,
+          TimeFormat.MILLISECONDS,
+          TimeFormat.MICROSECONDS,
+          TimeFormat.NANOSECONDS);
+
+  private final String file;
+  private final DateOrder order = new DateOrder();
+  private final Sightings numbers = new Sightings();
+  private final Sightings spreadsheetDays = new Sightings();
+  private final Sightings compactDates = new Sightings();
+  private final Sightings twoParts = new Sightings();
+  private final List<Double> values = new ArrayList<>();
+  private Optional<TimeFormat> unitInCells = Optional.empty();
+  private long dates;
+  private long timesOfDay;
+  private long stopwatch;
+
+  /// What the rest of the table says about its times.
+  ///
+  /// @param unit as the header has it, or empty
+  /// @param plainName whether the column has a name such as `time`, which usually counts seconds
+  /// @param waves whether a column has the name of a wave, which needs 50 or more samples per
+  ///   second
+  /// @param perSecond the rate that the title or the template states
+  public record Hints(String unit, boolean plainName, boolean waves, OptionalDouble perSecond) {}
+
+  public ClockEvidence(String file) {
+    this.file = file;
+  }
+
+  public void add(long line, String text) {
+    Optional<Quantity> number = Quantity.of(text);
+    if (number.isPresent()) {
+      addNumber(line, text, number.get());
+      return;
+    }
+    boolean minutes = DateText.minutesAndSeconds(text) >= 0;
+    if (minutes) {
+      twoParts.add(line, text);
+    }
+    DateText date = DateText.parse(text);
+    if (date != null) {
+      dates++;
+      order.add(line, text, date);
+    } else if (DateText.timeOfDay(text) >= 0) {
+      timesOfDay++;
+    } else if (minutes) {
+      stopwatch++;
+    }
+  }
+
+  private void addNumber(long line, String text, Quantity number) {
+    numbers.add(line, text);
+    unitInCells = unitInCells.or(() -> Units.ofTime(number.unit()));
+    if (COMPACT_DATE.matcher(text).matches()) {
+      compactDates.add(line, text);
+    } else if (SPREADSHEET_DAY.matcher(text).matches()) {
+      spreadsheetDays.add(line, text);
+    }
+    if (values.size() < MOST_NUMBERS) {
+      values.add(number.value());
+    }
+  }
+
+  /// Whether more rows are not needed.
+  public boolean settled() {
+    return order.settled();
+  }
+
+  public boolean hasDates() {
+    return dates >= Math.max(numbers.count(), timesOfDay + stopwatch);
+  }
+
+  /// The word of a [TimeFormat], or a pattern.
+  ///
+  /// @param warnings gets what was assumed
+  /// @throws OpenDoubts when there are several readings
+  public String format(Hints hints, Consumer<String> warnings) {
+    if (hasDates()) {
+      return order.decide(file, warnings).word();
+    }
+    if (timesOfDay + stopwatch > numbers.count()) {
+      return withColons(Column.fold(hints.unit())).word();
+    }
+    Optional<TimeFormat> unit = unitInCells.or(() -> Units.ofTime(hints.unit()));
+    double middle = values.stream().sorted().toList().get(values.size() / 2);
+    // A clock that counts from 1970 shows a year from 2001 to 2286.
+    Optional<TimeFormat> epoch =
+        Stream.of(TimeFormat.values())
+            .filter(format -> format.kind() == TimeFormat.Kind.EPOCH)
+            .filter(format -> unit.isEmpty() || unit.get().unitMicros() == format.unitMicros())
+            .filter(format ->
+                middle * format.unitMicros()
+                        >= (format == TimeFormat.EPOCH_MILLISECONDS ? 1e14 : 1e15)
+                    && middle * format.unitMicros() < 1e16)
+            .findFirst();
+    if (compactDates.count() * 10 > numbers.count() * 9 && unit.isEmpty()) {
+      return compactDate(epoch.orElse(TimeFormat.SECONDS));
+    }
+    return epoch.or(() -> unit).orElseGet(() -> withoutUnit(hints, warnings)).word();
+  }
+
+  /// A stopwatch begins near 0:00, and a clock seldom does.
+  private TimeFormat withColons(String unit) {
+    boolean mostlyTwo = twoParts.count() * 2 > timesOfDay + stopwatch;
+    if (stopwatch > timesOfDay || (mostlyTwo && unit.matches("m+s+|minsec"))) {
+      return TimeFormat.MINUTES_AND_SECONDS;
+    }
+    if (!mostlyTwo || unit.matches("h+m+") || !twoParts.first().matches("0?0:.*")) {
+      return TimeFormat.TIME_OF_DAY;
+    }
+    throw ask(
+        twoParts.place() + ": the time may count hours or minutes",
+        List.of(
+            new Doubt.Choice(TimeFormat.TIME_OF_DAY.word(), "hours and minutes"),
+            new Doubt.Choice(TimeFormat.MINUTES_AND_SECONDS.word(), "minutes and seconds")));
+  }
+
+  /// With minutes, such a number would be a time before 1977 or after 2500.
+  private String compactDate(TimeFormat asNumber) {
+    String pattern = COMPACT_PATTERN.substring(0, compactDates.first().length());
+    if (pattern.contains("mm")) {
+      return pattern;
+    }
+    throw ask(
+        compactDates.place() + ": the time may be a date without separators",
+        List.of(
+            new Doubt.Choice(pattern, "it is a date"),
+            new Doubt.Choice(asNumber.word(), "it counts seconds")));
+  }
+
+  private TimeFormat withoutUnit(Hints hints, Consumer<String> warnings) {
+    double[] steps =
+        IntStream.range(1, values.size())
+            .mapToDouble(i -> Math.abs(values.get(i) - values.get(i - 1)))
+            .filter(step -> step > 0)
+            .sorted()
+            .toArray();
+    double step = steps.length == 0 ? 1 : steps[steps.length / 2];
+    if (step == 1
+        && steps.length * 2 > values.size()
+        && (hints.waves() || hints.perSecond().isPresent())) {
+      return TimeFormat.SAMPLES;
+    }
+    if (spreadsheetDays.count() * 4 > numbers.count()) {
+      throw ask(
+          spreadsheetDays.place() + ": the time may be a date that a spreadsheet saved as a number",
+          List.of(
+              new Doubt.Choice("spreadsheet-days", "it counts days since 1900"),
+              new Doubt.Choice("seconds", "it counts seconds")));
+    }
+    double rowsPerStep = (double) values.size() / (steps.length + 1);
+    Optional<TimeFormat> byRate =
+        UNITS.stream()
+            .filter(unit -> {
+              double rate = rowsPerStep * 1e6 / (step * unit.unitMicros());
+              return hints.perSecond().isPresent()
+                  ? Math.abs(rate / hints.perSecond().getAsDouble() - 1) < 0.2
+                  : (hints.waves() || step < 0.021) && rate >= 48 && rate <= 20_000;
+            })
+            .findFirst();
+    if (byRate.isEmpty() && (!hints.plainName() || (step > 200 && step % 60 != 0))) {
+      throw ask(
+          numbers.place() + ", and the time has no unit",
+          UNITS.stream()
+              .filter(unit -> step * unit.unitMicros() >= 50)
+              .map(unit ->
+                  new Doubt.Choice(
+                      unit.word(),
+                      "rows are "
+                          + CsvWriter.plain(Math.rint(step * 1e6) / 1e6)
+                          + " "
+                          + unit.word()
+                          + " apart"))
+              .toList());
+    }
+    TimeFormat unit = byRate.orElse(TimeFormat.SECONDS);
+    warnings.accept(
+        "the time has no unit, and is read as " + unit.word() + ": clock.format can say otherwise");
+    return unit;
+  }
+
+  private OpenDoubts ask(String question, List<Doubt.Choice> choices) {
+    return new OpenDoubts(file, new Doubt("clock.format", question, choices));
+  }
+}

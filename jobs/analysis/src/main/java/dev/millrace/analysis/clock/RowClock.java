@@ -1,0 +1,28 @@
+package dev.millrace.analysis.clock;
+
+import java.util.Optional;
+
+/// How the rows of a table get their times.
+///
+/// @param format the word of a [TimeFormat], or a pattern
+/// @param perSecond the rate of the format `samples`
+/// @param start the date and time from which an elapsed time counts, in a form that shows its order
+/// @param utc whether times without an offset are in UTC, whatever the zone is
+/// @param mark the decimal mark
+public record RowClock(
+    Basis basis,
+    String format,
+    double perSecond,
+    Optional<String> start,
+    Optional<String> zone,
+    boolean utc,
+    char mark) {
+  public enum Basis {
+    /// Each row has its time.
+    TIMES,
+    /// Each row is the next sample.
+    ROWS,
+    /// Each row has the time since the one before.
+    INTERVALS
+  }
+}

@@ -1,0 +1,158 @@
+package dev.millrace.analysis.clock;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// The rate of an evenly sampled table. Its times may be rounded, so that several samples have the
+/// same one.
+///
+/// @param perSecond 0 when the table has no two times
+/// @param stepMicros the usual distance between two different times
+/// @param shared the share of the times that have rows with different values
+/// @param jitterMicros 0 for a steady clock. Where rows got their times on arrival, the longest
+///   step that is not a gap
+public record SampleClock(double perSecond, long stepMicros, double shared, long jitterMicros) {
+  public static final SampleClock NONE = new SampleClock(0, 0, 0, 0);
+
+  /// So many equal rows at each time are a packet of a flat signal, and not duplicates.
+  private static final int PACKET_ROWS = 8;
+
+  /// A steady clock is never more than so many samples off.
+  private static final double MOST_DRIFT = 2;
+
+  private static final long LONGEST_DELAY_MICROS = 2_000_000;
+  private static final int LEAST_DELAYS = 5;
+
+  /// One of the first rows of a series.
+  ///
+  /// @param cells those that are equal in a row and its duplicate
+  public record Sample(long micros, List<String> cells) {}
+
+  /// Times are rounded when more than one in so many has rows with different values.
+  private static final int RARE = 50;
+
+  /// Consecutive rows with one time.
+  private record Stamp(long micros, List<List<String>> rows) {}
+
+  /// From one time to the next.
+  private record Step(long micros, int samples) {}
+
+  /// Measures a series, without its gaps.
+  public static SampleClock of(List<Sample> series) {
+    List<Stamp> stamps = new ArrayList<>();
+    for (Sample row : series) {
+      if (stamps.isEmpty() || stamps.getLast().micros() != row.micros()) {
+        stamps.add(new Stamp(row.micros(), new ArrayList<>()));
+      }
+      stamps.getLast().rows().add(row.cells());
+    }
+    long[] steps =
+        IntStream.range(1, stamps.size())
+            .mapToLong(i -> stamps.get(i).micros() - stamps.get(i - 1).micros())
+            .filter(step -> step > 0)
+            .sorted()
+            .toArray();
+    if (steps.length == 0) {
+      return NONE;
+    }
+    long median = steps[steps.length / 2];
+    long differing = stamps.stream().filter(SampleClock::differs).count();
+    boolean rounded =
+        differing * RARE > stamps.size()
+            || (series.size() >= PACKET_ROWS * stamps.size() && median < LONGEST_DELAY_MICROS);
+    double shared = differing < 3 ? 0 : (double) differing / stamps.size();
+    // The first rounded time may have only some of its samples.
+    List<Step> all =
+        IntStream.range(rounded && steps.length > 1 ? 1 : 0, stamps.size() - 1)
+            .mapToObj(i ->
+                new Step(
+                    stamps.get(i + 1).micros() - stamps.get(i).micros(),
+                    rounded ? stamps.get(i).rows().size() : 1))
+            .filter(step -> step.micros() > 0)
+            .toList();
+    List<Step> usual = all.stream().filter(step -> step.micros() < 1.9 * median).toList();
+    List<Step> delayed = all.stream().filter(step -> step.micros() < LONGEST_DELAY_MICROS).toList();
+    boolean bursts =
+        delayed.size() - usual.size() >= LEAST_DELAYS && rate(delayed) * 2 < rate(usual);
+    if (delayed.size() < LEAST_DELAYS || !(bursts || drift(usual) > MOST_DRIFT)) {
+      return new SampleClock(nearWhole(rate(usual)), median, shared, 0);
+    }
+    long jitter =
+        3
+            * delayed.stream()
+                .mapToLong(Step::micros)
+                .sorted()
+                .toArray()[delayed.size() - LEAST_DELAYS];
+    // Only whole bursts count.
+    List<Step> counted =
+        all.stream()
+            .filter(step -> step.micros() <= jitter)
+            .dropWhile(step -> bursts && step.micros() * 6 < jitter)
+            .skip(1)
+            .toList()
+            .reversed()
+            .stream()
+            .dropWhile(step -> bursts && step.micros() * 6 < jitter)
+            .toList();
+    return new SampleClock(nearWhole(rate(counted)), median, shared, jitter);
+  }
+
+  private static double rate(List<Step> steps) {
+    return steps.stream().mapToLong(Step::samples).sum()
+        * 1e6
+        / Math.max(1, steps.stream().mapToLong(Step::micros).sum());
+  }
+
+  private static double nearWhole(double rate) {
+    return Math.abs(rate - Math.rint(rate)) < 0.002 * rate ? Math.rint(rate) : rate;
+  }
+
+  /// How many samples the rows run ahead of their mean rate, from the least to the most.
+  private static double drift(List<Step> steps) {
+    double rate = rate(steps);
+    double ahead = 0;
+    double least = 0;
+    double most = 0;
+    for (Step step : steps) {
+      ahead += step.samples() - step.micros() * rate / 1e6;
+      least = Math.min(least, ahead);
+      most = Math.max(most, ahead);
+    }
+    return most - least;
+  }
+
+  public boolean steady() {
+    return jitterMicros == 0;
+  }
+
+  private static boolean differs(Stamp stamp) {
+    return stamp.rows().size() > 1
+        && IntStream.range(0, stamp.rows().getFirst().size())
+            .anyMatch(column -> values(stamp, column) > 1);
+  }
+
+  private static long values(Stamp stamp, int column) {
+    return stamp.rows().stream()
+        .map(row -> row.get(column))
+        .filter(cell -> !cell.isEmpty())
+        .distinct()
+        .count();
+  }
+
+  /// The samples that fit into a time.
+  public double samples(long micros) {
+    return (double) micros * perSecond / 1e6;
+  }
+
+  /// Whether samples are missing between two times. An export with a fixed number of digits rounds
+  /// more as the time grows, so a longer step is no gap if it is a power of ten with its samples.
+  ///
+  /// @param usualMicros the last step that was no gap
+  /// @param rows those with the earlier time
+  public boolean isGap(long micros, long usualMicros, long rows) {
+    return micros > jitterMicros
+        && samples(micros) > 1.5 * Math.max(1, samples(usualMicros))
+        && !(samples(micros) <= 2 * rows + 1 && Long.toString(micros).matches("10+"));
+  }
+}

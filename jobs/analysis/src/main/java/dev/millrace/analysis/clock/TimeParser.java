@@ -1,0 +1,142 @@
+package dev.millrace.analysis.clock;
+
+import dev.millrace.analysis.dialect.DateText;
+import dev.millrace.analysis.dialect.Numbers;
+import dev.millrace.analysis.dialect.TimeFormat;
+import dev.millrace.analysis.template.Quantity;
+import dev.millrace.analysis.template.Units;
+import java.time.DateTimeException;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoField;
+import java.time.temporal.TemporalAccessor;
+import java.time.temporal.TemporalQueries;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the time of one row, as far as it does not depend on other rows. Thread-safe.
+///
+/// The result is a *stamp*: microseconds shifted left by one bit, which is set when the text has an
+/// offset from UTC. It is not a record, because there is one for each row.
+public final class TimeParser {
+  /// About 8,000 years.
+  private static final double MOST_MICROS = 2.5e17;
+
+  private static final long SPREADSHEET_EPOCH =
+      LocalDate.of(1899, 12, 30).toEpochDay() * DateText.DAY_MICROS;
+
+  private final RowClock clock;
+  private final TimeFormat format;
+  private final double unitMicros;
+  private final Optional<DateTimeFormatter> pattern;
+
+  public TimeParser(RowClock clock) {
+    Optional<TimeFormat> named = TimeFormat.of(clock.format());
+    this.clock = clock;
+    this.format = named.orElse(TimeFormat.YEAR_FIRST);
+    this.unitMicros = format == TimeFormat.SAMPLES ? 1e6 / clock.perSecond() : format.unitMicros();
+    this.pattern = named.isPresent() ? Optional.empty() : Optional.of(strict(clock.format()));
+  }
+
+  private static DateTimeFormatter strict(String pattern) {
+    return new DateTimeFormatterBuilder()
+        .parseCaseInsensitive()
+        .appendPattern(pattern)
+        .parseDefaulting(ChronoField.ERA, 1)
+        .toFormatter(Locale.ENGLISH)
+        .withResolverStyle(ResolverStyle.STRICT);
+  }
+
+  TimeFormat format() {
+    return format;
+  }
+
+  /// The stamp, or [DateText#NONE].
+  public long parse(String text) {
+    if (clock.basis() == RowClock.Basis.ROWS) {
+      return 0;
+    }
+    return switch (format.kind()) {
+      case ELAPSED ->
+          stamp(format == TimeFormat.MINUTES_AND_SECONDS ? stopwatch(text) : scaled(text), null);
+      case EPOCH -> stamp(scaled(text), ZoneOffset.UTC);
+      case TIME_OF_DAY -> stamp(unlessNegative(DateText.timeOfDay(text)), null);
+      case DATE ->
+          pattern.isPresent()
+              ? byPattern(text, pattern.get())
+              : format == TimeFormat.SPREADSHEET_DAYS ? spreadsheetDay(text) : date(text);
+    };
+  }
+
+  private static long stamp(long micros, @Nullable ZoneOffset offset) {
+    if (micros == DateText.NONE) {
+      return micros;
+    }
+    return offset == null
+        ? micros << 1
+        : ((micros - offset.getTotalSeconds() * 1_000_000L) << 1) | 1;
+  }
+
+  private static long unlessNegative(long micros) {
+    return micros < 0 ? DateText.NONE : micros;
+  }
+
+  /// After an hour a stopwatch gets a third part.
+  private static long stopwatch(String text) {
+    long micros = DateText.minutesAndSeconds(text);
+    return unlessNegative(micros < 0 ? DateText.timeOfDay(text) : micros);
+  }
+
+  private long scaled(String text) {
+    double micros = Numbers.parse(text, clock.mark()) * unitMicros;
+    if (Double.isNaN(micros)) {
+      micros =
+          Quantity.of(text)
+              .flatMap(time ->
+                  Units.ofTime(time.unit())
+                      .map(unit -> Numbers.parse(time.number(), clock.mark()) * unit.unitMicros()))
+              .orElse(Double.NaN);
+    }
+    return Math.abs(micros) < MOST_MICROS ? Math.round(micros) : DateText.NONE;
+  }
+
+  /// The digits of a day's fraction end before the microseconds.
+  private long spreadsheetDay(String text) {
+    long micros = scaled(text);
+    return micros == DateText.NONE
+        ? micros
+        : stamp(SPREADSHEET_EPOCH + Math.round(micros / 1e3) * 1000, null);
+  }
+
+  long date(String text) {
+    long micros = DateText.iso(text);
+    if (micros != DateText.NONE) {
+      return stamp(micros, text.endsWith("Z") ? ZoneOffset.UTC : null);
+    }
+    DateText date = DateText.parse(text);
+    return date == null ? DateText.NONE : stamp(date.in(format), date.offset().orElse(null));
+  }
+
+  private static long byPattern(String text, DateTimeFormatter pattern) {
+    try {
+      TemporalAccessor parsed = pattern.parse(text);
+      LocalTime time = parsed.query(TemporalQueries.localTime());
+      LocalDate date = LocalDate.from(parsed);
+      // A clock of 12 hours without AM or PM has minutes, but no time.
+      if (Math.abs(date.getYear()) > 9999
+          || (time == null && parsed.isSupported(ChronoField.MINUTE_OF_HOUR))) {
+        return DateText.NONE;
+      }
+      return stamp(
+          date.toEpochDay() * DateText.DAY_MICROS + (time == null ? 0 : time.toNanoOfDay() / 1000),
+          parsed.query(TemporalQueries.offset()));
+    } catch (DateTimeException _) {
+      return DateText.NONE;
+    }
+  }
+}

@@ -1,0 +1,257 @@
+package dev.millrace.analysis.clock;
+
+import dev.millrace.analysis.dialect.DateText;
+import dev.millrace.analysis.dialect.Doubt;
+import dev.millrace.analysis.dialect.OpenDoubts;
+import dev.millrace.analysis.dialect.TimeFormat;
+import dev.millrace.analysis.io.BadRecording;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoField;
+import java.time.temporal.ChronoUnit;
+import java.time.zone.ZoneOffsetTransition;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// Turns the stamps of a [TimeParser] into microseconds, in the order of the file. Not thread-safe.
+///
+/// Elapsed times count from 0, and dates from 1970. A date without a zone is counted as if it were
+/// in UTC, and is written without a zone again.
+public final class TimeReader {
+  private static final long NONE = DateText.NONE;
+
+  private static final long MINUTE = 60_000_000;
+  private static final long HOUR = 60 * MINUTE;
+
+  /// A step back of up to this is a repeated row, and not the change of the clock.
+  private static final long REPEAT = 5 * MINUTE;
+
+  private static final int MOST_SERIES = 100_000;
+  private static final List<String> ZONES_WITH_SUMMER_TIME =
+      List.of(
+          "Europe/Berlin",
+          "Europe/London",
+          "Europe/Helsinki",
+          "America/New_York",
+          "Australia/Sydney",
+          "Pacific/Auckland");
+
+  private final String file;
+  private final TimeFormat format;
+  private final RowClock clock;
+  private final Optional<ZoneId> zone;
+  private final long originMicros;
+  private final Map<Object, Course> courses = new HashMap<>();
+  private Object lastSeries = "";
+  private Course current = new Course();
+  private @Nullable Boolean zoned;
+
+  /// The last time of one series, and the last step that was not 0.
+  private static final class Course {
+    long last = NONE;
+    long step;
+    long rows;
+  }
+
+  public TimeReader(String file, RowClock clock) {
+    var parser = new TimeParser(clock);
+    this.file = file;
+    this.clock = clock;
+    this.format = parser.format();
+    this.zone = clock.zone().map(ZoneId::of);
+    this.originMicros =
+        format.kind() == TimeFormat.Kind.ELAPSED && clock.start().isPresent()
+            ? date(parser.date(clock.start().get()), new Course(), 0)
+            : NONE;
+  }
+
+  /// A writer for the times that were read.
+  public TimeWriter writer() {
+    boolean calendar =
+        originMicros != NONE
+            || format.kind() == TimeFormat.Kind.EPOCH
+            || format.kind() == TimeFormat.Kind.DATE;
+    return new TimeWriter(
+        calendar,
+        zoned == null || zoned ? zone.or(() -> Optional.of(ZoneOffset.UTC)) : Optional.empty());
+  }
+
+  /// Says that a row is left out. Where rows are counted, it takes the time of a sample.
+  public void skip() {
+    current.rows++;
+  }
+
+  /// The time of the next row of a series, or [DateText#NONE].
+  ///
+  /// @param series equal for the rows of a person, or of one channel of a person
+  /// @throws OpenDoubts when the order of the rows leaves a day or an hour open
+  public long read(long stamp, Object series, long line) {
+    if (stamp == NONE) {
+      return NONE;
+    }
+    long time =
+        switch (clock.basis()) {
+          case ROWS -> Math.round(course(series).rows++ * 1e6 / clock.perSecond());
+          case INTERVALS ->
+              stamp <= 0 || (stamp >> 1) > HOUR
+                  ? NONE
+                  : follow(course(series), Math.max(0, course(series).last) + (stamp >> 1));
+          case TIMES ->
+              switch (format.kind()) {
+                case ELAPSED, EPOCH -> stamp >> 1;
+                case TIME_OF_DAY, DATE -> inOrder(stamp, course(series), line);
+              };
+        };
+    return time == NONE || originMicros == NONE ? time : originMicros + time;
+  }
+
+  private long inOrder(long stamp, Course course, long line) {
+    return follow(
+        course,
+        format.kind() == TimeFormat.Kind.DATE
+            ? date(stamp, course, line)
+            : timeOfDay(stamp >> 1, course, line));
+  }
+
+  private Course course(Object series) {
+    if (!series.equals(lastSeries)) {
+      if (courses.size() > MOST_SERIES) {
+        throw new BadRecording(file, "it has too many persons and channels", "split the file");
+      }
+
+      current = courses.computeIfAbsent(series, _ -> new Course());
+    }
+    lastSeries = series;
+    return current;
+  }
+
+  private static long follow(Course course, long time) {
+    if (time != NONE) {
+      course.step = course.last == NONE || time == course.last ? course.step : time - course.last;
+      course.last = time;
+    }
+    return time;
+  }
+
+  /// Finds the day by the order of the rows. The first row is on day 0.
+  private long timeOfDay(long time, Course course, long line) {
+
+    long day = DateText.DAY_MICROS;
+    if (time >= day || course.last == NONE || format == TimeFormat.TIME_OF_DAY_UNORDERED) {
+      return time;
+    }
+    if (format == TimeFormat.TIME_OF_DAY_NEWEST_FIRST) {
+      return time + Math.floorDiv(course.last + REPEAT - time, day) * day;
+    }
+    if (format == TimeFormat.TIME_OF_DAY_OLDEST_FIRST) {
+      return time + Math.ceilDiv(course.last - REPEAT - time, day) * day;
+    }
+    long next = time + Math.max(0, Math.ceilDiv(course.last - day / 2 - time, day)) * day;
+    long step = next - course.last;
+    boolean setBack = step >= -HOUR && course.step > 0 && course.step <= MINUTE;
+    if ((step < -REPEAT && !setBack) || (step > day / 2 && course.step < 0)) {
+      throw new OpenDoubts(
+          file,
+          List.of(
+              new Doubt(
+                  "clock.format",
+                  "line "
+                      + line
+                      + " has '"
+                      + LocalTime.ofNanoOfDay(time * 1000)
+                      + "' without a date, and the order of the rows does not show its day",
+                  List.of(
+                      new Doubt.Choice(
+                          TimeFormat.TIME_OF_DAY_OLDEST_FIRST.word(),
+                          "each step back begins a new day"),
+                      new Doubt.Choice(
+                          TimeFormat.TIME_OF_DAY_NEWEST_FIRST.word(), "the rows go back in time"),
+                      new Doubt.Choice(
+                          TimeFormat.TIME_OF_DAY_UNORDERED.word(), "all rows are of one day")))));
+    }
+    return next;
+  }
+
+  private long date(long stamp, Course course, long line) {
+    boolean inUtc = (stamp & 1) == 1 || clock.utc();
+    boolean absolute = inUtc || zone.isPresent();
+    if (zoned == null) {
+      zoned = absolute;
+    }
+    if (zoned != absolute) {
+      return NONE;
+    }
+    long time = stamp >> 1;
+    if (inUtc) {
+      return time;
+    }
+    return zone.isPresent()
+        ? inZone(local(time), zone.get(), course)
+        : withoutZone(time, course, line);
+  }
+
+  private static LocalDateTime local(long micros) {
+    return LocalDateTime.ofInstant(Instant.EPOCH.plus(micros, ChronoUnit.MICROS), ZoneOffset.UTC);
+  }
+
+  private static long micros(LocalDateTime local, ZoneOffset offset) {
+    return local.toEpochSecond(offset) * 1_000_000 + local.get(ChronoField.MICRO_OF_SECOND);
+  }
+
+  private static long inZone(LocalDateTime local, ZoneId zone, Course course) {
+    ZoneOffsetTransition change = zone.getRules().getTransition(local);
+    if (change == null) {
+      return micros(local, zone.getRules().getOffset(local));
+    }
+    if (change.isGap()) {
+      return NONE;
+    }
+    long early = micros(local, change.getOffsetBefore());
+    long late = micros(local, change.getOffsetAfter());
+    if (course.last == NONE) {
+      return early;
+    }
+    long changed = change.toEpochSecond() * 1_000_000;
+    long doubled = late - early;
+    boolean newestFirst =
+        course.step < -REPEAT
+            || (course.step < 0 && course.last > late)
+            || course.last >= changed + doubled;
+    boolean passed = newestFirst ? course.last < changed : course.last >= changed;
+    long back = newestFirst ? late - course.last : course.last - early;
+    boolean second = passed || back > REPEAT || (back == 0 && Math.abs(course.step) >= doubled);
+    return second == newestFirst ? early : late;
+  }
+
+  private long withoutZone(long time, Course course, long line) {
+
+    long back = course.last == NONE ? 0 : course.last - time;
+    if (back >= HOUR / 2 && back < HOUR && course.step > 0) {
+      LocalDateTime local = local(time);
+      for (String name : ZONES_WITH_SUMMER_TIME) {
+        if (ZoneId.of(name).getRules().getValidOffsets(local).size() > 1) {
+          throw new OpenDoubts(
+              file,
+              List.of(
+                  new Doubt(
+                      "clock.zone",
+                      "line "
+                          + line
+                          + " goes back to "
+                          + local
+                          + ", as at the end of daylight saving time, and the time zone is not known",
+                      List.of(
+                          new Doubt.Choice(name, "or the zone in which it was recorded"),
+                          new Doubt.Choice("UTC", "the clock was not changed")))));
+        }
+      }
+    }
+    return time;
+  }
+}

@@ -1,0 +1,88 @@
+package dev.millrace.analysis.dialect;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Decides the order of day, month and year for a column of dates. Not thread-safe.
+///
+/// A date that is valid in only one order decides. So does a recording that passes midnight: in the
+/// wrong order it would jump by a month or a year.
+public final class DateOrder {
+  private static final List<TimeFormat> ORDERS =
+      List.of(TimeFormat.DAY_FIRST, TimeFormat.MONTH_FIRST, TimeFormat.YEAR_FIRST);
+  private static final long OVER_MIDNIGHT_MICROS = 3_600_000_000L;
+
+  private final Sightings unclear = new Sightings();
+  private final Set<TimeFormat> onlyValid = EnumSet.noneOf(TimeFormat.class);
+  private final Set<TimeFormat> continuous = EnumSet.noneOf(TimeFormat.class);
+  private TimeFormat fixed = TimeFormat.YEAR_FIRST;
+  private boolean yearMayBeFirst = true;
+  private long dates;
+  private @Nullable DateText last;
+
+  public void add(long line, String text, DateText date) {
+    dates++;
+    if (date.fixedOrder().isPresent()) {
+      fixed = date.fixedOrder().get();
+      return;
+    }
+    unclear.add(line, text);
+    yearMayBeFirst &= date.in(TimeFormat.YEAR_FIRST) != DateText.NONE;
+    boolean dayFirst = date.in(TimeFormat.DAY_FIRST) != DateText.NONE;
+    if (dayFirst != (date.in(TimeFormat.MONTH_FIRST) != DateText.NONE)) {
+      onlyValid.add(dayFirst ? TimeFormat.DAY_FIRST : TimeFormat.MONTH_FIRST);
+    }
+    if (last != null && !last.numbers().equals(date.numbers())) {
+      for (TimeFormat order : ORDERS) {
+        if (date.in(order) != DateText.NONE
+            && last.in(order) != DateText.NONE
+            && Math.abs(date.in(order) - last.in(order)) <= OVER_MIDNIGHT_MICROS) {
+          continuous.add(order);
+        }
+      }
+    }
+    last = date;
+  }
+
+  /// Whether more dates are not needed.
+  public boolean settled() {
+    return unclear.count() == 0 || !onlyValid.isEmpty() || continuous.size() == 1;
+  }
+
+  /// The order.
+  ///
+  /// @param warnings gets what was assumed
+  /// @throws OpenDoubts when the dates do not show it
+  public TimeFormat decide(String file, Consumer<String> warnings) {
+    if (yearMayBeFirst && continuous.equals(Set.of(TimeFormat.YEAR_FIRST))) {
+      return TimeFormat.YEAR_FIRST;
+    }
+    Set<TimeFormat> shown = onlyValid.isEmpty() ? continuous : onlyValid;
+    if (shown.size() == 1) {
+      if (yearMayBeFirst && continuous.isEmpty() && !unclear.first().matches("\\d+\\..*")) {
+        warnings.accept(
+            unclear.place()
+                + ", which is read with the year last: --answer clock.format=year-first says otherwise");
+      }
+      return shown.iterator().next();
+    }
+    if (shown.isEmpty() && unclear.count() * 10 <= dates) {
+      return fixed;
+    }
+    throw new OpenDoubts(
+        file,
+        new Doubt(
+            "clock.format",
+            onlyValid.isEmpty()
+                ? unclear.place() + ": all dates fit both orders of day and month"
+                : "some dates have the day first, and others the month",
+            ORDERS.stream()
+                .limit(yearMayBeFirst ? 3 : 2)
+                .map(order ->
+                    new Doubt.Choice(order.word(), "the " + order.word().replace("-", " comes ")))
+                .toList()));
+  }
+}

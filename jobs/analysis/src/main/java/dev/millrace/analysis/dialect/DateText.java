@@ -1,0 +1,270 @@
+package dev.millrace.analysis.dialect;
+
+import java.time.DateTimeException;
+import java.time.LocalDate;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// A date and time as it is written, before the order of day, month and year is known. The time of
+/// day may stand before, in or after the date.
+///
+/// @param numbers the three numbers of the date, as they are written
+/// @param fixedOrder present when the text itself shows the order
+/// @param timed whether it has a time of day
+public record DateText(
+    List<Integer> numbers,
+    Optional<TimeFormat> fixedOrder,
+    boolean timed,
+    long microsOfDay,
+    Optional<ZoneOffset> offset) {
+  public static final long DAY_MICROS = 86_400_000_000L;
+
+  /// Stands for a text that is not a time.
+  public static final long NONE = Long.MIN_VALUE;
+
+  private static final int MOST_CHARS = 80;
+
+  /// Each digit is the highest that may stand in its place.
+  private static final String ISO_SHAPE = "9999-19-39T29:59:59";
+
+  private static final String TIME =
+      "(?<h>\\d{1,3}):(?<m>[0-5]?\\d)(?::(?<s>[0-5]?\\d)(?:[.,:](?<f>\\d{1,9}))?)?(?![\\d:])"
+          + "(?: ?(?<half>[ap])\\.? ?m\\b\\.?)?";
+  private static final Pattern TIME_ONLY =
+      Pattern.compile(
+          "(?i)\\[?(?:(?<days>\\d{1,4}) ?d(?:ays?)?,? )?" + TIME + "(?: ?(?:h|uhr))?]?");
+  private static final Pattern TIME_IN_DATE =
+      Pattern.compile(
+          "(?i)(?:(?<=\\d)T|(?<!\\d))"
+              + TIME
+              + "(?: ?(?:UTC|GMT)?(?<offset>[-+]\\d\\d?(?::?\\d\\d)?)(?![-./\\d]))?");
+
+  /// A time after a date, with other marks than colons or with none.
+  private static final Pattern OTHER_MARKS =
+      Pattern.compile(
+          "(.{7,}?\\d)[ T_-](\\d\\d?)([-._h]?)(\\d\\d)(?:\\3(\\d\\d))?(?<=\\d[-._h]\\d\\d|\\d{4})((?:\\.\\d+)?Z?)");
+
+  private static final Pattern MINUTES_AND_SECONDS =
+      Pattern.compile("(\\d{1,6}):([0-5]\\d(?:[.,]\\d{1,9})?)");
+  private static final Pattern REMARK = Pattern.compile("\\([\\p{L} ]+\\)$|\\[\\w+/\\w+]$");
+  private static final Pattern PART = Pattern.compile("\\d+|\\p{L}+");
+  private static final Pattern FILLER =
+      Pattern.compile(
+          "(?:mon|tues?|wed(?:nes)?|thu(?:rs?)?|fri|sat(?:ur)?|sun)(?:day)?|mo|di|mi|do|fr|sa|so"
+              + "|st|nd|rd|th|at|of|de|um|uhr|[年月日]|[a-z]{1,2}[sd]t");
+  private static final List<Pattern> MONTHS =
+      Stream.of(
+              "j[aä]n|ene|gen",
+              "f[eé][bv]",
+              "m[aä]r|mr[zt]",
+              "a[pbv]r",
+              "ma[yig]|mei",
+              "jui?n|giu",
+              "jui?l|lug",
+              "aug|ago|ao[uû]",
+              "se[pt]",
+              "o[cktu]t",
+              "nov",
+              "d[eéi][cz]")
+          .map(Pattern::compile)
+          .toList();
+
+  /// The hours from UTC of the zones whose abbreviations have one meaning.
+  private static final Map<String, Integer> ZONES =
+      Map.ofEntries(
+          Map.entry("z", 0),
+          Map.entry("utc", 0),
+          Map.entry("gmt", 0),
+          Map.entry("bst", 1),
+          Map.entry("cet", 1),
+          Map.entry("cest", 2),
+          Map.entry("eet", 2),
+          Map.entry("eest", 3),
+          Map.entry("est", -5),
+          Map.entry("edt", -4),
+          Map.entry("mst", -7),
+          Map.entry("mdt", -6),
+          Map.entry("pst", -8),
+          Map.entry("pdt", -7));
+
+  /// Whether a text is a date, a time of day, or the time of a stopwatch.
+  public static boolean isTime(String text) {
+    return timeOfDay(text) >= 0 || minutesAndSeconds(text) >= 0 || parse(text) != null;
+  }
+
+  /// Null when the text is not a date in any order.
+  public static @Nullable DateText parse(String text) {
+    if (text.length() < "1/1/27".length() || text.length() > MOST_CHARS) {
+      return null;
+    }
+    String rest = text.indexOf(':') >= 0 ? REMARK.matcher(text).replaceFirst("") : withColons(text);
+    Matcher time = TIME_IN_DATE.matcher(rest);
+    try {
+      if (!time.find()) {
+        return Numbers.isNumber(text) || text.matches(".*[(\\[].*|[\\d ,;]*")
+            ? null
+            : date(rest, -1, null);
+      }
+      String offset = time.group("offset");
+      return date(
+          rest.substring(0, time.start()) + ' ' + rest.substring(time.end()),
+          micros(time),
+          offset == null ? null : ZoneOffset.of(offset.replaceFirst("^(.)(\\d:)", "$10$2")));
+    } catch (DateTimeException _) {
+      return null;
+    }
+  }
+
+  private static String withColons(String text) {
+    Matcher match = OTHER_MARKS.matcher(text);
+    return match.matches() && !match.group(1).matches("\\p{L}[^\\d]*\\d+")
+        ? match.replaceFirst(match.group(5) == null ? "$1 $2:$4$6" : "$1 $2:$4:$5$6")
+        : text;
+  }
+
+  private static @Nullable DateText date(String text, long micros, @Nullable ZoneOffset written) {
+    List<Integer> numbers = new ArrayList<>(3);
+    ZoneOffset offset = written;
+    TimeFormat order = null;
+    for (Matcher parts = PART.matcher(text); parts.find(); ) {
+      String part = parts.group().toLowerCase(Locale.ROOT);
+      if (part.charAt(0) <= '9') {
+        if (part.length() == 8 && micros >= 0) {
+          numbers.addAll(List.of(digits(part, 0, 4), digits(part, 4, 6), digits(part, 6, 8)));
+        } else if (part.length() <= 2 || part.length() == 4) {
+          numbers.add(digits(part, 0, part.length()));
+        } else {
+          return null;
+        }
+      } else if (month(part) > 0 && order == null && numbers.size() < 2) {
+        order = numbers.isEmpty() ? TimeFormat.MONTH_FIRST : TimeFormat.DAY_FIRST;
+        numbers.add(month(part));
+      } else if (ZONES.containsKey(part)) {
+        offset = offset == null ? ZoneOffset.ofHours(ZONES.get(part)) : offset;
+      } else if (!FILLER.matcher(part).matches()) {
+        return null;
+      }
+    }
+    if (numbers.size() != 3 || micros > DAY_MICROS) {
+      return null;
+    }
+    var date =
+        new DateText(
+            numbers,
+            Optional.ofNullable(numbers.getFirst() > 31 ? TimeFormat.YEAR_FIRST : order),
+            micros >= 0,
+            Math.max(0, micros),
+            Optional.ofNullable(offset));
+    return date.in(TimeFormat.DAY_FIRST) == NONE
+            && date.in(TimeFormat.MONTH_FIRST) == NONE
+            && date.in(TimeFormat.YEAR_FIRST) == NONE
+        ? null
+        : date;
+  }
+
+  private static int month(String word) {
+    return IntStream.range(0, MONTHS.size())
+            .filter(i -> MONTHS.get(i).matcher(word).lookingAt())
+            .findFirst()
+            .orElse(-1)
+        + 1;
+  }
+
+  /// Reads the most common form, `2027-03-15T22:00:00.5Z`, many times faster than [#parse].
+  ///
+  /// @return as [#in]; [#NONE] for any other form
+  public static long iso(String text) {
+    int end = text.length() - (text.endsWith("Z") ? 1 : 0);
+    int whole = ISO_SHAPE.length();
+    if (end < whole || end == whole + 1 || end > whole + 7) {
+      return NONE;
+    }
+    for (int i = 0; i < end; i++) {
+      char most = i < whole ? ISO_SHAPE.charAt(i) : i == whole ? '.' : '9';
+      char c = text.charAt(i);
+      boolean digit = most >= '0' && most <= '9';
+      if (digit ? c < '0' || c > most : c != most && !(most == 'T' && c == ' ')) {
+        return NONE;
+      }
+    }
+    long micros = digits(text, 11, 13) * 3600L + digits(text, 14, 16) * 60L + digits(text, 17, 19);
+    for (int i = whole + 1; i < whole + 7; i++) {
+      micros = micros * 10 + (i < end ? text.charAt(i) - '0' : 0);
+    }
+    return micros > DAY_MICROS
+        ? NONE
+        : at(digits(text, 0, 4), digits(text, 5, 7), digits(text, 8, 10), micros);
+  }
+
+  private static int digits(String text, int from, int to) {
+    int number = 0;
+    for (int i = from; i < to; i++) {
+      number = number * 10 + text.charAt(i) - '0';
+    }
+    return number;
+  }
+
+  /// The microseconds since midnight of a time without a date, or -1.
+  public static long timeOfDay(String text) {
+    Matcher match = TIME_ONLY.matcher(text);
+    return match.matches() ? number(match, "days") * DAY_MICROS + micros(match) : -1;
+  }
+
+  /// The microseconds of a time such as `3:19.5`, or -1.
+  public static long minutesAndSeconds(String text) {
+    Matcher match = MINUTES_AND_SECONDS.matcher(text);
+    if (!match.matches()) {
+      return -1;
+    }
+    double seconds = Double.parseDouble(match.group(2).replace(',', '.'));
+    return Long.parseLong(match.group(1)) * 60_000_000 + Math.round(seconds * 1e6);
+  }
+
+  private static long micros(Matcher match) {
+    long hour = number(match, "h");
+    if (match.group("half") != null) {
+      hour = hour % 12 + (match.group("half").equalsIgnoreCase("p") ? 12 : 0);
+    }
+    long seconds = (hour * 60 + number(match, "m")) * 60 + number(match, "s");
+    String fraction = Objects.requireNonNullElse(match.group("f"), "");
+    // After a colon, up to three digits count milliseconds.
+    boolean millis =
+        !fraction.isEmpty()
+            && fraction.length() < 3
+            && match.group().charAt(match.start("f") - match.start() - 1) == ':';
+    return seconds * 1_000_000
+        + (millis ? number(match, "f") * 1000 : digits(fraction + "000000", 0, 6));
+  }
+
+  private static long number(Matcher match, String group) {
+    return Long.parseLong(Objects.requireNonNullElse(match.group(group), "0"));
+  }
+
+  /// The microseconds since 1970 in an order, without the offset, or [#NONE] when that gives no
+  /// date. Years of two digits are 1969 to 2068.
+  public long in(TimeFormat stated) {
+    TimeFormat order = fixedOrder.orElse(stated);
+    boolean yearFirst = order == TimeFormat.YEAR_FIRST;
+    int year = numbers.get(yearFirst ? 0 : 2);
+    int month = numbers.get(order == TimeFormat.MONTH_FIRST ? 0 : 1);
+    int day = numbers.get(yearFirst ? 2 : order == TimeFormat.MONTH_FIRST ? 1 : 0);
+    return at(year < 69 ? year + 2000 : year < 100 ? year + 1900 : year, month, day, microsOfDay);
+  }
+
+  private static long at(int year, int month, int day, long microsOfDay) {
+    return month >= 1 && month <= 12 && YearMonth.of(year, month).isValidDay(day)
+        ? LocalDate.of(year, month, day).toEpochDay() * DAY_MICROS + microsOfDay
+        : NONE;
+  }
+}

@@ -1,0 +1,93 @@
+package dev.millrace.analysis.dialect;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Decides the decimal mark of a whole table from its numbers. Not thread-safe.
+public final class DecimalMark {
+  private static final Pattern MAY_BE_GROUPED = Pattern.compile("-?[1-9]\\d{0,2}[.,]\\d{3}");
+  private static final Pattern TWO_WHOLE_NUMBERS = Pattern.compile("(?:^|,)-?\\d+,\\d+(?:,|$)");
+  private static final Doubt.Choice POINT = new Doubt.Choice("point", "decimals follow a point");
+  private static final Doubt.Choice COMMA = new Doubt.Choice("comma", "decimals follow a comma");
+
+  private final Dialect dialect;
+  private final Sightings points = new Sightings();
+  private final Sightings commas = new Sightings();
+  private final Sightings grouped = new Sightings();
+  private final Sightings splitNumbers = new Sightings();
+  private long rows;
+
+  public DecimalMark(Dialect dialect) {
+    this.dialect = dialect;
+  }
+
+  /// Counts a row, also one that does not fit its header.
+  public void addRow(Table.Row row) {
+    rows++;
+    String text = row.line().text();
+    if (row.tooLong() && TWO_WHOLE_NUMBERS.matcher(text.replace(" ", "")).find()) {
+      splitNumbers.add(row.line().number(), text);
+    }
+  }
+
+  /// Counts a cell that is a number with either mark.
+  public void addNumber(long line, String number) {
+    boolean comma = number.indexOf(',') >= 0;
+    if (comma || number.indexOf('.') >= 0) {
+      boolean unclear =
+          comma != dialect.separatedBy(";") && MAY_BE_GROUPED.matcher(number).matches();
+      (unclear ? grouped : comma ? commas : points).add(line, number);
+    }
+  }
+
+  /// Whether more rows are not needed.
+  public boolean settled() {
+    return dialect.decimal().isPresent()
+        || dialect.separatedBy(",")
+        || points.count() + commas.count() > 0;
+  }
+
+  /// The mark, or the likelier one while there is a [#doubt].
+  public char mark() {
+    return dialect.decimal().map("comma"::equals).orElse(commas.count() > points.count())
+        ? ','
+        : '.';
+  }
+
+  public Optional<Doubt> doubt() {
+    long marked = points.count() + commas.count();
+    if (dialect.decimal().isPresent()) {
+      return Optional.empty();
+    }
+    if (dialect.separatedBy(",") && points.count() == 0 && splitNumbers.count() * 20 > rows) {
+      return ask(
+          splitNumbers.place()
+              + ", more cells than the header: commas seem to be both the separator and the decimal"
+              + " mark. Save the file with semicolons, or else",
+          new Doubt.Choice("point", "such rows are damaged, and are rejected"));
+    }
+    if (Math.min(points.count(), commas.count()) * 5 > marked) {
+      return ask(
+          points.place() + " and " + commas.place() + ": the decimal mark is not clear",
+          POINT,
+          COMMA);
+    }
+    if (dialect.separatedBy(",") && commas.count() > points.count()) {
+      return ask(
+          commas.place() + ": the comma is the separator, and may be the decimal mark too",
+          COMMA,
+          POINT);
+    }
+    return marked == 0 && grouped.count() > 0
+        ? ask(
+            grouped.place() + ": its mark may be a decimal mark or may group thousands",
+            POINT,
+            COMMA)
+        : Optional.empty();
+  }
+
+  private static Optional<Doubt> ask(String question, Doubt.Choice... choices) {
+    return Optional.of(new Doubt("dialect.decimal", question, List.of(choices)));
+  }
+}

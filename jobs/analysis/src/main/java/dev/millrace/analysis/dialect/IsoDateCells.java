@@ -1,0 +1,78 @@
+package dev.millrace.analysis.dialect;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Collections;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.apache.commons.compress.archivers.zip.ZipFile;
+
+/// Turns the cells of a workbook that have the type `d` into texts. They have dates in ISO 8601
+/// (ECMA-376, part 1, 18.18.11), and the library refuses that type.
+final class IsoDateCells {
+  /// The bytes of ` t="d`. The name of no other type begins with that letter.
+  private static final long ATTRIBUTE = 0x20_74_3d_22_64L;
+
+  private IsoDateCells() {}
+
+  /// The same workbook if it has no such cell.
+  static byte[] asTexts(byte[] workbook) throws IOException {
+    try (var zip = ZipFile.builder().setByteArray(workbook).get()) {
+      var entries = Collections.list(zip.getEntries());
+      boolean found = false;
+      for (var entry : entries) {
+        found |=
+            isSheet(entry.getName())
+                && replace(zip.getInputStream(entry), OutputStream.nullOutputStream());
+      }
+      if (!found) {
+        return workbook;
+      }
+      var bytes = new ByteArrayOutputStream();
+      try (var out = new ZipOutputStream(bytes)) {
+        for (var entry : entries) {
+          out.putNextEntry(new ZipEntry(entry.getName()));
+          try (InputStream in = zip.getInputStream(entry)) {
+            if (isSheet(entry.getName())) {
+              replace(in, out);
+            } else {
+              in.transferTo(out);
+            }
+          }
+        }
+      }
+      return bytes.toByteArray();
+    }
+  }
+
+  static boolean isSheet(String entry) {
+    return entry.startsWith("xl/worksheets/");
+  }
+
+  /// Copies and closes a sheet, and returns whether it has such a cell.
+  private static boolean replace(InputStream in, OutputStream out) throws IOException {
+    try (in) {
+      byte[] block = new byte[1 << 16];
+      boolean found = false;
+      long last = 0;
+      for (int length; (length = in.read(block)) >= 0; ) {
+        int from = 0;
+        for (int i = 0; i < length; i++) {
+          last = ((last << 8) | (block[i] == '\'' ? '"' : block[i] & 0xff)) & 0xff_ffff_ffffL;
+          if (last == ATTRIBUTE) {
+            found = true;
+            out.write(block, from, i - from);
+            out.write("str".getBytes(UTF_8));
+            from = i + 1;
+          }
+        }
+        out.write(block, from, length - from);
+      }
+      return found;
+    }
+  }
+}

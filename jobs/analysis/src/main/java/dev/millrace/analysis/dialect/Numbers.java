@@ -1,0 +1,58 @@
+package dev.millrace.analysis.dialect;
+
+import java.util.regex.Pattern;
+
+/// Reads decimal numbers.
+public final class Numbers {
+  private static final Pattern GENERAL =
+      Pattern.compile("[-+]?(?:\\d+\\.?\\d*|\\.\\d+)(?:[eE][-+]?\\d{1,3})?");
+  private static final int EXACT_DIGITS = 15;
+  private static final int MOST_CHARS = 64;
+
+  /// Sums and squares of numbers up to this size stay finite.
+  private static final double LARGEST = 1e100;
+
+  private Numbers() {}
+
+  /// The value, or NaN when the text is not a number with this decimal mark.
+  public static double parse(String text, char mark) {
+    return parse(text, 0, text.length(), mark);
+  }
+
+  static double parse(String text, int from, int to, char mark) {
+    long digits = 0;
+    long divisor = 0;
+    int count = 0;
+    boolean negative = from < to && text.charAt(from) == '-';
+    for (int i = negative ? from + 1 : from; i < to; i++) {
+      char c = text.charAt(i);
+      if (c >= '0' && c <= '9' && count < EXACT_DIGITS) {
+        digits = digits * 10 + (c - '0');
+        divisor *= 10;
+        count++;
+      } else if (c == mark && divisor == 0) {
+        divisor = 1;
+      } else {
+        return (c >= '0' && c <= '9') || "eE+\u2212".indexOf(c) >= 0
+            ? general(text.substring(from, to), mark)
+            : Double.NaN;
+      }
+    }
+    // Both numbers are exact, so their quotient is rounded correctly.
+    return count == 0 ? Double.NaN : (double) (negative ? -digits : digits) / Math.max(1, divisor);
+  }
+
+  private static double general(String text, char mark) {
+    if (text.length() > MOST_CHARS || (mark != '.' && text.indexOf('.') >= 0)) {
+      return Double.NaN;
+    }
+    String plain = text.replace(mark, '.').replace('\u2212', '-');
+    double value = GENERAL.matcher(plain).matches() ? Double.parseDouble(plain) : Double.NaN;
+    return Math.abs(value) <= LARGEST ? value + 0.0 : Double.NaN;
+  }
+
+  /// Whether the text is a number with either mark.
+  public static boolean isNumber(String text) {
+    return !Double.isNaN(parse(text, '.')) || !Double.isNaN(parse(text, ','));
+  }
+}

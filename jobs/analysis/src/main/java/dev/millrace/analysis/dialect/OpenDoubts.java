@@ -1,0 +1,22 @@
+package dev.millrace.analysis.dialect;
+
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// A recording that can't be analysed until its questions are answered.
+public final class OpenDoubts extends RuntimeException {
+  private final List<Doubt> doubts;
+
+  public OpenDoubts(String file, List<Doubt> doubts) {
+    super(file + ": " + doubts.stream().map(Doubt::message).collect(Collectors.joining("; ")));
+    this.doubts = List.copyOf(doubts);
+  }
+
+  public OpenDoubts(String file, Doubt doubt) {
+    this(file, List.of(doubt));
+  }
+
+  public List<Doubt> doubts() {
+    return doubts;
+  }
+}

@@ -1,0 +1,57 @@
+package dev.millrace.analysis.dialect;
+
+import java.util.AbstractList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.RandomAccess;
+
+/// The cells of a row of text that has no quotes. A cell becomes a string only when it is asked
+/// for, because most are read as numbers.
+public final class PlainCells extends AbstractList<String> implements RandomAccess {
+  private final String row;
+  private int[] ends = new int[8];
+  private int size;
+
+  PlainCells(String row, char separator) {
+    this.row = row;
+    for (int at = 0; at < row.length(); at++) {
+      if (row.charAt(at) == separator) {
+        ends[size++] = at;
+        ends = size == ends.length ? Arrays.copyOf(ends, 4 * size) : ends;
+      }
+    }
+    ends[size++] = row.length();
+  }
+
+  /// The number in a cell of any row, or NaN.
+  public static double number(List<String> cells, int index, char mark) {
+    double number =
+        cells instanceof PlainCells plain
+            ? Numbers.parse(plain.row, plain.start(index), plain.ends[index], mark)
+            : Double.NaN;
+    return Double.isNaN(number) ? Numbers.parse(cells.get(index), mark) : number;
+  }
+
+  /// Whether a cell of any row has this text.
+  public static boolean has(List<String> cells, int index, String text) {
+    return (cells instanceof PlainCells plain
+            && plain.ends[index] - plain.start(index) == text.length()
+            && plain.row.startsWith(text, plain.start(index)))
+        || cells.get(index).equals(text);
+  }
+
+  private int start(int index) {
+    return index == 0 ? 0 : ends[index - 1] + 1;
+  }
+
+  @Override
+  public String get(int index) {
+    return TextRows.trim(row.substring(start(Objects.checkIndex(index, size)), ends[index]));
+  }
+
+  @Override
+  public int size() {
+    return size;
+  }
+}

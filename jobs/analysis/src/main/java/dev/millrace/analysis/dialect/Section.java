@@ -1,0 +1,74 @@
+package dev.millrace.analysis.dialect;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The rows under one header: which of them fit it, and where their cells go in the whole table.
+///
+/// @param columns the table's column for each cell
+/// @param leastCells less than the number of columns when most rows leave their last cells out
+/// @param paddedCells the length of rows that may end in further empty cells, or [#ANY]
+/// @param tableWidth the number of columns under all headers
+/// @param inPlace whether each column of the table has the cell at its own position
+record Section(
+    List<Integer> columns, int leastCells, int paddedCells, int tableWidth, boolean inPlace) {
+  static final int ANY = -1;
+
+  /// The section under the first header. A column without a name counts when it has content.
+  static Section first(TableStart start, Dialect dialect) {
+    List<List<String>> rows = start.data().stream().map(Rows.Line::cells).toList();
+    List<List<String>> own =
+        rows.stream()
+            .takeWhile(cells -> cells.size() < 2 || cells.stream().anyMatch(TableStart::isValue))
+            .toList();
+    int usual = TableStart.mode((own.isEmpty() ? rows : own).stream().mapToInt(List::size));
+    int written = start.names().isEmpty() ? usual : start.names().size();
+    int width =
+        Math.max(
+            TableStart.filledWidth(start.names()),
+            own.stream()
+                .filter(cells -> cells.size() == written)
+                .mapToInt(TableStart::filledWidth)
+                .max()
+                .orElse(1));
+    long padded =
+        own.stream()
+            .filter(cells -> cells.size() == usual && TableStart.filledWidth(cells) <= width)
+            .count();
+    long shorter = own.stream().filter(cells -> cells.size() < width && cells.size() > 1).count();
+    // Empty cells at the end are harmless, unless a decimal comma may have pushed them there.
+    return new Section(
+        IntStream.range(0, width).boxed().toList(),
+        shorter * 2 > own.size() && shorter > 2 ? 2 : width,
+        !dialect.separatedBy(",") ? ANY : padded * 10 >= own.size() * 9L ? usual : width,
+        width,
+        true);
+  }
+
+  Section inTableOf(int width) {
+    return new Section(columns, leastCells, paddedCells, width, inPlace && width == tableWidth);
+  }
+
+  boolean tooLong(List<String> cells) {
+    return cells.size() > columns.size()
+        && !((paddedCells == ANY || cells.size() == paddedCells)
+            && TableStart.filledWidth(cells) <= columns.size());
+  }
+
+  @Nullable List<String> arrange(List<String> cells) {
+    if (cells.size() < leastCells || tooLong(cells)) {
+      return null;
+    }
+    if (inPlace && cells.size() >= tableWidth) {
+      return cells;
+    }
+    List<String> arranged = new ArrayList<>(Collections.nCopies(tableWidth, ""));
+    for (int i = 0; i < Math.min(cells.size(), columns.size()); i++) {
+      arranged.set(columns.get(i), cells.get(i));
+    }
+    return arranged;
+  }
+}

@@ -1,0 +1,53 @@
+package dev.millrace.analysis.dialect;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/// Finds the separator of a text table from its first lines.
+final class Separator {
+  private static final int LINES = 1000;
+  private static final Pattern DECIMAL_COMMA = Pattern.compile("[-\u2212]?\\d+(?:,\\d+)?");
+
+  /// As two whole numbers, these would be written in another way.
+  private static final Pattern ONE_NUMBER = Pattern.compile("[-\u2212]0,\\d+|.*,0\\d+");
+
+  private Separator() {}
+
+  /// The character that cuts the most lines into one number of cells. A comma comes late, because
+  /// it can be a decimal mark, and a space last.
+  static char of(String head) {
+    List<String> lines = head.lines().filter(line -> !line.isBlank()).limit(LINES).toList();
+    if (lines.stream().filter(DECIMAL_COMMA.asMatchPredicate()).count() * 10 > lines.size() * 8L
+        && lines.stream().anyMatch(ONE_NUMBER.asMatchPredicate())) {
+      return ';';
+    }
+    char best = ',';
+    int bestLines = 0;
+    for (char candidate : new char[] {'\t', ';', '|', ','}) {
+      int count = linesOfOneWidth(lines, candidate);
+      if (count > (candidate == ',' ? bestLines * 5 / 4 : bestLines)) {
+        best = candidate;
+        bestLines = count;
+      }
+    }
+    String separator = String.valueOf(best);
+    List<String> uncut = lines.stream().filter(line -> !line.contains(separator)).toList();
+    if (uncut.size() * 10 < lines.size() * 8) {
+      return best;
+    }
+    return linesOfOneWidth(uncut, ' ') * 2 > lines.size() ? ' ' : best;
+  }
+
+  private static int linesOfOneWidth(List<String> lines, char separator) {
+    Map<Integer, Integer> linesByWidth = new HashMap<>();
+    for (String line : lines) {
+      List<String> cells = TextRows.split(line, separator);
+      if (cells != null && cells.size() > 1) {
+        linesByWidth.merge(cells.size(), 1, Integer::sum);
+      }
+    }
+    return linesByWidth.values().stream().max(Integer::compare).orElse(0);
+  }
+}

@@ -1,0 +1,251 @@
+package dev.millrace.analysis.dialect;
+
+import dev.millrace.analysis.io.BadRecording;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The rows of a file under one list of columns, although the file may have further headers with
+/// other columns in another order. Immutable.
+public final class Table {
+  public static final int MOST_COLUMNS = 4096;
+
+  private final String file;
+  private final Rows.Opener opener;
+  private final TableStart start;
+  private final HeaderHints hints;
+  private final Section first;
+  private final List<String> names;
+  private final List<String> keys;
+  private final Set<String> knownKeys;
+
+  /// Says that a header in the middle has further columns. [#withAllColumns] gives the table that
+  /// has them.
+  public static final class MoreColumns extends RuntimeException {
+    private final List<String> names;
+
+    private MoreColumns(List<String> names) {
+      this.names = names;
+    }
+  }
+
+  /// A row that is not empty. Any one thread may use it.
+  public static final class Row {
+    private final Rows.Line line;
+    private final @Nullable Section section;
+
+    private Row(Rows.Line line, @Nullable Section section) {
+      this.line = line;
+      this.section = section;
+    }
+
+    public Rows.Line line() {
+      return line;
+    }
+
+    /// False for a title or a header.
+    public boolean isData() {
+      return section != null;
+    }
+
+    /// A cell for each column of the table. Null unless it is a row of data that fits its header.
+    public @Nullable List<String> cells() {
+      return section == null ? null : section.arrange(line.cells());
+    }
+
+    public boolean tooLong() {
+      return section != null && section.tooLong(line.cells());
+    }
+  }
+
+  private Table(
+      String file,
+      Rows.Opener opener,
+      TableStart start,
+      HeaderHints hints,
+      Section first,
+      List<String> names) {
+    if (names.size() > MOST_COLUMNS) {
+      throw new BadRecording(
+          file, "it has more than 4,096 columns", "remove those that are not needed");
+    }
+    this.file = file;
+    this.opener = opener;
+    this.start = start;
+    this.hints = hints;
+    this.first = first.inTableOf(names.size());
+    this.names = names;
+    this.keys = names.stream().map(hints::key).toList();
+    this.knownKeys = Set.copyOf(keys);
+  }
+
+  /// The table with the columns of its first header.
+  public static Table of(String file, Rows.Opener opener, TableStart start, HeaderHints hints) {
+    Section first = Section.first(start, opener.dialect());
+    int width = first.tableWidth();
+    return new Table(
+        file,
+        opener,
+        start,
+        hints,
+        first,
+        start.names().isEmpty() ? Collections.nCopies(width, "") : start.names().subList(0, width));
+  }
+
+  /// Reads the whole file, and returns the table with the columns of all its headers.
+  public Table withAllColumns(Runnable check) throws IOException {
+    Table table = this;
+    try (Rows rows = opener.open()) {
+      for (Rows.Line line; (line = rows.nextFilled(check)) != null; ) {
+        try {
+          if (line.number() > start.lastLine() && table.isHeader(line)) {
+            var _ = table.section(line);
+          }
+        } catch (MoreColumns more) {
+          table =
+              new Table(
+                  file,
+                  opener,
+                  start,
+                  hints,
+                  first,
+                  Stream.concat(table.names.stream(), more.names.stream()).toList());
+        }
+      }
+    }
+    return table;
+  }
+
+  public String file() {
+    return file;
+  }
+
+  public Dialect dialect() {
+    return opener.dialect();
+  }
+
+  public TableStart start() {
+    return start;
+  }
+
+  /// The name of each column, which may be empty.
+  public List<String> names() {
+    return names;
+  }
+
+  /// Whether most rows have fewer cells than the header, and their last cells count as empty.
+  public boolean ragged() {
+    return first.leastCells() < first.columns().size();
+  }
+
+  /// Begins to read from the first line.
+  ///
+  /// @param check throws when the work is cancelled
+  public Cursor open(Runnable check) throws IOException {
+    return new Cursor(opener.open(), check);
+  }
+
+  /// One pass over the rows. Not thread-safe.
+  public final class Cursor implements Closeable {
+    private final Rows rows;
+    private final Runnable check;
+    private Section section = first;
+    private boolean afterHeader;
+
+    private Cursor(Rows rows, Runnable check) {
+      this.rows = rows;
+      this.check = check;
+    }
+
+    /// The next row, or null after the last.
+    ///
+    /// @throws MoreColumns at a header with a name that the table does not have
+    public @Nullable Row next() throws IOException {
+      Rows.Line line = rows.nextFilled(check);
+      if (line == null) {
+        return null;
+      }
+      if (line.number() <= start.lastLine()
+          || (afterHeader && line.cells().equals(start.units()))) {
+        return new Row(line, null);
+      }
+      afterHeader = isHeader(line);
+      if (afterHeader) {
+        section = section(line);
+      }
+      return new Row(line, afterHeader ? null : section);
+    }
+
+    @Override
+    public void close() throws IOException {
+      rows.close();
+    }
+  }
+
+  private boolean isHeader(Rows.Line line) {
+    if (start.names().isEmpty() || isPlainlyData(line.text())) {
+      return false;
+    }
+    for (String cell : line.cells()) {
+      if (TableStart.isValue(cell) && !names.contains(cell)) {
+        return false;
+      }
+    }
+    List<String> cells =
+        TableStart.names(line).stream()
+            .filter(cell -> !cell.isEmpty() && !TableStart.isValue(cell))
+            .toList();
+    List<String> known =
+        cells.stream().filter(cell -> knownKeys.contains(hints.key(cell))).toList();
+    return !known.isEmpty()
+        && (known.size() > 1
+            || TableStart.names(line).equals(start.names())
+            || (cells.size() > 1 && cells.stream().anyMatch(hints::expects)));
+  }
+
+  /// Most rows begin with a digit or have a time, and need not be split to tell.
+  private static boolean isPlainlyData(String text) {
+    if (Character.isDigit(text.charAt(0))) {
+      return true;
+    }
+    int colon = text.indexOf(':');
+    return colon > 0
+        && colon + 1 < text.length()
+        && Character.isDigit(text.charAt(colon - 1))
+        && Character.isDigit(text.charAt(colon + 1));
+  }
+
+  private Section section(Rows.Line header) {
+    List<String> written = TableStart.names(header);
+    if (written.equals(start.names())) {
+      return first;
+    }
+    Map<String, Deque<Integer>> free = new HashMap<>();
+    for (int i = 0; i < keys.size(); i++) {
+      free.computeIfAbsent(keys.get(i), _ -> new ArrayDeque<>()).add(i);
+    }
+    List<Integer> columns = new ArrayList<>();
+    List<String> more = new ArrayList<>();
+    for (String name : written.subList(0, TableStart.filledWidth(written))) {
+      Deque<Integer> places = free.get(hints.key(name));
+      if (places == null || places.isEmpty()) {
+        more.add(name);
+      } else {
+        columns.add(places.remove());
+      }
+    }
+    if (!more.isEmpty()) {
+      throw new MoreColumns(more);
+    }
+    return new Section(columns, columns.size(), Section.ANY, names.size(), false);
+  }
+}

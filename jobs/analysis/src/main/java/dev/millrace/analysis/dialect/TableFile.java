@@ -1,0 +1,104 @@
+package dev.millrace.analysis.dialect;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.io.Source;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
+
+/// Opens a file as a table. Its first bytes decide whether it is a workbook, compressed, or text.
+public final class TableFile {
+  private static final int HEAD_BYTES = 1 << 18;
+
+  private static final Pattern NAME =
+      Pattern.compile("(?i).+\\.(?:(?:csv|tsv|tab|txt)(?:\\.gz|\\.zst)?|xlsx?|ods)");
+
+  private TableFile() {}
+
+  /// Whether a file in a folder is taken for a table. That includes spreadsheets that can't be
+  /// read, so that they fail with a remedy and are not left out silently.
+  public static boolean isTable(String fileName) {
+    return NAME.matcher(fileName).matches();
+  }
+
+  /// Finds what is not stated of encoding and separator.
+  public static Rows.Opener of(Source file, Dialect stated) throws IOException {
+
+    Optional<String> decimal = stated.decimal();
+    if (begins(file.bytes(0, 4), "504b0304")) {
+      return Workbook.of(file, decimal, stated.sheet());
+    }
+    byte[] head;
+    try (InputStream in = unpacked(file)) {
+      head = in.readNBytes(HEAD_BYTES);
+    } catch (IOException e) {
+      throw damaged(file.name());
+    }
+    Charset charset = stated.encoding().map(Charset::forName).orElseGet(() -> charset(head));
+    String text = new String(head, charset);
+    if (text.chars().limit(32).anyMatch(c -> c == 0)) {
+      throw new BadRecording(file.name(), "not a text file", "save it as CSV or as xlsx");
+    }
+    String separator = stated.separator().orElseGet(() -> String.valueOf(Separator.of(text)));
+    return new Rows.Opener() {
+      @Override
+      public Rows open() throws IOException {
+        return new TextRows(
+            file.name(), new InputStreamReader(unpacked(file), charset), separator.charAt(0));
+      }
+
+      @Override
+      public Dialect dialect() {
+        return new Dialect(Optional.of(separator), decimal, stated.encoding(), Optional.empty());
+      }
+    };
+  }
+
+  static BadRecording damaged(String file) {
+    return new BadRecording(file, "it is damaged or ends too early", "store the whole file again");
+  }
+
+  private static InputStream unpacked(Source file) throws IOException {
+    byte[] magic = file.bytes(0, 4);
+    InputStream in = file.stream(0);
+    if (begins(magic, "1f8b")) {
+      return new GZIPInputStream(in, 1 << 16);
+    }
+    // A file of Zstandard may begin with a frame that is to be skipped.
+    boolean zstd = HexFormat.of().formatHex(magic).matches("28b52ffd|5.2a4d18");
+    return zstd ? new ZstdInputStreamNoFinalizer(in) : in;
+  }
+
+  private static boolean begins(byte[] bytes, String hex) {
+    return HexFormat.of().formatHex(bytes, 0, Math.min(4, bytes.length)).startsWith(hex);
+  }
+
+  private static Charset charset(byte[] head) {
+    if (begins(head, "fffe0000") || begins(head, "0000feff")) {
+      return StandardCharsets.UTF_32;
+    }
+    if (begins(head, "fffe") || (head.length > 3 && head[0] != 0 && head[1] == 0 && head[3] == 0)) {
+      return StandardCharsets.UTF_16LE;
+    }
+    if (begins(head, "feff") || (head.length > 3 && head[1] != 0 && head[0] == 0 && head[2] == 0)) {
+      return StandardCharsets.UTF_16BE;
+    }
+    boolean valid =
+        !UTF_8
+            .newDecoder()
+            .decode(ByteBuffer.wrap(head), CharBuffer.allocate(head.length), false)
+            .isError();
+    return valid || begins(head, "efbbbf") ? UTF_8 : Charset.forName("windows-1252");
+  }
+}

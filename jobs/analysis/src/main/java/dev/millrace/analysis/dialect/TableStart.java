@@ -1,0 +1,260 @@
+package dev.millrace.analysis.dialect;
+
+import dev.millrace.analysis.io.BadRecording;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// The first rows of a table, divided into its title, its header and its data.
+///
+/// @param names as they are written; none when the table has no header
+/// @param units the row under the names; none when the table has no such row
+/// @param lastLine the number of the last line before the data, or 0
+public record TableStart(
+    List<Rows.Line> title,
+    List<String> names,
+    List<String> units,
+    long lastLine,
+    List<Rows.Line> data) {
+  private static final int MOST_ROWS = 1000;
+  private static final int MOST_CHARS = 1 << 19;
+
+  /// So many rows of one shape in a row are not a title.
+  private static final int RUN = 8;
+
+  private static final Pattern DATA_SECTION = Pattern.compile("(?i)\\[\\w*data]");
+
+  /// Reads the first rows.
+  ///
+  /// @param check throws when the work is cancelled
+  /// @throws BadRecording when the file has no row
+  public static TableStart of(String file, Rows.Opener table, HeaderHints hints, Runnable check)
+      throws IOException {
+    List<Rows.Line> rows = new ArrayList<>();
+    int first = 0;
+    try (Rows all = table.open()) {
+      long chars = 0;
+      for (Rows.Line row;
+          rows.size() < MOST_ROWS
+              && chars < MOST_CHARS
+              && (row = all.nextFilled(check)) != null; ) {
+        rows.add(row);
+        chars += row.text().length();
+        first = DATA_SECTION.matcher(row.text()).matches() ? rows.size() : first;
+      }
+    }
+    if (first == rows.size()) {
+      throw new BadRecording(file, "it is empty", "export it again");
+    }
+    var search = new Search(rows.subList(first, rows.size()), hints);
+    int at = search.header();
+    if (at < 0) {
+      return new TableStart(List.of(), List.of(), List.of(), 0, rows)
+          .withLongerTitle(first + search.firstData());
+    }
+    int last = first + at + (search.isUnits(at + 1) ? 1 : 0);
+    return new TableStart(
+        rows.subList(0, first + at),
+        names(rows.get(first + at)),
+        search.isUnits(at + 1) ? rows.get(last).cells() : List.of(),
+        rows.get(last).number(),
+        rows.subList(last + 1, rows.size()));
+  }
+
+  /// The same start, in which the first rows of data belong to the title.
+  public TableStart withLongerTitle(int rows) {
+    return rows == 0
+        ? this
+        : new TableStart(
+            Stream.concat(title.stream(), data.stream().limit(rows)).toList(),
+            names,
+            units,
+            data.get(rows - 1).number(),
+            data.subList(rows, data.size()));
+  }
+
+  /// The cells of a header, without the mark of a comment.
+  static List<String> names(Rows.Line header) {
+    List<String> names = new ArrayList<>(header.cells());
+    if (names.getFirst().equals("#") && header.text().matches("# +\\w.*")) {
+      names.removeFirst();
+    }
+    names.set(0, names.getFirst().replaceFirst("^# *(?=.)", ""));
+    return names;
+  }
+
+  /// Whether a cell is a number or a time.
+  public static boolean isValue(String cell) {
+    return Numbers.isNumber(cell) || DateText.isTime(cell);
+  }
+
+  /// The number of cells up to the last one that is not empty.
+  static int filledWidth(List<String> cells) {
+    int width = cells.size();
+    while (width > 0 && cells.get(width - 1).isEmpty()) {
+      width--;
+    }
+    return width;
+  }
+
+  /// The most frequent number, and of several the largest. 0 without any.
+  static int mode(IntStream numbers) {
+    Map<Integer, Integer> counts = new HashMap<>();
+    numbers.forEach(number -> counts.merge(number, 1, Integer::sum));
+    return counts.entrySet().stream()
+        .max(Map.Entry.<Integer, Integer>comparingByValue().thenComparing(Map.Entry::getKey))
+        .map(Map.Entry::getKey)
+        .orElse(0);
+  }
+
+  /// Finds the shape that most rows have, and then the names above the first run of such rows.
+  private static final class Search {
+    private final List<Rows.Line> rows;
+    private final HeaderHints hints;
+    private final int size;
+    private final int filled;
+
+    /// The column in which most rows have their first value; -1 in a table of texts.
+    private final int anchor;
+
+    private final int runStart;
+
+    Search(List<Rows.Line> rows, HeaderHints hints) {
+      this.rows = rows;
+      this.hints = hints;
+      List<List<String>> later =
+          rows.stream().skip(rows.size() / 2).limit(100).map(Rows.Line::cells).toList();
+      this.size = mode(later.stream().mapToInt(List::size));
+      this.filled =
+          later.stream()
+              .filter(cells -> cells.size() == size)
+              .mapToInt(TableStart::filledWidth)
+              .max()
+              .orElse(0);
+      this.anchor =
+          mode(later.stream().mapToInt(cells -> firstValue(cells) + 1).filter(at -> at > 0)) - 1;
+      this.runStart =
+          IntStream.range(0, rows.size())
+              .filter(
+                  i -> IntStream.range(i, Math.min(i + RUN, rows.size())).allMatch(this::isData))
+              .findFirst()
+              .orElse(rows.size());
+    }
+
+    private static int firstValue(List<String> cells) {
+      return IntStream.range(0, cells.size())
+          .filter(i -> isValue(cells.get(i)))
+          .findFirst()
+          .orElse(-1);
+    }
+
+    private boolean isData(int row) {
+      List<String> cells = rows.get(row).cells();
+      return cells.size() == size && anchor >= 0 && anchor < size && isValue(cells.get(anchor));
+    }
+
+    int firstData() {
+      return IntStream.range(0, rows.size()).filter(this::isData).findFirst().orElse(0);
+    }
+
+    /// The row of the first header, or -1.
+    int header() {
+      int best = -1;
+      int bestScore = 0;
+      for (int i = 0, data = 0; i < runStart; data += isData(i++) ? 1 : 0) {
+        int score = isUnits(i) && best == i - 1 ? 0 : score(i, data > 0);
+        boolean nearer = score == bestScore && score > 0 && anchor >= 0 && best < runStart;
+        if (score > bestScore || nearer) {
+          best = i;
+          bestScore = score;
+        }
+      }
+      if (best < 0) {
+        return countsColumns(rows.getFirst().cells()) ? 0 : -1;
+      }
+      List<String> names = names(rows.get(best));
+      return IntStream.range(0, best)
+          .filter(i -> isEarlierHeader(i, names))
+          .findFirst()
+          .orElse(best);
+    }
+
+    /// 0 for a row that can't be the header. One with an expected name goes before all others.
+    private int score(int row, boolean afterData) {
+      List<String> cells = names(rows.get(row));
+      List<String> names = cells.stream().filter(cell -> !cell.isEmpty()).toList();
+      if (filled == 1 && cells.size() <= size) {
+        boolean plain =
+            names.size() == 1 && !names.getFirst().matches("(?i).*[:=,\t].*|nan?|null|\\W*");
+        return plain
+                && !afterData
+                && firstValue(names) < 0
+                && (anchor < 0 || row + 2 >= firstData())
+            ? 1
+            : 0;
+      }
+      boolean expected = names.stream().anyMatch(hints::expects);
+      boolean lastBeforeData = row + 1 == runStart;
+      boolean numbered =
+          expected
+              && lastBeforeData
+              && cells.size() == size
+              && names.stream().allMatch(name -> name.matches("\\d+") || !isValue(name));
+      if (firstValue(names) >= 0) {
+        return numbered ? 1 : 0;
+      }
+      boolean wideEnough = filledWidth(cells) >= 2 && cells.size() * 2 > filled;
+      boolean fits =
+          expected
+              || (filled > 1
+                  && (cells.size() == size || lastBeforeData)
+                  && !rows.get(row).text().matches("#.*[:=].*")
+                  && !(afterData && anchor == 0));
+      return wideEnough && fits ? Math.min(names.size(), filled) + (expected ? 1 << 20 : 1) : 0;
+    }
+
+    boolean isUnits(int row) {
+      if (row == 0 || row >= rows.size()) {
+        return false;
+      }
+      List<String> cells = rows.get(row).cells();
+      return firstValue(cells) < 0
+          && cells.stream()
+              .noneMatch(cell ->
+                  hints.expects(cell) && !hints.isUnit(cell) && !cell.matches("(?i).*[_/].*"))
+          && (cells.stream().allMatch(cell -> cell.matches("[-=]*"))
+              || cells.stream().anyMatch(hints::isUnit));
+    }
+
+    /// A recorder writes a header at each start, and the first may have fewer names.
+    private boolean isEarlierHeader(int row, List<String> later) {
+      List<String> names = names(rows.get(row));
+      Set<String> keys = later.stream().map(hints::key).collect(Collectors.toSet());
+      long shared =
+          names.stream().filter(name -> !name.isEmpty() && keys.contains(hints.key(name))).count();
+      List<String> next =
+          rows.get(row + (isUnits(row + 1) && row + 2 < rows.size() ? 2 : 1)).cells();
+      boolean alike =
+          shared * 2 > filledWidth(names)
+              || (shared > 0
+                  && names.getFirst().equals(later.getFirst())
+                  && firstValue(next) == anchor);
+      return alike && filledWidth(names) > 1 && firstValue(names) < 0 && firstValue(next) >= 0;
+    }
+
+    /// Programs write `0,1,2` or `,0` for columns without names.
+    private static boolean countsColumns(List<String> cells) {
+      int first = cells.getFirst().isEmpty() ? 1 : 0;
+      return cells.size() + first > 2
+          && IntStream.range(first, cells.size())
+              .allMatch(i -> cells.get(i).equals(Integer.toString(i - first)));
+    }
+  }
+}

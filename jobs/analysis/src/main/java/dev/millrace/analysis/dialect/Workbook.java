@@ -1,0 +1,196 @@
+package dev.millrace.analysis.dialect;
+
+import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.io.CsvWriter;
+import dev.millrace.analysis.io.Source;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.commons.compress.archivers.zip.ZipFile;
+import org.dhatim.fastexcel.reader.Cell;
+import org.dhatim.fastexcel.reader.ReadableWorkbook;
+import org.dhatim.fastexcel.reader.ReadingOptions;
+import org.dhatim.fastexcel.reader.Row;
+import org.dhatim.fastexcel.reader.Sheet;
+import org.jspecify.annotations.Nullable;
+
+/// One sheet of an xlsx file. A formula gives the value that was saved with it.
+final class Workbook implements Rows.Opener {
+  /// The library holds the file and its table of texts in memory.
+  private static final int MOST_BYTES = 32 << 20;
+
+  private static final long MOST_SHEET_BYTES = 2L << 30;
+  private static final int MOST_CELLS = Table.MOST_COLUMNS + 1;
+  private static final int DAY_MILLIS = 86_400_000;
+  private static final MathContext SHOWN_DIGITS = new MathContext(15);
+
+  /// A smaller time is a duration, and not a date in the years after 1900.
+  private static final int LONGEST_DURATION_DAYS = 1000;
+
+  /// The parts of a cell's format that do not say what its number means.
+  private static final Pattern LITERALS =
+      Pattern.compile("\"[^\"]*\"|\\[(?![hms]+])[^]]*]|[\\\\_].");
+
+  private final String file;
+  private final byte[] content;
+  private final Optional<String> decimal;
+  private final Optional<String> sheet;
+
+  private Workbook(String file, byte[] content, Optional<String> decimal, Optional<String> sheet) {
+    this.file = file;
+    this.content =
+        parsing(() -> {
+          checkUnpackedSize(content);
+          return IsoDateCells.asTexts(content);
+        });
+    this.decimal = decimal;
+    this.sheet = sheet;
+  }
+
+  static Workbook of(Source file, Optional<String> decimal, Optional<String> sheet) {
+    if (file.sizeBytes() > MOST_BYTES) {
+      throw tooLarge(file.name());
+    }
+    return new Workbook(file.name(), file.bytes(0, MOST_BYTES), decimal, sheet);
+  }
+
+  private static BadRecording tooLarge(String file) {
+    return new BadRecording(file, "a workbook, and its texts, may have 32 MiB", "save it as CSV");
+  }
+
+  @Override
+  public Dialect dialect() {
+    return new Dialect(Optional.empty(), decimal, Optional.empty(), sheet);
+  }
+
+  @Override
+  public Rows open() {
+    ReadableWorkbook book =
+        parsing(() ->
+            new ReadableWorkbook(
+                new ByteArrayInputStream(content), new ReadingOptions(true, true)));
+    Iterator<Row> rows = parsing(() -> choose(book).openStream().iterator());
+    return new Rows() {
+      private int width;
+
+      @Override
+      public @Nullable Line next() {
+        return parsing(rows::hasNext) ? parsing(() -> line(rows.next())) : null;
+      }
+
+      // A workbook leaves out the empty cells at the end of a row.
+      private Line line(Row row) {
+        width = Math.clamp(row.getCellCount(), width, MOST_CELLS);
+        List<String> cells = new ArrayList<>();
+        for (int i = 0; i < width; i++) {
+          cells.add(row.getOptionalCell(i).map(Workbook::text).orElse(""));
+        }
+        return new Line(row.getRowNum(), cells, String.join(",", cells));
+      }
+
+      @Override
+      public void close() throws IOException {
+        book.close();
+      }
+    };
+  }
+
+  private void checkUnpackedSize(byte[] workbook) throws IOException {
+    try (var zip = ZipFile.builder().setByteArray(workbook).get()) {
+      for (var entry : Collections.list(zip.getEntries())) {
+        long most = IsoDateCells.isSheet(entry.getName()) ? MOST_SHEET_BYTES : MOST_BYTES;
+        try (InputStream in = zip.getInputStream(entry)) {
+          in.skipNBytes(Math.min(entry.getSize(), most));
+          if (in.read() >= 0) {
+            throw tooLarge(file);
+          }
+        } try (InputStream in = zip.getInputStream(entry)) { if (WorkbookHead.hasFarCell(in)) { throw new IOException("a cell lies beyond the last column"); } }
+      }
+    }
+  }
+
+  private Sheet choose(ReadableWorkbook book) throws IOException {
+    List<Sheet> filled = new ArrayList<>();
+    for (Sheet one : book.getSheets().toList()) {
+      try (Stream<Row> rows = one.openStream()) {
+        if (sheet.isPresent() ? sheet.get().equals(one.getName()) : rows.limit(2).count() == 2) {
+          filled.add(one);
+        }
+      }
+    }
+    if (filled.isEmpty()) {
+      throw new BadRecording(
+          file,
+          sheet.map(name -> "no sheet '" + name + "'").orElse("no sheet has rows"),
+          "check the file");
+    }
+    if (filled.size() > 1) {
+      List<Doubt.Choice> choices =
+          filled.stream().map(one -> new Doubt.Choice(one.getName(), "this sheet")).toList();
+      throw new OpenDoubts(
+          file,
+          List.of(
+              new Doubt(
+                  "dialect.sheet", "several sheets have rows, and one is analysed", choices)));
+    }
+    return filled.getFirst();
+  }
+
+  static String text(Cell cell) {
+    if (!(cell.getValue() instanceof BigDecimal number)) {
+      return TextRows.trim(cell.getText());
+    }
+    double value = number.doubleValue();
+    int id = Objects.requireNonNullElse(cell.getDataFormatId(), 0);
+    String format =
+        LITERALS.matcher(Objects.requireNonNullElse(cell.getDataFormatString(), "")).replaceAll("");
+    // ECMA-376, part 1, 18.8.30 lists the numbered formats.
+    if (id == 9 || id == 10 || format.contains("%")) {
+      return CsvWriter.plain(number.movePointRight(2).round(SHOWN_DIGITS).doubleValue()) + "%";
+    }
+    if (value < 0
+        || !((id >= 14 && id <= 22)
+            || (id >= 45 && id <= 47)
+            || format.matches("(?i).*[ydhs].*"))) {
+      return CsvWriter.plain(value);
+    }
+    if (value < LONGEST_DURATION_DAYS) {
+      Duration elapsed = Duration.ofMillis(Math.round(value * DAY_MILLIS));
+      String time = DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.MIDNIGHT.plus(elapsed));
+      return elapsed.toDays() == 0 ? time : elapsed.toDays() + " d " + time;
+    }
+    LocalDateTime time = cell.asDate();
+    return time.toLocalTime().equals(LocalTime.MIDNIGHT)
+        ? time.toLocalDate().toString()
+        : time.toString();
+  }
+
+  private interface Step<T> {
+    T run() throws IOException;
+  }
+
+  /// The library reports a damaged file with exceptions of many types.
+  private <T> T parsing(Step<T> step) {
+    try {
+      return step.run();
+    } catch (BadRecording | OpenDoubts e) {
+      throw e;
+    } catch (IOException | RuntimeException e) {
+      throw new BadRecording(file, "not a readable xlsx workbook", "save it again, or as CSV");
+    }
+  }
+}

@@ -1,0 +1,101 @@
+package dev.millrace.analysis.dialect;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.xml.stream.XMLInputFactory;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamReader;
+import org.apache.commons.compress.archivers.zip.ZipFile;
+import org.dhatim.fastexcel.reader.ReadableWorkbook;
+import org.dhatim.fastexcel.reader.ReadingOptions;
+import org.dhatim.fastexcel.reader.Row;
+
+/// The first rows of the first sheet of an xlsx file, for a preview.
+///
+/// @param onlySheet whether the workbook has no other sheet
+public record WorkbookHead(List<List<String>> rows, boolean onlySheet) {
+  /// The largest file.
+  public static final int MOST_BYTES = 8 << 20;
+
+  private static final int MOST_UNPACKED_BYTES = 32 << 20;
+  private static final int CELL_CHARACTERS = 200;
+  private static final Pattern CELL_ADDRESS = Pattern.compile("[A-Z]{1,3}[0-9]+");
+
+  /// Absent when the workbook is damaged or too large. The library holds all its texts in memory,
+  /// so one is read at a time.
+  public static synchronized Optional<WorkbookHead> read(
+      Supplier<byte[]> file, int mostRows, int mostColumns) {
+    byte[] content = file.get();
+    try {
+      if (!isBounded(content)) {
+        return Optional.empty();
+      }
+      try (var book =
+              new ReadableWorkbook(
+                  new ByteArrayInputStream(IsoDateCells.asTexts(content)), new ReadingOptions(true, true));
+          Stream<Row> rows = book.getFirstSheet().openStream()) {
+        return Optional.of(
+            new WorkbookHead(
+                rows.filter(row -> row.getCellCount() > 0)
+                    .limit(mostRows)
+                    .map(row -> cells(row, mostColumns))
+                    .toList(),
+                book.getSheets().count() == 1));
+      }
+    } catch (IOException | RuntimeException _) {
+      return Optional.empty(); // The library reports damage with exceptions of many types.
+    }
+  }
+
+  private static List<String> cells(Row row, int most) {
+    return IntStream.range(0, Math.min(most, row.getCellCount()))
+        .mapToObj(i -> row.getOptionalCell(i).map(Workbook::text).orElse(""))
+        .map(text ->
+            text.length() > CELL_CHARACTERS ? text.substring(0, CELL_CHARACTERS) + "…" : text)
+        .toList();
+  }
+
+  private static boolean isBounded(byte[] content) throws IOException {
+    try (var zip = ZipFile.builder().setByteArray(content).get()) {
+      int left = MOST_UNPACKED_BYTES;
+      for (var entry : Collections.list(zip.getEntries())) {
+        try (InputStream in = zip.getInputStream(entry)) {
+          byte[] part = in.readNBytes(left);
+          left -= part.length;
+          if (left == 0 || hasFarCell(new ByteArrayInputStream(part))) {
+            return false;
+          }
+        }
+      }
+    }
+    return true;
+  }
+
+  /// The library takes memory for all columns before a cell, however far the cell claims to be.
+  static boolean hasFarCell(InputStream part) {
+    XMLInputFactory factory = XMLInputFactory.newFactory();
+    factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
+    try {
+      XMLStreamReader xml = factory.createXMLStreamReader(part);
+      while (xml.hasNext()) {
+        if (xml.next() == XMLStreamReader.START_ELEMENT && xml.getLocalName().equals("c")) {
+          String address = xml.getAttributeValue(null, "r");
+          if (address != null && !CELL_ADDRESS.matcher(address).matches()) {
+            return true;
+          }
+        }
+      }
+    } catch (XMLStreamException _) {
+      // Pictures are parts too.
+    }
+    return false;
+  }
+}

@@ -1,0 +1,67 @@
+package dev.millrace.analysis.io;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+
+/// Computes pieces of one task on the free slots of its worker, and passes their results on in
+/// order. Only the task's thread may call it.
+///
+/// The task's thread computes the pieces that no other has taken. A result is passed on when a
+/// fixed number of pieces follow it, so nothing depends on the number of slots, not even the point
+/// at which a failure is thrown.
+public final class OrderedWork<T> implements AutoCloseable {
+  /// Takes results, in the task's thread.
+  public interface Sink<T> {
+    void accept(T result) throws IOException;
+  }
+
+  private final WorkQueue queue;
+  private final int depth;
+  private final Sink<T> sink;
+  private final Deque<FutureTask<T>> pending = new ArrayDeque<>();
+
+  OrderedWork(WorkQueue queue, int depth, Sink<T> sink) {
+    this.queue = queue;
+    this.depth = depth;
+    this.sink = sink;
+  }
+
+  public void add(Callable<T> piece) throws IOException {
+    if (pending.size() == depth) {
+      passOn();
+    }
+    pending.add(new FutureTask<>(piece));
+    queue.add(pending.getLast(), depth == 1);
+  }
+
+  /// Passes all results on.
+  public void finish() throws IOException {
+    while (!pending.isEmpty()) {
+      passOn();
+    }
+  }
+
+  private void passOn() throws IOException {
+    FutureTask<T> piece = pending.remove();
+    queue.complete(piece);
+    if (piece.state() == Future.State.FAILED) {
+      switch (piece.exceptionNow()) {
+        case IOException e -> throw e;
+        case RuntimeException e -> throw e;
+        case Error e -> throw e;
+        case Throwable e -> throw new IllegalStateException("bug: a piece has failed", e);
+      }
+    }
+    sink.accept(piece.resultNow());
+  }
+
+  /// Returns when no other thread uses what the pieces use.
+  @Override
+  public void close() {
+    pending.forEach(queue::complete);
+  }
+}

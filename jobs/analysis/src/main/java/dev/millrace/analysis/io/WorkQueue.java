@@ -1,0 +1,74 @@
+package dev.millrace.analysis.io;
+
+import dev.millrace.base.Waits;
+import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The pieces of one task that no thread has taken yet. Thread-safe.
+final class WorkQueue {
+  /// An assistant waits so long for a piece before it gives its slot back.
+  private static final int IDLE_MILLIS = 5;
+
+  private static final int MOST_PIECES = 64;
+
+  private final BlockingDeque<FutureTask<?>> waiting = new LinkedBlockingDeque<>(MOST_PIECES);
+  private final Consumer<BooleanSupplier> assistance;
+
+  WorkQueue(Consumer<BooleanSupplier> assistance) {
+    this.assistance = assistance;
+  }
+
+  /// Adds a piece, and asks for a free slot.
+  ///
+  /// @param urgent whether the next piece of its kind has to wait for it
+  void add(FutureTask<?> piece, boolean urgent) {
+    if (urgent) {
+      waiting.addFirst(piece);
+    } else {
+      waiting.addLast(piece);
+    }
+    assistance.accept(this::assist);
+  }
+
+  private boolean assist() {
+    try {
+      return run(waiting.poll(IDLE_MILLIS, TimeUnit.MILLISECONDS));
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  private static boolean run(@Nullable FutureTask<?> piece) {
+    if (piece != null) {
+      piece.run();
+    }
+    return piece != null;
+  }
+
+  /// Computes a piece. If another thread has taken it, computes others until that one is done.
+  void complete(FutureTask<?> piece) {
+    if (waiting.remove(piece)) {
+      piece.run();
+    }
+    while (!piece.isDone()) {
+      if (!run(waiting.poll())) {
+        Waits.uninterrupted(() -> await(piece));
+      }
+    }
+  }
+
+  private static void await(FutureTask<?> piece) throws InterruptedException {
+    try {
+      var _ = piece.get();
+    } catch (ExecutionException _) {
+      // The piece keeps its failure for the caller.
+    }
+  }
+}

@@ -1,0 +1,130 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.dialect.Table;
+import dev.millrace.analysis.dialect.TimeFormat;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.NameWords;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.template.Units;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// All that was read of a table to decide its layout.
+///
+/// @param measured the columns of a wide table that have neither a role, nor ids or further times
+record Evidence(
+    Table table,
+    Template template,
+    Title title,
+    Sample sample,
+    Header header,
+    Survey survey,
+    List<Integer> measured) {
+  private static final int MOST_COLUMNS_WITH_HINT = 20;
+  private static final int LEAST_LINES = 2000;
+  private static final Map<String, Pattern> HOMONYMS =
+      Map.of("hf", Pattern.compile("lf"), "pr", Pattern.compile("qrs.*|qtc?"));
+
+  static Evidence of(
+      Table table, Title title, Template template, Layout.Depth depth, Runnable check)
+      throws IOException {
+    Sample sample = Sample.of(table, title.headings(table), check);
+    Header header = new Roles(sample, template).header();
+    var survey = new Survey(table, header, template);
+    survey.read(table.start().lastLine() + LEAST_LINES, depth, check);
+    List<Integer> free = header.free();
+    return new Evidence(
+        table,
+        template,
+        title,
+        sample,
+        header,
+        survey,
+        free.stream()
+            .filter(i ->
+                header.wide()
+                    && (free.size() == 1
+                        || template
+                            .listed(header.names().get(i))
+                            .filter(Column::numeric)
+                            .isPresent()
+                        || !isAuxiliary(sample, i)))
+            .toList());
+  }
+
+  private static boolean isAuxiliary(Sample sample, int column) {
+    Heading heading = sample.heading(column);
+    boolean rises = sample.steps(column, step -> step >= 0) > 0.95;
+    return Roles.isIdentifier(heading)
+        || (rises && heading.words().has(NameWords.Term.TIME, NameWords.Term.DATE))
+        || (heading.saysNothing()
+            && ((column == 0 && sample.counts(column))
+                || (rises && sample.numbers(column)[0] > 1e6)));
+  }
+
+  String file() {
+    return table.file();
+  }
+
+  /// The name of the file, if it has only this measurement and no name for it.
+  Optional<String> hint(int column) {
+    return Optional.of(file().replaceFirst("(?:\\.\\w{2,4}){1,2}$", ""))
+        .filter(_ ->
+            measured.size() < MOST_COLUMNS_WITH_HINT
+                && sample.heading(column).saysNothing()
+                && numeric().equals(List.of(column)));
+  }
+
+  /// The measured columns that have numbers.
+  List<Integer> numeric() {
+    return measured.stream().filter(i -> survey.column(i).hasNumbers()).toList();
+  }
+
+  /// The name that says the most about a column.
+  String bestName(int column) {
+    return hint(column).orElse(sample.heading(column).name());
+  }
+
+  /// Whether other columns show that the short name of a sign means something else: HF beside LF is
+  /// a band of the spectrum, and PR beside QRS is a duration.
+  boolean isHomonym(int column) {
+    Pattern neighbour = HOMONYMS.get(Column.fold(sample.heading(column).written()));
+    return neighbour != null && !sample.named(neighbour).isEmpty();
+  }
+
+  /// The unit of a column whose values could be the intervals between beats.
+  Optional<TimeFormat> intervalUnit(int column) {
+    Profile profile = survey.column(column);
+    Optional<String> unit = sample.heading(column).unit().flatMap(Units::known);
+    if (unit.isPresent() && unit.flatMap(Units::ofTime).isEmpty()) {
+      return Optional.empty();
+    }
+    return profile.mostlyBetween(250, 2000)
+        ? Optional.of(TimeFormat.MILLISECONDS)
+        : Optional.of(TimeFormat.SECONDS).filter(_ -> profile.mostlyBetween(0.25, 2));
+  }
+
+  /// The columns that could have such intervals, those with a name that says so first.
+  List<Integer> intervals() {
+    return numeric().stream()
+        .filter(i ->
+            intervalUnit(i).isPresent()
+                && (namesIntervals(i)
+                    || (sample.heading(i).saysNothing()
+                        && survey.column(i).values().distinct().count() > 1)
+                    || measured.size() == 1))
+        .sorted(Comparator.comparing(i -> !namesIntervals(i)))
+        .toList();
+  }
+
+  boolean namesIntervals(int column) {
+    // Of the name of a file, any word counts.
+    return hint(column)
+        .map(name -> NameWords.of(name).has(NameWords.Term.RR, NameWords.Term.BEAT_INTERVAL))
+        .orElseGet(() -> sample.heading(column).words().namesIntervals());
+  }
+}

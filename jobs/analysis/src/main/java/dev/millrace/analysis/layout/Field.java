@@ -1,0 +1,96 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.io.CsvWriter;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.Template;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// One sign or other content of a table, with its rules.
+///
+/// @param source its name in the file
+/// @param scale turns a number of the file into the column's unit
+/// @param listed whether the template has the name that the file has
+public record Field(String source, Column column, Use use, Scale scale, boolean listed) {
+  private static final String PART = "(\\d{1,3}(?:\\.\\d+)?|-{1,3})";
+  private static final Pattern PRESSURES =
+      Pattern.compile(
+          "(?i)" + PART + " ?/ ?" + PART + "(?: ?[(/] ?" + PART + "\\)?)?(?: ?mm ?hg)?");
+
+  /// What is done with its cells.
+  public enum Use {
+    /// Numbers get windows, gaps and episodes, and texts are kept.
+    VALUES,
+    /// A column about oxygen in which `N` means no.
+    YES_OR_NO,
+    LEAD,
+    /// The samples get a chart, and are counted.
+    WAVE,
+    MILLISECOND_INTERVALS,
+    SECOND_INTERVALS,
+    /// Two rows are the same although it differs.
+    ROW_NUMBER;
+
+    public boolean intervals() {
+      return this == MILLISECOND_INTERVALS || this == SECOND_INTERVALS;
+    }
+  }
+
+  /// A linear conversion.
+  public record Scale(double factor, double offset) {
+    static final Scale NONE = new Scale(1, 0);
+
+    public double apply(double value) {
+      return factor == 1 && offset == 0 ? value : Math.rint((value * factor + offset) * 1e6) / 1e6;
+    }
+  }
+
+  /// The field that a table gets for a column of numbers.
+  ///
+  /// @param values its first ones
+  public static Field of(Template template, String name, String unit, double... values) {
+    var profile = new Profile();
+    DoubleStream.of(values)
+        .filter(Double::isFinite)
+        .mapToObj(CsvWriter::plain)
+        .forEach(profile::add);
+    return new Signs(template, _ -> {})
+        .of(new Heading(name, name, Optional.empty()).withUnit(unit), profile, Optional.empty())
+        .getFirst();
+  }
+
+  static Field plain(Heading heading, Column.Type type, Use use) {
+    return new Field(
+        heading.written(),
+        Column.plain(heading.name(), heading.unit(), type),
+        use,
+        Scale.NONE,
+        false);
+  }
+
+  Field named(String name) {
+    return new Field(source, column.as(name, column.unit(), limit -> limit), use, scale, listed);
+  }
+
+  Field usedAs(Use other) {
+    return new Field(source, column, other, scale, listed);
+  }
+
+  public boolean hasRules() {
+    return Stream.of(column.min(), column.max(), column.low(), column.high(), column.news2())
+        .anyMatch(Optional::isPresent);
+  }
+
+  /// The two or three parts of a cell such as `120/80 (93)`. None for any other cell.
+  public static List<String> pressures(String cell) {
+    Matcher match = PRESSURES.matcher(cell);
+    return match.matches()
+        ? IntStream.rangeClosed(1, match.group(3) == null ? 2 : 3).mapToObj(match::group).toList()
+        : List.of();
+  }
+}

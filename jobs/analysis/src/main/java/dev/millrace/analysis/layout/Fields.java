@@ -1,0 +1,104 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.Units;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/// The fields of one table, each with a name of its own. A field is known by its position.
+///
+/// @param ofColumns the fields of each column that has no role, in the order of the table
+/// @param ofItems the fields of each item in a table of measurements
+public record Fields(
+    List<Field> all,
+    Map<Integer, List<Integer>> ofColumns,
+    Map<Header.Item, List<Integer>> ofItems) {
+  public Column column(int field) {
+    return all.get(field).column();
+  }
+
+  public int[] where(Predicate<Field> test) {
+    return IntStream.range(0, all.size()).filter(i -> test.test(all.get(i))).toArray();
+  }
+
+  /// Collects fields. Not thread-safe.
+  static final class Builder {
+    private final List<Field> all = new ArrayList<>();
+    private final List<Long> valueCounts = new ArrayList<>();
+    private final Map<Integer, List<Integer>> ofColumns = new LinkedHashMap<>();
+    private final Map<Header.Item, List<Integer>> ofItems = new LinkedHashMap<>();
+    private final Map<String, List<Integer>> itemsByName = new HashMap<>();
+
+    void addColumn(int column, List<Field> fields, Profile profile) {
+      ofColumns.put(column, fields.stream().map(field -> add(field, profile)).toList());
+    }
+
+    void addItem(Header.Item item, List<Field> fields, Profile profile) {
+      ofItems.put(item, fields.stream().map(field -> merge(field, profile)).toList());
+    }
+
+    private int add(Field field, Profile profile) {
+      all.add(field);
+      valueCounts.add(profile.values().count());
+      return all.size() - 1;
+    }
+
+    /// The spellings of an item share a field, unless their units differ.
+    private int merge(Field field, Profile profile) {
+      List<Integer> sameName =
+          itemsByName.computeIfAbsent(
+              Column.fold(field.listed() ? field.column().name() : field.source()),
+              _ -> new ArrayList<>());
+      for (int index : sameName) {
+        Field known = all.get(index);
+        if (!profile.hasNumbers()
+            || (known.scale().equals(field.scale())
+                && (unit(field).isEmpty()
+                    || unit(known).isEmpty()
+                    || unit(known).equals(unit(field))))) {
+          all.set(index, unit(known).isEmpty() && profile.hasNumbers() ? field : known);
+          return index;
+        }
+      }
+      sameName.add(add(field, profile));
+      return sameName.getLast();
+    }
+
+    private static String unit(Field field) {
+      return field.column().unit().map(Units::key).orElse("");
+    }
+
+    /// Of several fields of one sign, the one that the template lists gets the sign's name, or else
+    /// the one with the most values.
+    Fields build() {
+      Map<String, String> unitsByName = new HashMap<>();
+      Comparator<Integer> order =
+          Comparator.<Integer, Boolean>comparing(i -> !all.get(i).listed())
+              .thenComparingLong(i -> all.get(i).listed() ? 0 : -valueCounts.get(i));
+      for (int index : IntStream.range(0, all.size()).boxed().sorted(order).toList()) {
+        Field field = all.get(index);
+        String name = field.column().name();
+        String taken = unitsByName.get(Column.fold(name));
+        if (taken != null
+            && !field.listed()
+            && !unitsByName.containsKey(Column.fold(field.source()))) {
+          name = field.source();
+        } else if (taken != null && !unit(field).isEmpty() && !taken.equals(unit(field))) {
+          name += " [" + field.column().unit().orElseThrow() + "]";
+        }
+        String free = name;
+        for (int i = 2; unitsByName.putIfAbsent(Column.fold(free), unit(field)) != null; i++) {
+          free = name + " #" + i;
+        }
+        all.set(index, field.named(free));
+      }
+      return new Fields(List.copyOf(all), ofColumns, ofItems);
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.NameWords;
+import dev.millrace.analysis.template.Units;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The name of a column in a file, and its unit.
+///
+/// @param written the whole text of the cell
+record Heading(String written, String name, Optional<String> unit) {
+  private static final int MOST_CHARS = 200;
+  private static final Pattern WITH_UNIT = Pattern.compile("(.+?) ?[\\[(]([^\\[(]*)[\\])]");
+  private static final Pattern LAST_WORD =
+      Pattern.compile("(.+)(?:[_ /.-]|(?=%)|(?<=\\p{Ll})(?=\\p{Lu}))([^_ /.-]+)");
+  private static final Pattern SAYS_NOTHING =
+      Pattern.compile(
+          "(?:raw)?(?:values?|val|wert|data|signal|sig|voltage|volts?|amplitude|[muμ]v|adc|y|a|ch|channel|col|column|unnamed)?\\d*");
+
+  /// Takes a unit from brackets at the end, as in `HR [bpm]`.
+  static Heading of(String cell) {
+    String text = cell.substring(0, Math.min(cell.length(), MOST_CHARS));
+    Matcher match = WITH_UNIT.matcher(text);
+    return match.matches()
+        ? new Heading(text, match.group(1).strip(), Optional.of(match.group(2).strip()))
+        : new Heading(text, text, Optional.empty());
+  }
+
+  /// Takes a well-known unit from the end of the name, as in `HR_bpm`, if there is one.
+  Heading withUnitFromName() {
+    Matcher match = LAST_WORD.matcher(name);
+    return unit.isEmpty() && match.matches() && Units.known(match.group(2)).isPresent()
+        ? new Heading(written, match.group(1), Optional.of(match.group(2)))
+        : this;
+  }
+
+  Heading withUnit(String other) {
+    return other.matches("[-=]*")
+        ? this
+        : new Heading(written, name, Optional.of(other.replaceAll("[\\[\\]()]", "")));
+  }
+
+  /// The words of the name, with those in brackets unless they are a unit. `min` may be a minimum.
+  NameWords words() {
+    return NameWords.of(
+        unit.flatMap(Units::known).filter(known -> !known.matches("min|s")).isPresent()
+            ? name
+            : written);
+  }
+
+  boolean is(String other) {
+    String folded = Column.fold(other);
+    return folded.equals(Column.fold(name)) || folded.equals(Column.fold(written));
+  }
+
+  /// Whether the folded name matches.
+  boolean matches(Pattern names) {
+    return names.matcher(Column.fold(name)).matches();
+  }
+
+  /// Whether the name could be that of any measurement.
+  boolean saysNothing() {
+    return withUnitFromName().matches(SAYS_NOTHING);
+  }
+}

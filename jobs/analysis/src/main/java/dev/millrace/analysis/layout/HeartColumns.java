@@ -1,0 +1,176 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.clock.RowClock;
+import dev.millrace.analysis.dialect.DateText;
+import dev.millrace.analysis.dialect.Doubt;
+import dev.millrace.analysis.dialect.Numbers;
+import dev.millrace.analysis.dialect.Table;
+import dev.millrace.analysis.dialect.TimeFormat;
+import dev.millrace.analysis.ecg.EcgAnalysis;
+import dev.millrace.analysis.ecg.EcgProbe;
+import dev.millrace.analysis.ecg.LeadNames;
+import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.template.Units;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+
+/// Finds the columns from which beats come: the leads of an ECG, or else a list of intervals.
+record HeartColumns(Evidence evidence, Timing timing, Consumer<String> warnings) {
+  private static final int PROBE_SECONDS = 20;
+  private static final int MOST_PROBE_SAMPLES = 100_000;
+  private static final int MOST_PROBED = 12;
+
+  /// The use of each such column.
+  Map<Integer, Field.Use> find(Runnable check) throws IOException {
+    Template template = evidence.template();
+    if (template.method().equals(Optional.of(Template.Method.VITALS))) {
+      return Map.of();
+    }
+    Map<Integer, Field.Use> uses = new HashMap<>();
+    if (timing.sampling().perSecond() >= EcgAnalysis.MIN_HERTZ) {
+      leads(check).forEach(column -> uses.put(column, Field.Use.LEAD));
+    } else {
+      evidence.numeric().stream()
+          .map(evidence::bestName)
+          .filter(name -> LeadNames.isLead(name) && timing.sampling().perSecond() > 2)
+          .findFirst()
+          .ifPresent(name ->
+              warnings.accept(
+                  "no beats are searched in "
+                      + name
+                      + ", which has fewer than 50 samples per second"));
+    }
+    if (uses.isEmpty()) {
+      evidence.intervals().stream()
+          .filter(this::hasEachBeat)
+          .findFirst()
+          .ifPresent(column ->
+              uses.put(
+                  column,
+                  evidence.intervalUnit(column).orElseThrow() == TimeFormat.SECONDS
+                      ? Field.Use.SECOND_INTERVALS
+                      : Field.Use.MILLISECOND_INTERVALS));
+    }
+    if (uses.isEmpty() && template.method().isPresent()) {
+      throw new BadRecording(
+          evidence.file(),
+          "no column has a lead of an ECG with 50 or more samples per second",
+          "name it with --answer algorithm.lead=NAME, or use the template 'vitals'");
+    }
+    return uses;
+  }
+
+  private List<Integer> leads(Runnable check) throws IOException {
+    Template template = evidence.template();
+    List<Integer> numeric = evidence.numeric();
+    List<Integer> leads =
+        numeric.stream()
+            .filter(i ->
+                template
+                    .lead()
+                    .map(evidence.sample().heading(i)::is)
+                    .orElseGet(() ->
+                        LeadNames.isLead(evidence.bestName(i))
+                            || (template.method().isPresent() && numeric.size() == 1)))
+            .toList();
+    List<Integer> unknown =
+        numeric.stream()
+            .filter(i ->
+                evidence.sample().heading(i).saysNothing()
+                    || evidence
+                        .sample()
+                        .heading(i)
+                        .unit()
+                        .flatMap(Units::known)
+                        .orElse("")
+                        .endsWith("v")
+                    || numeric.size() == 1)
+            .limit(MOST_PROBED)
+            .toList();
+    if (leads.isEmpty() && template.lead().isEmpty()) {
+      leads =
+          probe(
+              unknown.stream().filter(i -> evidence.sample().heading(i).saysNothing()).toList(),
+              check);
+      leads.forEach(i ->
+          warnings.accept(
+              name(i)
+                  + " is read as a lead of an ECG, by its values: --answer algorithm.name=vitals says otherwise"));
+    }
+    if (leads.isEmpty() && !numeric.isEmpty()) {
+      warnings.accept(
+          "no column is known as a lead of an ECG: to find beats, name one, as in --answer "
+              + Doubt.quoted(
+                  "algorithm.lead=" + name((unknown.isEmpty() ? numeric : unknown).getFirst())));
+    }
+    return leads;
+  }
+
+  private String name(int column) {
+    return evidence.header().names().get(column);
+  }
+
+  private List<Integer> probe(List<Integer> columns, Runnable check) throws IOException {
+    double rate = timing.sampling().perSecond();
+    int most = columns.isEmpty() ? 0 : (int) Math.min(MOST_PROBE_SAMPLES, PROBE_SECONDS * rate);
+    List<DoubleStream.Builder> samples = columns.stream().map(_ -> DoubleStream.builder()).toList();
+    try (Table.Cursor cursor = evidence.table().open(check)) {
+      for (Table.Row row; most-- > 0 && (row = cursor.next()) != null; ) {
+        List<String> cells = row.cells();
+        for (int i = 0; cells != null && i < columns.size(); i++) {
+          samples.get(i).add(Numbers.parse(cells.get(columns.get(i)), timing.clock().mark()));
+        }
+      }
+    }
+    return IntStream.range(0, columns.size())
+        .filter(i -> EcgProbe.looksLikeEcg(samples.get(i).build().toArray(), rate))
+        .mapToObj(columns::get)
+        .toList();
+  }
+
+  /// A monitor may write its latest interval every second. Such a column lacks some beats and has
+  /// others twice, so the intervals must add up to the time that passes.
+  private boolean hasEachBeat(int column) {
+    double unit = evidence.intervalUnit(column).orElseThrow().unitMicros();
+    double[] values = evidence.sample().numbers(column);
+    int[] rows =
+        IntStream.range(0, values.length)
+            .filter(i -> values[i] > 0 && timing.micros().get(i) != DateText.NONE)
+            .toArray();
+    Set<Long> steps = new HashSet<>();
+    double intervals = 0;
+    double passed = 0;
+    int exact = 0;
+    for (int i = 1; i < rows.length; i++) {
+      long step = timing.micros().get(rows[i]) - timing.micros().get(rows[i - 1]);
+      double interval = values[rows[i]] * unit;
+      exact += Math.abs(step - interval) <= 2000 ? 1 : 0;
+      if (step >= 0 && step < 5e6) {
+        steps.add(step);
+        intervals += interval;
+        passed += step;
+      }
+    }
+    boolean named = evidence.namesIntervals(column);
+    if (timing.clock().basis() == RowClock.Basis.INTERVALS
+        || (exact * 3 > rows.length && (named || steps.size() > 2))
+        || (named && steps.size() > 1 && Math.abs(intervals - passed) < 0.1 * passed)) {
+      return true;
+    }
+    if (named) {
+      warnings.accept(
+          name(column)
+              + " gives no variability, because its intervals do not add up to the times: if it has each beat, add --answer clock.rate=beats");
+    }
+    return false;
+  }
+}

@@ -1,0 +1,278 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.dialect.Doubt;
+import dev.millrace.analysis.dialect.OpenDoubts;
+import dev.millrace.analysis.dialect.Rows;
+import dev.millrace.analysis.dialect.Table;
+import dev.millrace.analysis.dialect.TableStart;
+import dev.millrace.analysis.ecg.EcgAnalysis;
+import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.NameWords;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.template.Units;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+
+/// All that must be known of a table before its first row is analysed. Once it is made, any thread
+/// may read it.
+public final class Layout {
+  /// Above this rate a table has waves.
+  private static final double FASTEST_TREND_HERTZ = 10;
+
+  /// Above this rate the windows of a wave would not fit into memory.
+  private static final double FASTEST_WINDOWS_HERTZ = 1500;
+
+  private static final int MOST_NAMED = 12;
+
+  /// How far a table is read while something is open.
+  public enum Depth {
+    /// Until the questions are known. Columns that are empty so far count as numbers.
+    QUESTIONS,
+    /// Until all columns and items are known.
+    COMPLETE
+  }
+
+  private final Evidence evidence;
+  private final List<Doubt> doubts = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+  private final Optional<Timing> timing;
+  private final Fields fields;
+
+  private Layout(Evidence evidence, Runnable check) throws IOException {
+    this.evidence = evidence;
+    evidence.survey().decimal().doubt().ifPresent(doubts::add);
+    this.timing = decideRows();
+    this.fields =
+        decideFields(
+            timing.isEmpty()
+                ? Map.of()
+                : new HeartColumns(evidence, timing.get(), warnings::add).find(check));
+    warnOfUnused();
+  }
+
+  /// Reads the first rows, and more only while they leave something open.
+  ///
+  /// @param check throws when the work is cancelled
+  public static Layout detect(
+      String file, Rows.Opener rows, Template template, Depth depth, Runnable check)
+      throws IOException {
+    var hints = new MonitorHints(template);
+    TableStart start = TableStart.of(file, rows, hints, check);
+    Title title = Title.of(start);
+    Table table = Table.of(file, rows, start.withLongerTitle(title.rows()), hints);
+    try {
+      return new Layout(Evidence.of(table, title, template, depth, check), check);
+    } catch (Table.MoreColumns _) {
+      return new Layout(
+          Evidence.of(table.withAllColumns(check), title, template, depth, check), check);
+    }
+  }
+
+  /// The layout with the columns of all headers, for a table that has thrown [Table.MoreColumns].
+  public Layout withAllColumns(Runnable check) throws IOException {
+    return new Layout(
+        Evidence.of(
+            table().withAllColumns(check), evidence.title(), template(), Depth.COMPLETE, check),
+        check);
+  }
+
+  /// The clock is asked about after the persons, because their rows follow each other.
+  private Optional<Timing> decideRows() {
+    try {
+      new Roles(evidence.sample(), template()).checkPersons(header(), warnings::add);
+      return Optional.of(Timing.of(evidence, warnings::add));
+    } catch (OpenDoubts open) {
+      doubts.addAll(open.doubts());
+      return Optional.empty();
+    }
+  }
+
+  private Fields decideFields(Map<Integer, Field.Use> heart) {
+    var signs = new Signs(template(), warnings::add);
+    var builder = new Fields.Builder();
+    Sample sample = evidence.sample();
+    boolean waves = heart.containsValue(Field.Use.LEAD) || rate() > FASTEST_WINDOWS_HERTZ;
+    for (int column : header().free()) {
+      Heading heading = sample.heading(column);
+      Profile profile = evidence.survey().column(column);
+      List<Field> found;
+      if (!evidence.measured().contains(column)) {
+        boolean numbersRows =
+            (Roles.isIdentifier(heading) || heading.saysNothing()) && !sample.repeats(column);
+        found =
+            List.of(
+                Field.plain(
+                    heading,
+                    Column.Type.TEXT,
+                    numbersRows ? Field.Use.ROW_NUMBER : Field.Use.VALUES));
+      } else if (heart.containsKey(column)) {
+        Field field =
+            template().listed(heading.name()).isPresent()
+                ? signs.of(heading, profile, Optional.empty()).getFirst()
+                : Field.plain(heading, Column.Type.NUMBER, Field.Use.VALUES);
+        found = List.of(field.usedAs(heart.get(column)));
+      } else {
+        found =
+            (isWave(column) || evidence.isHomonym(column)
+                    ? List.of(Field.plain(heading, Column.Type.NUMBER, Field.Use.VALUES))
+                    : signs.of(heading, profile, evidence.hint(column)))
+                .stream()
+                    .map(field ->
+                        waves && field.column().numeric() && !field.hasRules()
+                            ? field.usedAs(Field.Use.WAVE)
+                            : field)
+                    .toList();
+      }
+      builder.addColumn(column, found, profile);
+    }
+    evidence
+        .survey()
+        .items()
+        .forEach((item, profile) -> {
+          if (!Column.fold(item.name()).isEmpty()) {
+            builder.addItem(
+                item,
+                signs.of(Heading.of(item.name()).withUnit(item.unit()), profile, Optional.empty()),
+                profile);
+          }
+        });
+    return builder.build();
+  }
+
+  /// In a fast table, RESP and PULSE may be the waves and not their rates.
+  private boolean isWave(int column) {
+    Heading heading = evidence.sample().heading(column);
+    NameWords words = NameWords.of(evidence.bestName(column));
+    Profile profile = evidence.survey().column(column);
+    return rate() > FASTEST_TREND_HERTZ
+        && words.has(NameWords.Term.BREATH, NameWords.Term.PULSE, NameWords.Term.HEART_RATE)
+        && !words.has(NameWords.Term.RATE, NameWords.Term.BPM, NameWords.Term.SATURATION)
+        && !heading.unit().flatMap(Units::known).equals(Optional.of("/min"))
+        && ((profile.restless() && evidence.sample().cells(column).noneMatch(String::isEmpty))
+            || profile.mostly(value -> value < 3));
+  }
+
+  private void warnOfUnused() {
+    if (table().ragged()) {
+      warnings.add("most rows have fewer cells than the header: their last columns count as empty");
+    }
+    if (fast() && !timing.orElseThrow().sampling().steady()) {
+      warnings.add(
+          "the times are uneven, so the samples count as evenly spaced at "
+              + Math.round(rate())
+              + " per second: if you know the rate, add --answer clock.column=none and clock.rate=NUMBER");
+    }
+    Set<String> unchecked = new LinkedHashSet<>();
+    BiConsumer<List<Integer>, Profile> look =
+        (own, profile) -> {
+          Field field = fields.all().get(own.getFirst());
+          if (field.use() == Field.Use.VALUES && !field.listed() && !field.hasRules()) {
+            NameWords words = NameWords.of(field.source());
+            if (field.column().numeric() && profile.hasNumbers() && !fast()) {
+              unchecked.add(field.column().name());
+            } else if (!field.column().numeric()
+                && (profile.hasNumbers()
+                    || profile.hasLists()
+                    || words.sign().isPresent()
+                    || words.namesIntervals())) {
+              warnings.add(
+                  field.source() + " has no figures, because most of its cells are not one number");
+            }
+          }
+        };
+    evidence
+        .measured()
+        .forEach(column ->
+            look.accept(
+                Objects.requireNonNull(fields.ofColumns().get(column)),
+                evidence.survey().column(column)));
+    fields
+        .ofItems()
+        .forEach((item, own) ->
+            look.accept(own, Objects.requireNonNull(evidence.survey().items().get(item))));
+    if (!unchecked.isEmpty()) {
+      warnings.add(
+          "the template has no rules for "
+              + unchecked.stream().limit(MOST_NAMED).collect(Collectors.joining(", "))
+              + (unchecked.size() > MOST_NAMED
+                  ? " and " + (unchecked.size() - MOST_NAMED) + " more"
+                  : "")
+              + ", so no value is dropped there, and none counts for NEWS2: --answer columns.NAME=SIGN says which sign a column is");
+    }
+  }
+
+  /// Fails unless the table can be analysed.
+  public void check() {
+    if (!doubts.isEmpty()) {
+      throw new OpenDoubts(evidence.file(), doubts);
+    }
+    for (Column column : template().columns()) {
+      if (column.required().orElse(false)
+          && fields.where(field -> field.column().name().equals(column.name())).length == 0) {
+        throw Sample.lacks(evidence.file(), column.name());
+      }
+    }
+    if (!evidence.sample().rows().isEmpty()
+        && fields.where(field -> field.column().numeric()).length == 0) {
+      throw new BadRecording(
+          evidence.file(),
+          "no column has numbers",
+          "check the file, or give the columns in a template");
+    }
+  }
+
+  private double rate() {
+    return timing
+        .filter(_ -> header().wide())
+        .map(known -> known.sampling().perSecond())
+        .orElse(0.0);
+  }
+
+  /// Whether the table has waves, whose times may be rounded.
+  public boolean fast() {
+    return rate() >= EcgAnalysis.MIN_HERTZ;
+  }
+
+  Evidence evidence() {
+    return evidence;
+  }
+
+  public Table table() {
+    return evidence.table();
+  }
+
+  public Template template() {
+    return evidence.template();
+  }
+
+  public Header header() {
+    return evidence.header();
+  }
+
+  /// Absent while the persons or the clock are in doubt.
+  public Optional<Timing> timing() {
+    return timing;
+  }
+
+  public Fields fields() {
+    return fields;
+  }
+
+  List<Doubt> doubts() {
+    return List.copyOf(doubts);
+  }
+
+  /// What was assumed, and what is left without figures.
+  public List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+}

@@ -1,0 +1,39 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.dialect.Numbers;
+import dev.millrace.analysis.template.Template;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/// The texts that mean that a value is missing.
+public final class MissingCodes {
+  private final Set<String> texts =
+      new HashSet<>(
+          List.of(
+              "nan", "na", "n/a", "#n/a", "null", "-", "--", "---", "?", "none", "nil", "nat",
+              "<na>", ".", "\\n", "\u2013", "\u2014", "----", "--.-", "-?-"));
+  private final double[] numbers;
+
+  public MissingCodes(Template template) {
+    template.missing().forEach(code -> texts.add(code.strip().toLowerCase(Locale.ROOT)));
+    numbers =
+        template.missing().stream()
+            .mapToDouble(code -> Numbers.parse(code.strip(), '.'))
+            .filter(Double::isFinite)
+            .toArray();
+  }
+
+  /// Whether a cell is a code.
+  ///
+  /// @param number its value, or NaN when it is not a number
+  public boolean has(String cell, double number) {
+    for (double code : numbers) {
+      if (code == number) {
+        return true;
+      }
+    }
+    return Double.isNaN(number) && texts.contains(cell.toLowerCase(Locale.ROOT));
+  }
+}

@@ -1,0 +1,46 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.dialect.HeaderHints;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.NameWords;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.template.Units;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// What the headers of monitors' tables look like.
+record MonitorHints(Template template) implements HeaderHints {
+  private static final Pattern ANY_TIME = Pattern.compile("(?:date)?time(?:stamp)?|zeit");
+
+  @Override
+  public boolean expects(String name) {
+    Heading heading = Heading.of(name);
+    return template
+        .clock()
+        .flatMap(Template.Timing::column)
+        .map(heading::is)
+        .orElseGet(() ->
+            TimeColumns.hasPlainName(heading)
+                || (heading.words().understood()
+                    && heading.words().has(NameWords.Term.TIME, NameWords.Term.DATE)));
+  }
+
+  @Override
+  public boolean isUnit(String cell) {
+    return Units.known(cell).isPresent();
+  }
+
+  @Override
+  public String key(String name) {
+    Heading heading = Heading.of(name);
+    Optional<Column> listed = template.listed(heading.name());
+    return (heading.matches(ANY_TIME)
+            ? "time"
+            : Column.fold(listed.map(Column::name).orElse(heading.name())))
+        + heading
+            .unit()
+            .or(() -> listed.flatMap(Column::unit))
+            .map(unit -> " " + Units.key(unit))
+            .orElse("");
+  }
+}

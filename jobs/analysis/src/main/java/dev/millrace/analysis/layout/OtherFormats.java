@@ -1,0 +1,65 @@
+package dev.millrace.analysis.layout;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.millrace.analysis.dialect.Dialect;
+import dev.millrace.analysis.dialect.Rows;
+import dev.millrace.analysis.dialect.TableFile;
+import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.io.Source;
+import dev.millrace.analysis.template.Template;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Knows the formats of medical data that Millrace does not read, so that it can name them.
+public final class OtherFormats {
+  private static final int HEAD_BYTES = 4096;
+  private static final List<Format> FORMATS =
+      List.of(
+          new Format("DICOM", "dcm|dicom", "^.{128}DICM"),
+          new Format("HL7 version 2", "hl7", "(?m)^\\W{0,4}(?:MSH|FHS|BHS)\\|\\^"),
+          new Format("HL7 aECG", "aecg", "<(?:\\w+:)?AnnotatedECG"),
+          new Format("FHIR", "fhir", "^\\W*[{<].*(?:\"resourceType\"|hl7\\.org/fhir)"),
+          new Format("HL7 CDA", "cda", "<(?:\\w+:)?ClinicalDocument"),
+          new Format("SCP-ECG", "scp", "^.{16}SCPECG"),
+          new Format("XML", "xml", "^\\W{0,4}<\\?xml"),
+          new Format("JSON", "json|ndjson", "^[^\\w#]{0,4}(?:\\[\\s*)?\\{\\s*\""),
+          new Format("PDF", "pdf", "^%PDF"));
+
+  private record Format(String name, String endings, String start) {}
+
+  private OtherFormats() {}
+
+  /// Opens a file as a table, unless it has one of these formats.
+  public static Rows.Opener openTable(Source file, Template template) throws IOException {
+    Optional<String> format = of(file);
+    if (format.isPresent()) {
+      throw new BadRecording(
+          file.name(),
+          "it is " + format.get() + ", which Millrace does not read",
+          "export it as CSV, EDF or WFDB");
+    }
+    return TableFile.of(file, template.dialect().orElse(Dialect.UNKNOWN));
+  }
+
+  /// Whether a file has the ending of one of these formats.
+  public static boolean hasEnding(String fileName) {
+    return FORMATS.stream()
+        .anyMatch(format -> fileName.matches("(?is).*\\.(?:" + format.endings() + ")"));
+  }
+
+  /// The format of a file, by its first bytes.
+  public static Optional<String> of(Source file) {
+    String head = new String(file.bytes(0, HEAD_BYTES), ISO_8859_1);
+    // Without its zeros, the markup of UTF-16 reads as ASCII.
+    List<String> readings = List.of(head, head.replace("\0", ""));
+    return FORMATS.stream()
+        .filter(format ->
+            readings.stream()
+                .anyMatch(Pattern.compile(format.start(), Pattern.DOTALL).asPredicate()))
+        .map(Format::name)
+        .findFirst();
+  }
+}

@@ -1,0 +1,134 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.clock.TimeParser;
+import dev.millrace.analysis.clock.TimeReader;
+import dev.millrace.analysis.dialect.DateText;
+import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.base.Text;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// How the first rows of a table are read, for a person to check.
+///
+/// @param times of the first rows, as results write them. None while the clock is in doubt
+/// @param entries the first columns, and the first items of a table of measurements
+/// @param failure why the table will fail, if its first rows show that
+public record Preview(
+    List<String> times,
+    List<Entry> entries,
+    int moreEntries,
+    List<String> warnings,
+    Optional<String> failure) {
+  private static final int ROWS = 3;
+  private static final int MOST_ENTRIES = 50;
+  private static final int SHOWN_CHARS = 40;
+
+  /// One column or item.
+  ///
+  /// @param cells the first that are not empty
+  /// @param rules absent for a column that says when, who or what
+  public record Entry(String name, List<String> cells, String meaning, Optional<Column> rules) {}
+
+  static Preview of(Layout layout) {
+    Sample sample = layout.evidence().sample();
+    Header header = layout.header();
+    Stream<Entry> columns =
+        sample
+            .columns()
+            .mapToObj(i ->
+                entry(
+                    layout,
+                    header.names().get(i),
+                    sample.cells(i),
+                    layout.fields().ofColumns().getOrDefault(i, List.of()),
+                    role(header, i)));
+    Stream<Entry> items =
+        layout.fields().ofItems().entrySet().stream()
+            .map(item ->
+                entry(
+                    layout,
+                    item.getKey().name(),
+                    sample.rows().stream()
+                        .filter(row -> header.item(row).equals(item.getKey()))
+                        .map(row -> row.get(header.value())),
+                    item.getValue(),
+                    ""));
+    List<String> times =
+        layout.timing().map(timing -> times(sample, header, timing)).orElse(List.of());
+    return new Preview(
+        times,
+        Stream.concat(columns, items).limit(MOST_ENTRIES).toList(),
+        Math.max(0, header.names().size() + layout.fields().ofItems().size() - MOST_ENTRIES),
+        layout.warnings(),
+        failure(layout, times));
+  }
+
+  private static Optional<String> failure(Layout layout, List<String> times) {
+    try {
+      if (layout.doubts().isEmpty() && layout.header().wide()) {
+        layout.check();
+      }
+    } catch (BadRecording e) {
+      return Optional.ofNullable(e.getMessage());
+    }
+    return Optional.of(
+            layout.table().file()
+                + ": none of its first rows has a valid time: choose the column of the time, or check the file")
+        .filter(_ -> layout.doubts().isEmpty() && times.isEmpty());
+  }
+
+  private static List<String> times(Sample sample, Header header, Timing timing) {
+    var parser = new TimeParser(timing.clock());
+    var reader = new TimeReader(sample.file(), timing.clock());
+    return sample.rows().stream()
+        .map(row -> reader.read(parser.parse(timing.columns().text(row)), header.series(row), 0))
+        .filter(micros -> micros != DateText.NONE)
+        .limit(ROWS)
+        .map(micros -> reader.writer().write(micros) + (reader.writer().hasCalendar() ? "" : " s"))
+        .toList();
+  }
+
+  private static Entry entry(
+      Layout layout, String name, Stream<String> cells, List<Integer> own, String role) {
+    List<Field> fields = own.stream().map(layout.fields().all()::get).toList();
+    return new Entry(
+        name,
+        cells
+            .filter(cell -> !cell.isEmpty())
+            .limit(ROWS)
+            .map(cell -> Text.printable(cell, SHOWN_CHARS))
+            .toList(),
+        fields.isEmpty()
+            ? role
+            : fields.stream().map(Preview::meaning).collect(Collectors.joining(", ")),
+        fields.stream().map(Field::column).findFirst());
+  }
+
+  private static String role(Header header, int column) {
+    if (header.time().columns().contains(column)) {
+      return "time";
+    }
+    if (header.person().contains(column)) {
+      return "person";
+    }
+    return column == header.channel()
+        ? "name of the sign"
+        : column == header.value() ? "value" : column == header.unit() ? "unit" : "device";
+  }
+
+  private static String meaning(Field field) {
+    return switch (field.use()) {
+      case VALUES, YES_OR_NO ->
+          field.hasRules()
+              ? field.column().name()
+              : field.column().numeric() ? "other numbers" : "text";
+      case LEAD -> "lead of an ECG";
+      case WAVE -> "wave";
+      case MILLISECOND_INTERVALS, SECOND_INTERVALS -> "RR intervals";
+      case ROW_NUMBER -> "number of the row";
+    };
+  }
+}

@@ -1,0 +1,146 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.dialect.DateText;
+import dev.millrace.analysis.dialect.Numbers;
+import dev.millrace.analysis.template.Quantity;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.DoublePredicate;
+import java.util.regex.Pattern;
+import java.util.stream.DoubleStream;
+
+/// What the first filled cells of one column or item show. Not thread-safe.
+final class Profile {
+  private static final int MOST_CELLS = 2000;
+  private static final int MOST_VALUES = 256;
+  private static final Pattern IDENTIFIER = Pattern.compile("-?\\d{16,}|0\\d{3,}");
+  private static final Pattern NO_OR_CANNULA = Pattern.compile("[nN]");
+  private static final Pattern NUMBER_LIST =
+      Pattern.compile("\\[?[-\\d.]++[ ,;|\\]][-\\d. ,;|\\]]*+");
+  private static final Pattern YES = Pattern.compile("(?i)y|yes|j");
+
+  /// What devices write for a value that they do not have, besides 0 and less.
+  private static final Set<Double> CODES =
+      Set.of(127.0, 255.0, 511.0, 999.0, 9999.0, 32767.0, 65535.0, 8388607.0);
+
+  private double[] values = {};
+  private int kept;
+  private int numbers;
+  private int texts;
+  private int lists;
+  private int pairs;
+  private int triples;
+  private int changes;
+  private double last = Double.NaN;
+  private String unit = "";
+  private boolean letterN;
+  private boolean yes;
+  private boolean otherText;
+
+  /// Whether a cell has a number, or a blood pressure.
+  static boolean isMeasured(String cell) {
+    return Quantity.of(cell).isPresent() || !Field.pressures(cell).isEmpty();
+  }
+
+  /// Adds a cell that is neither empty nor the code of a missing value.
+  ///
+  /// @return its number as it is written
+  Optional<String> add(String cell) {
+    Optional<Quantity> quantity =
+        Quantity.of(cell).filter(_ -> !IDENTIFIER.matcher(cell).matches());
+    if (quantity.isPresent()) {
+      double value = quantity.get().value();
+      changes += numbers++ > 0 && value != last ? 1 : 0;
+      last = value;
+      unit = unit.isEmpty() ? quantity.get().unit() : unit;
+      keep(value);
+      return Optional.of(quantity.get().number());
+    }
+    List<String> parts = Field.pressures(cell);
+    if (parts.isEmpty()) {
+      texts++;
+      lists += NUMBER_LIST.matcher(cell).matches() && !DateText.isTime(cell) ? 1 : 0;
+      boolean n = NO_OR_CANNULA.matcher(cell).matches();
+      letterN |= n;
+      otherText |= !n;
+      yes |= YES.matcher(cell).matches();
+    } else {
+      pairs++;
+      triples += parts.size() - 2;
+      keep(Numbers.parse(parts.getFirst(), '.'));
+    }
+    return Optional.empty();
+  }
+
+  private void keep(double value) {
+    if (kept < MOST_VALUES && value > 0 && !CODES.contains(value)) {
+      values = kept == values.length ? Arrays.copyOf(values, 2 * kept + 8) : values;
+      values[kept++] = value;
+    }
+  }
+
+  /// Whether later cells could still show the type, or the meaning of `N`.
+  boolean open() {
+    return numbers + pairs == 0 && !otherText;
+  }
+
+  boolean full() {
+    return numbers + pairs + texts >= MOST_CELLS && !open();
+  }
+
+  boolean numeric() {
+    return numbers >= texts + pairs;
+  }
+
+  boolean hasNumbers() {
+    return numbers + pairs > 0;
+  }
+
+  /// Whether any cell has several numbers.
+  boolean hasLists() {
+    return lists > 0;
+  }
+
+  boolean onlyNumbers() {
+    return numbers > 0 && texts == 0;
+  }
+
+  /// 2 or 3 for cells such as `120/80` and `120/80 (93)`, and otherwise 0.
+  int pressureParts() {
+    return pairs <= numbers ? 0 : triples > 0 ? 3 : 2;
+  }
+
+  /// The unit in the cells, or empty.
+  String unit() {
+    return unit;
+  }
+
+  /// The first numbers that are not codes.
+  DoubleStream values() {
+    return Arrays.stream(values, 0, kept);
+  }
+
+  boolean mostly(DoublePredicate test) {
+    return values().filter(test).count() * 2 > kept;
+  }
+
+  boolean mostlyBetween(double low, double high) {
+    return mostly(value -> value >= low && value <= high);
+  }
+
+  /// Whether the value changes with many rows, as that of a wave does.
+  boolean restless() {
+    return changes * 5L > numbers;
+  }
+
+  boolean hasYes() {
+    return yes;
+  }
+
+  /// Whether `N` is its only text, which may mean no oxygen or a nasal cannula.
+  boolean onlyN() {
+    return letterN && !otherText;
+  }
+}

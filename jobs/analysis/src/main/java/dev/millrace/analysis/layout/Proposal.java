@@ -1,0 +1,106 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.clock.RowClock;
+import dev.millrace.analysis.dialect.DecimalMark;
+import dev.millrace.analysis.dialect.Dialect;
+import dev.millrace.analysis.dialect.Doubt;
+import dev.millrace.analysis.dialect.OpenDoubts;
+import dev.millrace.analysis.io.Source;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.Template;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/// The template that fits a file, and the questions that the file leaves open.
+///
+/// @param template without the settings that are in doubt
+/// @param preview absent unless the file is a table whose columns were found
+public record Proposal(Template template, List<Doubt> doubts, Optional<Preview> preview) {
+  /// Beyond this, columns without rules are left out, so that the template stays small enough.
+  private static final int MOST_COLUMNS = 256;
+
+  /// Completes a template from a table.
+  ///
+  /// @throws BadRecording when the file is not a table
+  public static Proposal of(Source file, Template given, Layout.Depth depth) throws IOException {
+    try {
+      Layout layout =
+          Layout.detect(file.name(), OtherFormats.openTable(file, given), given, depth, () -> {});
+      return new Proposal(complete(layout), layout.doubts(), Optional.of(Preview.of(layout)));
+    } catch (OpenDoubts e) {
+      return new Proposal(given, e.doubts(), Optional.empty());
+    }
+  }
+
+  private static Template complete(Layout layout) {
+    Template given = layout.template();
+    Header header = layout.header();
+    List<String> names = header.names();
+    Dialect dialect = layout.table().dialect();
+    DecimalMark decimal = layout.evidence().survey().decimal();
+    return new Template(
+        1,
+        given.name(),
+        Optional.of(
+            new Dialect(
+                dialect.separator(),
+                Optional.of(decimal.mark() == ',' ? "comma" : "point")
+                    .filter(_ -> decimal.doubt().isEmpty()),
+                dialect.encoding(),
+                dialect.sheet())),
+        Optional.of(clock(layout)),
+        header.wide()
+            ? Optional.empty()
+            : Optional.of(
+                new Template.Measurements(
+                    names.get(header.channel()),
+                    names.get(header.value()),
+                    Optional.of(header.unit()).filter(i -> i >= 0).map(names::get))),
+        header.person().isEmpty()
+            ? given.person()
+            : header.person().stream().map(names::get).toList(),
+        header.wide() ? columns(layout.fields().all()) : given.columns(),
+        given.missing(),
+        given
+            .duplicates()
+            .or(() ->
+                Optional.of(
+                    new Template.Duplicates(
+                        header.key().stream().map(names::get).toList(),
+                        Optional.of(Template.Conflict.FIRST)))),
+        given.algorithm(),
+        Optional.of(given.damageThreshold()),
+        given.files());
+  }
+
+  private static List<Column> columns(List<Field> fields) {
+    return fields.stream()
+        .filter(field -> field.hasRules() || fields.size() <= MOST_COLUMNS)
+        .map(field ->
+            field.hasRules() && !field.listed()
+                ? field.column().withAlias(field.source())
+                : field.column())
+        .toList();
+  }
+
+  private static Template.Timing clock(Layout layout) {
+    Optional<Template.Timing> given = layout.template().clock();
+    TimeColumns time = layout.header().time();
+    List<String> names =
+        time.columns().stream()
+            .filter(_ -> time.canBeStated())
+            .map(layout.header().names()::get)
+            .toList();
+    return new Template.Timing(
+        names.isEmpty() ? given.flatMap(Template.Timing::column) : Optional.of(names.getLast()),
+        names.size() == 2 ? Optional.of(names.getFirst()) : Optional.empty(),
+        layout
+            .timing()
+            .map(Timing::clock)
+            .filter(clock -> clock.basis() == RowClock.Basis.TIMES)
+            .map(RowClock::format),
+        given.flatMap(Template.Timing::zone),
+        given.flatMap(Template.Timing::rate));
+  }
+}

@@ -1,0 +1,105 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.dialect.Numbers;
+import dev.millrace.analysis.dialect.Table;
+import dev.millrace.analysis.io.BadRecording;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.DoublePredicate;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// The first rows of a table that fit their header.
+///
+/// @param lines the number of each row in the file
+record Sample(String file, List<Heading> headings, List<List<String>> rows, List<Long> lines) {
+  private static final int MOST_ROWS = 2000;
+  private static final int MOST_CELLS = 200_000;
+  private static final int MOST_CHARS = 1 << 21;
+  private static final int GLANCE = 50;
+
+  static Sample of(Table table, List<Heading> headings, Runnable check) throws IOException {
+    var sample = new Sample(table.file(), headings, new ArrayList<>(), new ArrayList<>());
+    try (Table.Cursor cursor = table.open(check)) {
+      int most = Math.min(MOST_ROWS, MOST_CELLS / headings.size());
+      long chars = 0;
+      for (Table.Row row;
+          sample.rows.size() < most && chars < MOST_CHARS && (row = cursor.next()) != null; ) {
+        List<String> cells = row.cells();
+        chars += row.line().text().length();
+        if (cells != null) {
+          sample.rows.add(cells);
+          sample.lines.add(row.line().number());
+        }
+      }
+    }
+    return sample;
+  }
+
+  IntStream columns() {
+    return IntStream.range(0, headings.size());
+  }
+
+  Heading heading(int column) {
+    return headings.get(column);
+  }
+
+  List<Integer> named(Pattern names) {
+    return columns().filter(i -> heading(i).matches(names)).boxed().toList();
+  }
+
+  /// The column that a template names.
+  int stated(String name) {
+    return IntStream.concat(
+            columns().filter(i -> heading(i).written().equals(name)),
+            columns().filter(i -> heading(i).is(name)))
+        .findFirst()
+        .orElseThrow(() -> lacks(file, name));
+  }
+
+  static BadRecording lacks(String file, String column) {
+    return new BadRecording(
+        file, "it has no column '" + column + "'", "use a template that fits the file");
+  }
+
+  Stream<String> cells(int column) {
+    return rows.stream().map(row -> row.get(column));
+  }
+
+  long distinct(int column) {
+    return cells(column).distinct().count();
+  }
+
+  /// Whether more than half of the first filled cells pass a test.
+  boolean mostly(int column, Predicate<String> test) {
+    List<String> first = cells(column).filter(cell -> !cell.isEmpty()).limit(GLANCE).toList();
+    return first.stream().filter(test).count() * 2 > first.size();
+  }
+
+  /// Whether each row has one of a few labels.
+  boolean repeats(int column) {
+    return distinct(column) * 2 <= rows.size() && cells(column).noneMatch(String::isEmpty);
+  }
+
+  /// NaN for each cell that is not a number.
+  double[] numbers(int column) {
+    return cells(column).mapToDouble(cell -> Numbers.parse(cell.replace(',', '.'), '.')).toArray();
+  }
+
+  /// The share of the rows whose difference from the row before passes a test.
+  double steps(int column, DoublePredicate test) {
+    double[] numbers = numbers(column);
+    return IntStream.range(1, numbers.length)
+            .filter(i -> test.test(numbers[i] - numbers[i - 1]))
+            .count()
+        / Math.max(1.0, numbers.length - 1);
+  }
+
+  /// Whether a column counts the rows.
+  boolean counts(int column) {
+    return steps(column, step -> step == 1) > 0.8;
+  }
+}

@@ -1,0 +1,238 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.dialect.Doubt;
+import dev.millrace.analysis.io.CsvWriter;
+import dev.millrace.analysis.template.BuiltIn;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.template.NameWords;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.template.Units;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
+
+/// Decides which sign a column or an item is, and in which unit. A name that is not fully
+/// understood counts only when the values are those of the sign.
+///
+/// @param warnings gets what was assumed
+record Signs(Template template, Consumer<String> warnings) {
+  private static final List<String> PRESSURE_PARTS = List.of("Sys", "Dias", "Mean");
+  private static final Pattern ASKS_FOR_OXYGEN = Pattern.compile("(?i).*(?:^on|supp|\\?|y/n).*");
+  private static final List<Field.Scale> SCALES =
+      DoubleStream.of(0.1, 0.01, 0.001).mapToObj(factor -> new Field.Scale(factor, 0)).toList();
+  private static final Field.Scale FROM_FRACTION = new Field.Scale(100, 0);
+  private static final Field.Scale FROM_KELVIN = new Field.Scale(1, -273.15);
+
+  /// One field, or two or three for a blood pressure such as `120/80`.
+  ///
+  /// @param hint words that stand in for a name that says nothing
+  List<Field> of(Heading written, Profile profile, Optional<String> hint) {
+    Heading heading = written.unit().isPresent() ? written : written.withUnit(profile.unit());
+    NameWords words = hint.map(NameWords::of).orElseGet(heading::words);
+    Optional<Column> listed =
+        template
+            .listed(heading.written())
+            .or(() ->
+                template
+                    .listed(withoutUnit(heading).name())
+                    .filter(column -> !words.has(NameWords.Term.OTHER) || !isStandard(column)));
+    if (profile.pressureParts() > 0
+        && listed.isEmpty()
+        && !words.has(NameWords.Term.OTHER)
+        && (words.namesPressure() || profile.mostlyBetween(70, 250))) {
+      return pressures(heading, words.pressurePrefix(), profile.pressureParts());
+    }
+    Optional<Column> found = listed.or(() -> words.sign().flatMap(template::listed));
+    boolean sure = listed.isPresent() || (words.understood() && hint.isEmpty());
+    if (found.flatMap(Column::news2).equals(Optional.of(Column.Parameter.OXYGEN))) {
+      if (words.has(NameWords.Term.SUPPLY)
+          || !profile.numeric()
+          || !profile.mostlyBetween(80, 100)) {
+        return List.of(
+            sure
+                ? oxygen(heading, found.orElseThrow(), profile, listed.isPresent())
+                : plain(heading, profile));
+      }
+      found = template.listed("SpO2");
+      listed = Optional.empty();
+      sure = false;
+    }
+    if (found.isEmpty()
+        || (listed.isEmpty()
+            && found.get().numeric()
+            && !profile.numeric()
+            && !profile.hasNumbers())) {
+      return List.of(plain(heading, profile));
+    }
+    Optional<Field> field = inUnit(heading, found.get(), profile, listed.isPresent());
+    boolean ambiguous =
+        listed.isEmpty() && words.has(NameWords.Term.RR) && profile.values().count() > 0;
+    if (field.isEmpty() || ((!sure || ambiguous) && !isTypical(field.get(), profile))) {
+      return List.of(plain(heading, profile));
+    }
+    if (!sure) {
+      warnings.accept(
+          heading.written()
+              + " is read as "
+              + found.get().name()
+              + ": if that is wrong, add --answer "
+              + Doubt.quoted("columns." + heading.name() + "=" + Template.NONE));
+    }
+    return List.of(field.get());
+  }
+
+  /// A sign has no unit of time, so `HR_min` is a minimum.
+  private static Heading withoutUnit(Heading heading) {
+    Heading split = heading.withUnitFromName();
+    return split.unit().flatMap(Units::ofTime).isPresent() ? heading : split;
+  }
+
+  private static Field plain(Heading heading, Profile profile) {
+    return Field.plain(
+        heading, profile.numeric() ? Column.Type.NUMBER : Column.Type.TEXT, Field.Use.VALUES);
+  }
+
+  private List<Field> pressures(Heading heading, String prefix, int parts) {
+    return PRESSURE_PARTS.stream()
+        .limit(parts)
+        .map(part ->
+            new Field(
+                heading.name() + " " + part,
+                template
+                    .listed(prefix + part)
+                    .orElseGet(
+                        () -> Column.plain(prefix + part, heading.unit(), Column.Type.NUMBER)),
+                Field.Use.VALUES,
+                Field.Scale.NONE,
+                false))
+        .toList();
+  }
+
+  private Field oxygen(Heading heading, Column column, Profile profile, boolean listed) {
+    boolean yesOrNo =
+        profile.hasYes()
+            || (profile.onlyN() && ASKS_FOR_OXYGEN.matcher(heading.written()).matches());
+    if (profile.onlyN()) {
+      warnings.accept(
+          heading.name()
+              + " has only the code N, which is read as "
+              + (yesOrNo ? "no oxygen" : "a nasal cannula")
+              + ": write air or oxygen to be sure");
+    }
+    Column rules =
+        !listed && profile.onlyNumbers()
+            ? column
+                .with(List.of(), Optional.of(Column.Type.NUMBER))
+                .as(heading.name(), heading.unit(), limit -> limit)
+            : column;
+    return new Field(
+        heading.written(),
+        rules,
+        yesOrNo ? Field.Use.YES_OR_NO : Field.Use.VALUES,
+        Field.Scale.NONE,
+        listed);
+  }
+
+  /// Absent when the unit or the values are not those of the sign.
+  private Optional<Field> inUnit(Heading heading, Column sign, Profile profile, boolean listed) {
+    Optional<String> written = withoutUnit(heading).unit();
+    Column column = sign.as(sign.name(), sign.unit().or(heading::unit), limit -> limit);
+    String expected = column.unit().flatMap(Units::known).orElse("");
+    String unit =
+        written
+            .flatMap(Units::known)
+            .filter(known -> !known.equals("s") || listed)
+            .orElse(expected);
+    boolean celsius = expected.equals("°c");
+    Field.Scale scale = Field.Scale.NONE;
+    if (celsius && (unit.equals("°f") || (isStandard(sign) && profile.mostlyBetween(75, 115)))) {
+      if (!unit.equals("°f")) {
+        warnings.accept(heading.name() + " is read in °F, by its values");
+      }
+      column =
+          column.as(
+              sign.name(), Optional.of("°F"), degrees -> Math.round(degrees * 180 + 3200) / 100.0);
+    } else if (celsius && unit.equals("k")) {
+      scale = FROM_KELVIN;
+    } else if (!expected.isEmpty() && !unit.equals(expected)) {
+      if (listed) {
+        warnings.accept(
+            heading.name()
+                + " is in "
+                + written.orElseThrow()
+                + " and not in "
+                + column.unit().orElseThrow()
+                + ", so its range and its limits are not checked");
+      }
+      return Optional.empty();
+    } else if (isStandard(sign) && profile.mostly(value -> !sign.inRange(value) || value == 1)) {
+      Optional<Field.Scale> fitting = scale(expected, profile);
+      if (fitting.isPresent()) {
+        scale = fitting.get();
+        warnings.accept(
+            heading.name()
+                + " is converted to "
+                + column.unit().orElseThrow()
+                + ", by its values: "
+                + example(profile, scale));
+      } else if (profile.values().filter(value -> !sign.inRange(value)).distinct().count() > 3) {
+        warnings.accept(
+            "most values of "
+                + heading.name()
+                + " are not possible for "
+                + sign.name()
+                + ": it has another unit or meaning, and is not checked");
+        return Optional.empty();
+      }
+    }
+    return Optional.of(new Field(heading.written(), column, Field.Use.VALUES, scale, listed));
+  }
+
+  /// A range that a user has set is applied whatever the values are.
+  private static boolean isStandard(Column column) {
+    return column.min().isPresent()
+        && column.outside().isEmpty()
+        && BuiltIn.STANDARD.columns().stream()
+            .anyMatch(
+                usual -> usual.min().equals(column.min()) && usual.max().equals(column.max()));
+  }
+
+  /// Only saturations and temperatures have a range that is narrow enough to show a scale.
+  private static Optional<Field.Scale> scale(String unit, Profile profile) {
+    boolean percent = unit.equals("%");
+    return Stream.concat(Stream.of(percent ? FROM_FRACTION : FROM_KELVIN), SCALES.stream())
+        .filter(_ -> percent || unit.equals("°c"))
+        .filter(scale ->
+            profile.mostly(value ->
+                scale.apply(value) >= (percent ? 70 : 32)
+                    && scale.apply(value) <= (percent ? 100 : 43)))
+        .findFirst();
+  }
+
+  private static String example(Profile profile, Field.Scale scale) {
+    double value = profile.values().findFirst().orElseThrow();
+    return CsvWriter.plain(value) + " becomes " + CsvWriter.plain(scale.apply(value));
+  }
+
+  private static boolean isTypical(Field field, Profile profile) {
+    Column column = field.column();
+    if (!field.scale().equals(Field.Scale.NONE)) {
+      return true;
+    }
+    return column
+        .news2()
+        .map(parameter ->
+            switch (parameter) {
+              case PULSE -> profile.mostlyBetween(30, 220);
+              case RESPIRATION -> profile.mostlyBetween(3, 70);
+              case SPO2 -> profile.mostlyBetween(70, 100);
+              case SYSTOLIC -> profile.mostlyBetween(60, 260);
+              case TEMPERATURE -> profile.mostlyBetween(34, 43) || profile.mostlyBetween(93, 110);
+              case OXYGEN, CONSCIOUSNESS -> false;
+            })
+        .orElseGet(() -> profile.mostlyBetween(35, 180));
+  }
+}

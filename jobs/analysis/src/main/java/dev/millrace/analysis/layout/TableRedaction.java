@@ -1,0 +1,62 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.dialect.Rows;
+import dev.millrace.analysis.dialect.TableStart;
+import dev.millrace.analysis.io.Source;
+import dev.millrace.analysis.template.Template;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+
+/// Decides whether a table may leave the cluster. A table with persons never does: a damaged row
+/// can have a name in any of its cells, so no replacement of columns would be safe.
+public final class TableRedaction {
+  private TableRedaction() {}
+
+  /// Whether a file is a text table of times and of measurements that the template knows, without a
+  /// title. An unknown column could hold names, and a workbook much more than its table.
+  ///
+  /// @param mostLines that are looked at
+  /// @throws dev.millrace.analysis.io.BadRecording if it is no table
+  public static boolean isAnonymous(Source file, Template template, long mostLines, Runnable check)
+      throws IOException {
+    Rows.Opener table = OtherFormats.openTable(file, template);
+    if (table.dialect().separator().isEmpty()) {
+      return false;
+    }
+    Layout layout = Layout.detect(file.name(), table, template, Layout.Depth.QUESTIONS, check);
+    Header header = layout.header();
+    try (Rows rows = table.open()) {
+      Rows.Line first = rows.nextFilled(check);
+      List<String> names = layout.table().names();
+      boolean anonymous =
+          header.person().isEmpty()
+              && header.key().isEmpty()
+              && !header.time().columns().isEmpty()
+              && header.free().stream()
+                  .allMatch(column -> template.listed(header.names().get(column)).isPresent())
+              && first != null
+              && first.cells().stream().limit(names.size()).toList().equals(names);
+      for (Rows.Line row = first;
+          anonymous && row != null && row.number() <= mostLines;
+          row = rows.nextFilled(check)) {
+        anonymous =
+            row.number() <= layout.table().start().lastLine()
+                || row.cells().equals(Objects.requireNonNull(first).cells())
+                || isMeasurement(row.cells(), header, template);
+      }
+      return anonymous;
+    }
+  }
+
+  /// A row without a time may be the title or the header of a further export. A cell without a
+  /// heading, or of an unknown channel, is like one of an unknown column.
+  private static boolean isMeasurement(List<String> cells, Header header, Template template) {
+    return cells.size() > Math.max(Collections.max(header.time().columns()), header.channel())
+        && TableStart.isValue(header.time().text(cells))
+        && cells.stream().skip(header.names().size()).allMatch(String::isEmpty)
+        && (header.channel() < 0
+            || template.listed(Heading.of(cells.get(header.channel())).name()).isPresent());
+  }
+}

@@ -1,0 +1,193 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.dialect.DateText;
+import dev.millrace.analysis.dialect.Numbers;
+import dev.millrace.analysis.template.NameWords;
+import dev.millrace.analysis.template.Quantity;
+import dev.millrace.analysis.template.Template;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The columns that together have the time of a row: none, one, a date and a time, or one for each
+/// part from the year to the second.
+///
+/// @param suffixes what follows each cell in the whole text
+public record TimeColumns(List<Integer> columns, List<String> suffixes) {
+  static final TimeColumns NONE = new TimeColumns(List.of(), List.of());
+
+  private static final Pattern PLAIN =
+      Pattern.compile(
+          "(?:elapsed|chart|local|utc|event|date(?:and)?)?time(?:stamp)?(?:utc|local|ms|s|sec|seconds|min)?"
+              + "|t|ts|elapsed|epoch|(?:milli)?seconds?|millis|m?secs?|ms|minutes?|hours?|(?:uhr)?zeit(?:stempel)?|(?:recorded|measured)at");
+  private static final List<Pattern> PARTS =
+      Stream.of(
+              "year|jahr",
+              "month|monat",
+              "day|tag",
+              "hours?|stunde",
+              "min(?:utes?)?",
+              "sec(?:onds?)?|sekunde")
+          .map(Pattern::compile)
+          .toList();
+  private static final int HOUR = 3;
+  private static final int LEAST_RISING_ROWS = 5;
+
+  static TimeColumns of(int column) {
+    return new TimeColumns(List.of(column), List.of(""));
+  }
+
+  private static TimeColumns of(int date, int time) {
+    return date < 0 ? of(time) : new TimeColumns(List.of(date, time), List.of(" ", ""));
+  }
+
+  static boolean hasPlainName(Heading heading) {
+    return heading.matches(PLAIN);
+  }
+
+  public String text(List<String> cells) {
+    if (columns.size() == 1) {
+      return cells.get(columns.getFirst());
+    }
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < columns.size(); i++) {
+      String cell = cells.get(columns.get(i));
+      if (cell.isEmpty()) {
+        return "";
+      }
+      text.append(cell).append(suffixes.get(i));
+    }
+    return text.toString().replace(" 00:00:00 ", " ");
+  }
+
+  /// Whether `clock.column` and `clock.date` can say the same.
+  boolean canBeStated() {
+    return suffixes.equals(List.of("")) || suffixes.equals(List.of(" ", ""));
+  }
+
+  static TimeColumns find(Sample sample, Optional<Template.Timing> stated) {
+    Optional<Integer> statedDate = stated.flatMap(Template.Timing::date).map(sample::stated);
+    int date =
+        statedDate.orElseGet(() ->
+            sample
+                .columns()
+                .filter(i ->
+                    sample.mostly(
+                        i,
+                        cell ->
+                            DateText.parse(cell + " 0:00") != null || cell.endsWith(" 00:00:00")))
+                .filter(i ->
+                    !sample.heading(i).words().has(NameWords.Term.OTHER)
+                        && (sample.heading(i).words().has(NameWords.Term.DATE)
+                            || !sample.mostly(i, Numbers::isNumber)))
+                .findFirst()
+                .orElse(-1));
+    IntFunction<TimeColumns> withDate =
+        i ->
+            of(
+                statedDate.isPresent() || sample.mostly(i, cell -> DateText.timeOfDay(cell) >= 0)
+                    ? date
+                    : -1,
+                i);
+    Optional<String> name = stated.flatMap(Template.Timing::column);
+    if (name.isPresent()) {
+      return name.get().equals(Template.NONE) ? NONE : withDate.apply(sample.stated(name.get()));
+    }
+    Map<TimeColumns, Integer> scores = new LinkedHashMap<>();
+    sample
+        .columns()
+        .filter(i -> score(sample, i) > 0)
+        .forEach(i -> scores.put(withDate.apply(i), score(sample, i)));
+    inParts(sample, date).ifPresent(parts -> scores.put(parts, 10));
+    long most = scores.keySet().stream().mapToLong(time -> time.distinct(sample)).max().orElse(0);
+    // A clock that tells the rows apart goes before a coarser one, unless that has the date.
+    scores.replaceAll((time, score) ->
+        score + (time.distinct(sample) * 2 > most ? 6 : time.distinct(sample) > 1 ? 0 : -3));
+    return scores.entrySet().stream()
+        .max(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey)
+        .orElse(NONE);
+  }
+
+  long distinct(Sample sample) {
+    return sample.rows().stream().map(this::text).distinct().count();
+  }
+
+  /// How much speaks for a column, by its content and by its name. 0 if it can't be the time.
+  private static int score(Sample sample, int column) {
+    Heading heading = sample.heading(column);
+    NameWords words = heading.withUnitFromName().words();
+    boolean other =
+        NameWords.of(heading.withUnitFromName().name()).has(NameWords.Term.OTHER)
+            || words.namesIntervals();
+    int named =
+        hasPlainName(heading)
+            ? 4
+            : !other && words.has(NameWords.Term.TIME, NameWords.Term.DATE) ? 3 : 0;
+    if (sample.mostly(column, DateText::isTime)) {
+      boolean timed =
+          sample.mostly(
+              column, cell -> Stream.ofNullable(DateText.parse(cell)).anyMatch(DateText::timed));
+      boolean dateOnly = !timed && sample.mostly(column, cell -> DateText.parse(cell) != null);
+      return other ? (dateOnly ? 0 : 1) : named + (timed ? 8 : dateOnly ? 3 : 7);
+    }
+    if (named > 0) {
+      boolean falls =
+          sample.steps(column, step -> step < 0) > 0.2
+              && sample.steps(column, step -> step > 0) > 0.2;
+      boolean numbers = sample.mostly(column, cell -> Quantity.of(cell).isPresent());
+      boolean unreadable = hasPlainName(heading) || sample.mostly(column, cell -> cell.matches(".*\\d.*"));
+// T may be a temperature.
+      return heading.is("t") && falls ? 0 : numbers ? named + 1 : unreadable ? 1 : 0;
+    }
+    boolean rises =
+        column == 0
+            && sample.headings().size() > 1
+            && sample.rows().size() >= LEAST_RISING_ROWS
+            && sample.steps(column, step -> step > 0) > 0.95;
+    return rises
+            && !other
+            && words.sign().isEmpty()
+            && !Roles.isIdentifier(heading)
+            && (!sample.counts(column) || sample.numbers(column)[0] > 1e9)
+        ? 1
+        : 0;
+  }
+
+  private static Optional<TimeColumns> inParts(Sample sample, int date) {
+    List<Integer> parts =
+        PARTS.stream()
+            .map(name ->
+                sample.named(name).stream()
+                    .filter(i -> sample.mostly(i, cell -> cell.matches("\\d{1,2}|\\d{4}")))
+                    .findFirst()
+                    .orElse(-1))
+            .toList();
+    boolean calendar = !parts.subList(0, HOUR).contains(-1);
+    List<Integer> columns =
+        new ArrayList<>(calendar ? parts.subList(0, HOUR) : date < 0 ? List.of() : List.of(date));
+    List<String> suffixes =
+        new ArrayList<>(calendar ? List.of("-", "-", " ") : date < 0 ? List.of() : List.of(" "));
+    List<Integer> time = parts.stream().skip(HOUR).takeWhile(column -> column >= 0).toList();
+    for (int i = 0; i < time.size(); i++) {
+      columns.add(time.get(i));
+      suffixes.add(i + 1 < time.size() ? ":" : ":00".repeat(2 - i));
+    }
+    if (calendar && time.isEmpty()) {
+      sample
+          .columns()
+          .filter(i -> sample.mostly(i, cell -> DateText.timeOfDay(cell) >= 0))
+          .findFirst()
+          .ifPresent(column -> {
+            columns.add(column);
+            suffixes.add("");
+          });
+    }
+    return columns.size() > 1 ? Optional.of(new TimeColumns(columns, suffixes)) : Optional.empty();
+  }
+}

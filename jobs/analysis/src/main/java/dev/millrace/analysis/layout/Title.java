@@ -1,0 +1,158 @@
+package dev.millrace.analysis.layout;
+
+import dev.millrace.analysis.dialect.DateText;
+import dev.millrace.analysis.dialect.Numbers;
+import dev.millrace.analysis.dialect.Rows;
+import dev.millrace.analysis.dialect.Table;
+import dev.millrace.analysis.dialect.TableStart;
+import dev.millrace.analysis.template.Units;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// What the lines above a table's data say about it.
+///
+/// @param rows how many rows that look like data belong to the title
+/// @param start the date and time of the first sample
+/// @param names of the columns, for a table without a header
+/// @param unit of such a table's only column, or empty
+record Title(
+    int rows, OptionalDouble perSecond, Optional<String> start, List<String> names, String unit) {
+  private static final int MOST_LINE_CHARS = 4000;
+  private static final String NUMBER = "(?<![\\d.])(\\d{1,9}(?:[.,]\\d{1,20})?)";
+  private static final String IS = "\"?\\s*[:=,;\\t][\\s:=\\[\"]*";
+  private static final Pattern RATE =
+      Pattern.compile(
+          "(?i)(?:sampl(?:e|ing)[ _]?(?:rate|freq[a-z]*)|\\bfs\\b|\\bsrate|abtast[a-z]+)(?:[\\W_]|hz|in){1,12}?"
+              + NUMBER
+              + " ?(k?)(?![\\d.]| ?(?:ms|s|sec[a-z]*|min[a-z]*)\\b)");
+  private static final Pattern HERTZ =
+      Pattern.compile(
+          "(?i)^(?!.*(?:filt|pass|notch|mains|band|cut)).*?"
+              + NUMBER
+              + "\\h?(k?)(?:hz|hertz|samples?/s)");
+  private static final Pattern INTERVAL =
+      Pattern.compile(
+          "(?i)(?:(?:interval|period|sampl(?:e|ing) rate)\\W{1,5}|^)"
+              + NUMBER
+              + " ?(ms|msec|s|sec|seconds?|min|minutes?)\\b");
+  private static final Pattern START =
+      Pattern.compile("(?i)^\\W*(?:start|record|begin|aufzeichnung)[a-z _]*" + IS + "([^\"]*\\w)");
+  private static final Pattern NAMES =
+      Pattern.compile(
+          "(?i)(?:^\\W*|\")(?:labels|columns?|channels?|signals?|leads?|ableitung)"
+              + IS
+              + "(\\p{L}[^]]*)");
+  private static final Pattern SENSORS = Pattern.compile("(?i)\"sensors?" + IS + "([^]]*)");
+  private static final Pattern UNIT =
+      Pattern.compile("(?i)^\\W*(?:units?|einheit)" + IS + "([^\\s,;\"]+)");
+
+  static Title of(TableStart start) {
+    return preamble(start)
+        .orElseGet(() ->
+            ofLines(
+                Stream.concat(start.title().stream().map(Rows.Line::text), start.units().stream())
+                    .filter(line -> line.length() < MOST_LINE_CHARS)
+                    .toList()));
+  }
+
+  private static Title ofLines(List<String> lines) {
+    OptionalDouble rate =
+        find(lines, RATE)
+            .or(() -> find(lines, HERTZ))
+            .map(match -> number(match.group(1)) * (match.group(2).isEmpty() ? 1 : 1000))
+            .or(() ->
+                find(lines, INTERVAL)
+                    .flatMap(match ->
+                        Units.ofTime(match.group(2))
+                            .map(unit -> 1e6 / (number(match.group(1)) * unit.unitMicros()))))
+            .stream()
+            .mapToDouble(number -> number)
+            .filter(Title::isRate)
+            .findFirst();
+    List<String> names = new ArrayList<>(list(lines, NAMES));
+    // The sensors' columns come after those of the device itself.
+    List<String> sensors = list(lines, SENSORS);
+    for (int i = 1; i <= Math.min(sensors.size(), names.size()); i++) {
+      names.set(names.size() - i, sensors.get(sensors.size() - i));
+    }
+    return new Title(
+        0,
+        rate,
+        find(lines, START).map(match -> match.group(1)).filter(Title::isClearDate),
+        names,
+        find(lines, UNIT).map(match -> match.group(1)).orElse(""));
+  }
+
+  /// Wristbands write the start into the first row. It has the names beside it, or the rate under
+  /// it.
+  private static Optional<Title> preamble(TableStart table) {
+    if (!table.names().isEmpty() || table.data().size() < 2) {
+      return Optional.empty();
+    }
+    List<String> first = table.data().getFirst().cells();
+    double seconds = number(first.getFirst());
+    double next = number(table.data().get(1).cells().getFirst());
+    String start =
+        seconds > 1e9 && seconds < 4e9
+            ? Instant.ofEpochMilli(Math.round(seconds * 1000)).toString()
+            : first.getFirst();
+    if (!isClearDate(start) || !isRate(next)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Set.copyOf(first).size() == 1
+            ? new Title(2, OptionalDouble.of(next), Optional.of(start), List.of(), "")
+            : new Title(
+                1,
+                OptionalDouble.empty(),
+                Optional.of(start),
+                Stream.concat(Stream.of("Time [s]"), first.stream().skip(1)).toList(),
+                ""));
+  }
+
+  private static boolean isRate(double perSecond) {
+    return perSecond >= 1e-6 && perSecond <= 1e6;
+  }
+
+  private static boolean isClearDate(String text) {
+    DateText date = DateText.parse(text);
+    return date != null && date.timed() && date.fixedOrder().isPresent();
+  }
+
+  private static double number(String text) {
+    return Numbers.parse(text.replace(',', '.'), '.');
+  }
+
+  private static Optional<Matcher> find(List<String> lines, Pattern pattern) {
+    return lines.stream().map(pattern::matcher).filter(Matcher::find).findFirst();
+  }
+
+  private static List<String> list(List<String> lines, Pattern pattern) {
+    return find(lines, pattern).stream()
+        .flatMap(match -> Stream.of(match.group(1).split("[,;\t\"]", -1)))
+        .map(String::strip)
+        .filter(name -> !name.isEmpty())
+        .toList();
+  }
+
+  /// The headings of a table. A column without a name is called by its position.
+  List<Heading> headings(Table table) {
+    int width = table.names().size();
+    List<String> written =
+        table.start().names().isEmpty() && names.size() == width ? names : table.names();
+    List<String> units = width == 1 && !unit.isEmpty() ? List.of(unit) : table.start().units();
+    return IntStream.range(0, width)
+        .mapToObj(i ->
+            Heading.of(written.get(i).isEmpty() ? "column " + (i + 1) : written.get(i))
+                .withUnit(i < units.size() ? units.get(i) : ""))
+        .toList();
+  }
+}

@@ -1,0 +1,174 @@
+package dev.millrace.analysis.table;
+
+import dev.millrace.analysis.clock.TimeWriter;
+import dev.millrace.analysis.layout.Fields;
+import dev.millrace.analysis.vitals.Cells;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Finds where a clock was set back. Not thread-safe.
+///
+/// A series that rises, steps back and rises again is one of three things. If no earlier row has
+/// the times after the step, parts of the file are out of order. If earlier rows have them with the
+/// same values, two exports overlap. Otherwise the clock was set back, and a new stretch begins.
+final class ClockSteps {
+  private static final int LEAST_RUN = 5;
+  private static final int LEAST_PROBES = 3;
+  private static final int MOST_PROBES = 32;
+  private static final int MOST_STEPS = 10_000;
+  private static final int MOST_STEPS_OF_SERIES = 100;
+  private static final int MOST_SERIES = 100_000;
+
+  private final Fields fields;
+  private final Map<Reading.Series, Course> courses = new HashMap<>();
+  private final List<Step> steps = new ArrayList<>();
+  private Reading.@Nullable Series lastSeries;
+  private Course current = new Course();
+
+  private static final class Course {
+    final List<Step> steps = new ArrayList<>();
+    @Nullable Step open;
+    long lastMicros = Long.MIN_VALUE;
+    long run;
+    long rows;
+    long stepsBack;
+  }
+
+  /// A step back, with the times and the hashed values of the first rows after it.
+  private static final class Step {
+    final long line;
+    final long fromMicros;
+    final long[] micros = new long[MOST_PROBES];
+    final int[] hashes = new int[MOST_PROBES];
+    final BitSet fields = new BitSet();
+    final BitSet repeated = new BitSet();
+    int probes;
+    long earlierRows;
+
+    Step(long line, long fromMicros) {
+      this.line = line;
+      this.fromMicros = fromMicros;
+    }
+
+    /// Compares an earlier row with the probes that are nearest in time.
+    void compare(long time, int hash) {
+      earlierRows++;
+      long nearest =
+          Arrays.stream(micros, 0, probes).map(probe -> Math.abs(probe - time)).min().orElseThrow();
+      IntStream.range(0, probes)
+          .filter(i -> Math.abs(micros[i] - time) == nearest && hashes[i] == hash)
+          .forEach(repeated::set);
+    }
+
+    boolean hasNewValues() {
+      return earlierRows * 2 >= probes
+          && repeated.cardinality() * 2L < Math.min(probes, earlierRows);
+    }
+  }
+
+  ClockSteps(Fields fields) {
+    this.fields = fields;
+  }
+
+  /// Takes the rows in the order of the file.
+  void add(Reading row) {
+    Course course = course(row);
+    if (row.micros() < course.lastMicros) {
+      boolean followed =
+          course.run >= LEAST_RUN
+              && steps.size() < MOST_STEPS
+              && course.steps.size() < MOST_STEPS_OF_SERIES;
+      course.open = followed ? new Step(row.line(), course.lastMicros) : null;
+      course.stepsBack++;
+      course.run = 0;
+    }
+    course.lastMicros = row.micros();
+    course.rows++;
+    course.run++;
+    Step step = course.open;
+    if (step != null && course.run <= MOST_PROBES) {
+      if (row.micros() <= step.fromMicros) {
+        step.micros[step.probes] = row.micros();
+        step.hashes[step.probes++] = hash(row);
+        measured(row).forEach(cell -> step.fields.set(cell.field()));
+      }
+      if (course.run == LEAST_RUN && step.probes >= LEAST_PROBES) {
+        course.steps.add(step);
+        steps.add(step);
+      }
+    }
+  }
+
+  private Course course(Reading row) {
+    boolean same = row.series().equals(lastSeries);
+    lastSeries = row.series();
+    if (!same) {
+      current =
+          courses.size() < MOST_SERIES
+              ? courses.computeIfAbsent(lastSeries, _ -> new Course())
+              : courses.getOrDefault(lastSeries, new Course());
+    }
+    return current;
+  }
+
+  private Stream<Cells.Cell> measured(Reading row) {
+    return row.cells().list().stream()
+        .filter(cell -> cell.state().kept() && fields.column(cell.field()).numeric());
+  }
+
+  private int hash(Reading row) {
+    return measured(row).map(cell -> cell.field() + "=" + cell.written()).toList().hashCode();
+  }
+
+  /// Decides the steps, and reports those at which the clock was set back.
+  ///
+  /// @return whether there are any
+  boolean decide(ExternalSort rows, Trace trace, TimeWriter clock) throws IOException {
+    // Rows in no order have short runs by chance.
+    courses
+        .values()
+        .removeIf(
+            course -> course.steps.isEmpty() || course.stepsBack * 2 * LEAST_RUN > course.rows);
+    if (courses.isEmpty()) {
+      return false;
+    }
+    lastSeries = null;
+    rows.forEach(row -> {
+      for (Step step : course(row).steps) {
+        if (row.line() < step.line
+            && row.micros() >= step.micros[0]
+            && row.micros() <= step.micros[step.probes - 1]
+            && measured(row).anyMatch(cell -> step.fields.get(cell.field()))) {
+          step.compare(row.micros(), hash(row));
+        }
+      }
+    });
+    steps.removeIf(step -> !step.hasNewValues());
+    courses.values().forEach(course -> course.steps.removeIf(step -> !step.hasNewValues()));
+    for (Step step : steps) {
+      trace.value(
+          step.line,
+          "time",
+          "the clock steps back, and the rows after the step are kept with their times",
+          clock.write(step.fromMicros) + " to " + clock.write(step.micros[0]));
+    }
+    return !steps.isEmpty();
+  }
+
+  /// A row with its stretch, after [#decide].
+  Reading place(Reading row) {
+    int stretch = 0;
+    for (Step step : course(row).steps) {
+      stretch += step.line <= row.line() ? 1 : 0;
+    }
+    return new Reading(row.series(), stretch, row.micros(), row.line(), row.cells());
+  }
+}

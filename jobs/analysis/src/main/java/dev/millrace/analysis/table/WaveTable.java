@@ -1,0 +1,158 @@
+package dev.millrace.analysis.table;
+
+import dev.millrace.analysis.chart.ChartWriter;
+import dev.millrace.analysis.clock.SampleClock;
+import dev.millrace.analysis.ecg.EcgAnalysis;
+import dev.millrace.analysis.io.BadRecording;
+import dev.millrace.analysis.io.Output;
+import dev.millrace.analysis.layout.Field;
+import dev.millrace.analysis.layout.Fields;
+import dev.millrace.analysis.layout.Layout;
+import dev.millrace.analysis.report.ChannelCounter;
+import dev.millrace.analysis.report.Findings;
+import dev.millrace.analysis.template.Column;
+import dev.millrace.analysis.vitals.Algorithm;
+import dev.millrace.analysis.vitals.Cells;
+import dev.millrace.analysis.vitals.Moment;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.DoubleFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Counts and charts the waves of a table, and passes its leads to the analysis of an ECG, with the
+/// samples that a gap lacks. Not thread-safe.
+final class WaveTable implements Algorithm {
+  /// A shorter step may come from rounded times.
+  private static final long LEAST_GAP_MICROS = 15_000;
+
+  private static final int MOST_CHARTS = 32;
+
+  private final String file;
+  private final SampleClock sampling;
+  private final Findings findings;
+  private final List<Column> columns;
+  private final List<ChannelCounter> counters;
+  private final List<ChartWriter> charts;
+  private final @Nullable EcgAnalysis ecg;
+
+  /// For each field its position among the waves, of which the leads are the first; or -1.
+  private final int[] positions;
+
+  private final double[] values;
+  private final double[] leads;
+  private @Nullable Moment last;
+  private long samples;
+  private long rowsOfLastTime;
+  private long stepMicros;
+
+  /// @param clock writes the seconds after the first row as a time of the table
+  WaveTable(Layout layout, DoubleFunction<String> clock, Output output, Findings findings)
+      throws IOException {
+    Fields fields = layout.fields();
+    int[] leadFields = fields.where(field -> field.use() == Field.Use.LEAD);
+    List<Integer> waves =
+        IntStream.concat(
+                IntStream.of(leadFields),
+                IntStream.of(fields.where(field -> field.use() == Field.Use.WAVE)))
+            .boxed()
+            .toList();
+    this.file = layout.table().file();
+    this.sampling = layout.timing().orElseThrow().sampling();
+    this.findings = findings;
+    this.stepMicros = sampling.stepMicros();
+    this.columns = waves.stream().map(fields::column).toList();
+    // The report has the channels in the order of the file.
+    fields.all().stream().map(Field::column).filter(Column::numeric).forEach(this::counter);
+    this.counters = columns.stream().map(this::counter).toList();
+    this.positions = IntStream.range(0, fields.all().size()).map(waves::indexOf).toArray();
+    this.values = new double[waves.size()];
+    this.leads = new double[leadFields.length];
+    this.ecg =
+        leads.length == 0
+            ? null
+            : new EcgAnalysis(
+                columns.stream().limit(leads.length).map(Column::name).toList(),
+                sampling.perSecond(),
+                clock,
+                layout.template(),
+                output,
+                findings);
+    this.charts =
+        columns.stream()
+            .limit(MOST_CHARTS)
+            .map(_ -> new ChartWriter(output, findings.chartFile()))
+            .toList();
+  }
+
+  private ChannelCounter counter(Column column) {
+    return findings.channel(column.name(), column.unit().orElse(""));
+  }
+
+  @Override
+  public void add(Moment moment) throws IOException {
+    if (last != null) {
+      if (!last.person().equals(moment.person())) {
+        throw new BadRecording(
+            file, "it has the ECGs or waves of several persons", "save one file for each");
+      }
+      if (moment.micros() != last.micros()) {
+        fillGap(moment.micros() - last.micros());
+        rowsOfLastTime = 0;
+      }
+    }
+    rowsOfLastTime++;
+    last = moment;
+    Arrays.fill(values, Double.NaN);
+    Cells cells = moment.cells();
+    for (int i = 0; i < cells.size(); i++) {
+      int position = positions[cells.field(i)];
+      if (position >= 0) {
+        cells.countIn(i, counters.get(position));
+        values[position] = cells.value(i);
+      }
+    }
+    if (ecg != null) {
+      System.arraycopy(values, 0, leads, 0, leads.length);
+      ecg.add(leads);
+    }
+    draw();
+    samples++;
+  }
+
+  private void draw() throws IOException {
+    for (int i = 0; i < charts.size(); i++) {
+      charts.get(i).add(samples / sampling.perSecond(), values[i]);
+    }
+  }
+
+  private void fillGap(long micros) throws IOException {
+    if (!sampling.isGap(micros, stepMicros, rowsOfLastTime)) {
+      stepMicros = micros > 0 ? micros : stepMicros;
+      return;
+    }
+    double lacking = Math.rint(sampling.samples(micros)) - rowsOfLastTime;
+    if (micros < LEAST_GAP_MICROS || lacking < 1) {
+      return;
+    }
+    if (ecg != null) {
+      ecg.skip((long) lacking);
+    }
+    Arrays.fill(values, Double.NaN);
+    draw();
+    samples += (long) lacking;
+  }
+
+  @Override
+  public void finish() throws IOException {
+    for (int i = 0; i < charts.size(); i++) {
+      charts.get(i).finish();
+      findings.chart(
+          charts.get(i).describe(columns.get(i).name(), columns.get(i).unit().orElse("")));
+    }
+    if (ecg != null) {
+      ecg.finish();
+    }
+  }
+}

@@ -1,0 +1,191 @@
+package dev.millrace.analysis.template;
+
+import java.text.Normalizer;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// What the words of a column's name mean. Makers join them in any way and put their own around
+/// them, as in `NOM_PULS_OXIM_SAT_O2` or `noninvasivesystolic`.
+///
+/// @param understood whether all words are known
+public record NameWords(Set<Term> terms, boolean understood) {
+  /// The meanings of the words in `words.txt`.
+  public enum Term {
+    HEART_RATE,
+    HEART,
+    PULSE,
+    RATE,
+    BPM,
+    BREATH,
+    RR,
+    SATURATION,
+    OXYGEN,
+    OXIMETRY,
+    LEVEL,
+    SUPPLY,
+    BLOOD,
+    PRESSURE,
+    BLOOD_PRESSURE,
+    CUFF,
+    ARTERIAL,
+    SYSTOLIC,
+    DIASTOLIC,
+    MEAN,
+    MEAN_PRESSURE,
+    TEMPERATURE,
+    CONSCIOUSNESS,
+    BEAT_INTERVAL,
+    INTERVAL,
+    TIME,
+    DATE,
+    OTHER,
+    NEUTRAL
+  }
+
+  private static final Map<String, Term> WORDS = load();
+  private static final int MOST_CHARS = 200;
+  private static final int LONGEST_WORD = 16;
+  private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]+");
+  private static final Pattern HUMP =
+      Pattern.compile("(?<=[\\p{Ll}\\d])(?=\\p{Lu}(?!2))|(?<=\\p{Lu})(?=\\p{Lu}\\p{Ll})");
+  private static final Pattern IGNORED =
+      Pattern.compile("(?i)\\p{M}|(?:/|per[ _]?)min(?:ute)?|(?<=\\br)-(?=r\\b)");
+
+  /// Such as `NBPs` or `ART-M`.
+  private static final Pattern ONE_LETTER_PART =
+      Pattern.compile("(?i)(?<![a-z])(?!bpm)(n?i?bp|abp|art)\\d?[ _(-]*([sdm])(?![a-z])");
+
+  private static final Map<String, String> PARTS = Map.of("s", " sys", "d", " dia", "m", " mean");
+
+  private static Map<String, Term> load() {
+    Map<String, Term> words = new HashMap<>();
+    BuiltIn.resource("words.txt")
+        .lines()
+        .filter(line -> !line.startsWith("#"))
+        .map(line -> line.split(" ", -1))
+        .forEach(line ->
+            Stream.of(line).skip(1).forEach(word -> words.put(word, Term.valueOf(line[0]))));
+    return Map.copyOf(words);
+  }
+
+  public static NameWords of(String name) {
+    String text =
+        IGNORED
+            .matcher(
+                Normalizer.normalize(
+                    name.substring(0, Math.min(name.length(), MOST_CHARS)), Normalizer.Form.NFKD))
+            .replaceAll("");
+    text =
+        ONE_LETTER_PART
+            .matcher(text)
+            .replaceAll(match -> match.group(1) + PARTS.get(Column.fold(match.group(2))));
+    Set<Term> terms = EnumSet.noneOf(Term.class);
+    boolean understood = true;
+    for (Matcher word = WORD.matcher(text); word.find(); ) {
+      if (!segment(word.group(), terms)) {
+        for (String part : HUMP.split(word.group(), -1)) {
+          understood &= segment(part, terms);
+        }
+      }
+    }
+    terms.remove(Term.NEUTRAL);
+    return new NameWords(terms, understood);
+  }
+
+  /// Cuts a text into known words and digits, longest words first. False if that is not possible.
+  private static boolean segment(String written, Set<Term> terms) {
+    String text = written.toLowerCase(Locale.ROOT);
+    int length = text.length();
+    // For each position, the end of a word after which the rest can be cut too; else 0.
+    int[] ends = new int[length];
+    for (int from = length - 1; from >= 0; from--) {
+      for (int to = Math.min(length, from + LONGEST_WORD); to > from && ends[from] == 0; to--) {
+        boolean single = to == from + 1;
+        boolean known =
+            (single && Character.isDigit(text.charAt(from)))
+                || (WORDS.containsKey(text.substring(from, to))
+                    && (!single
+                        || (to == length && from != 2)
+                        || (length == 2 && Character.isDigit(text.charAt(1)))));
+        ends[from] = known && (to == length || ends[to] > 0) ? to : 0;
+      }
+    }
+    for (int at = 0; at < length && ends[at] > 0; at = ends[at]) {
+      terms.add(WORDS.getOrDefault(text.substring(at, ends[at]), Term.NEUTRAL));
+    }
+    return length == 0 || ends[0] > 0;
+  }
+
+  /// Whether any of these terms occurs.
+  public boolean has(Term... any) {
+    return Stream.of(any).anyMatch(terms::contains);
+  }
+
+  /// The name that the standard template has for the sign.
+  public Optional<String> sign() {
+    if (has(Term.OTHER, Term.TIME, Term.DATE, Term.INTERVAL, Term.BEAT_INTERVAL)
+        || (has(Term.BREATH) && has(Term.PRESSURE, Term.SUPPLY))) {
+      return Optional.empty();
+    }
+    return pressure().or(this::rate).or(this::other);
+  }
+
+  private Optional<String> pressure() {
+    if (has(Term.SYSTOLIC, Term.DIASTOLIC)) {
+      return Optional.of(pressurePrefix() + (has(Term.SYSTOLIC) ? "Sys" : "Dias"));
+    }
+    return when(
+        has(Term.MEAN_PRESSURE) || (has(Term.MEAN) && namesPressure()), pressurePrefix() + "Mean");
+  }
+
+  private Optional<String> rate() {
+    boolean oximetry = has(Term.OXIMETRY) && !has(Term.RATE, Term.BPM);
+    return when(has(Term.BREATH) || (has(Term.RR) && !has(Term.HEART_RATE)), "RESP")
+        .or(() ->
+            when(has(Term.PULSE) && !oximetry && (has(Term.RATE) || !has(Term.PRESSURE)), "PULSE"))
+        .or(() ->
+            when(
+                has(Term.HEART_RATE)
+                    || (has(Term.HEART) && has(Term.RATE, Term.BPM))
+                    || (has(Term.BPM) && Set.of(Term.BPM, Term.RATE).containsAll(terms)),
+                "HR"));
+  }
+
+  private Optional<String> other() {
+    return when(
+            has(Term.SATURATION, Term.OXIMETRY)
+                || (has(Term.OXYGEN) && has(Term.LEVEL, Term.BLOOD) && !has(Term.PRESSURE)),
+            "SpO2")
+        .or(() -> when(has(Term.TEMPERATURE) && !has(Term.SUPPLY), "Temp"))
+        .or(() -> when(has(Term.OXYGEN) && !has(Term.PRESSURE, Term.ARTERIAL), "Oxygen"))
+        .or(() -> when(has(Term.CONSCIOUSNESS), "Consciousness"));
+  }
+
+  private static Optional<String> when(boolean condition, String sign) {
+    return condition ? Optional.of(sign) : Optional.empty();
+  }
+
+  public boolean namesPressure() {
+    return has(Term.BLOOD_PRESSURE, Term.CUFF, Term.ARTERIAL)
+        || (has(Term.BLOOD) && has(Term.PRESSURE));
+  }
+
+  /// How the standard names of its blood pressures begin.
+  public String pressurePrefix() {
+    return has(Term.CUFF) ? "NBP" : has(Term.ARTERIAL) ? "ABP" : "BP";
+  }
+
+  /// Whether it may name the intervals between beats.
+  public boolean namesIntervals() {
+    return !has(Term.BREATH, Term.MEAN, Term.OTHER)
+        && (has(Term.RR, Term.BEAT_INTERVAL)
+            || (has(Term.INTERVAL) && !has(Term.PULSE, Term.TIME)));
+  }
+}

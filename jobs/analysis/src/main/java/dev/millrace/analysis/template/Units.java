@@ -1,0 +1,90 @@
+package dev.millrace.analysis.template;
+
+import dev.millrace.analysis.dialect.TimeFormat;
+import java.text.Normalizer;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The spellings of well-known units.
+public final class Units {
+  private static final Pattern KNOWN =
+      Pattern.compile(
+          "l?/min|%|°[cf]|k|mmhg|kpa|cmh2o|hz|[mμ]?v|mg/dl|mmol/l|kg|lbs?|cm|ml|[mμn]?s|min|h|days|[hmsdy:./-]{5,}");
+  private static final Pattern IGNORED = Pattern.compile("[\\[\\](){} ]");
+  private static final List<Map.Entry<Pattern, String>> SPELLINGS =
+      List.of(
+          spelling("l/min|lpm", "l/min"),
+          spelling("(?!m?l/|[mμu]c?g/).*(?:/min|permin).*|min.{1,2}1|(?:b|r|br)?pm", "/min"),
+          spelling("(?:[°o?]|deg(?:rees?|\\.)?)?([cf])(?:el|elsius|ahrenheit)?", "°$1"),
+          spelling("percent(?:age)?|pct", "%"),
+          spelling("uv|microvolts?", "μv"),
+          spelling("millivolts?", "mv"),
+          spelling("volts?", "v"),
+          spelling("nanos(?:econds?)?", "ns"),
+          spelling("us(?:ec)?|micros(?:econds?)?", "μs"),
+          spelling("msecs?|millis(?:ec(?:ond)?s?)?", "ms"),
+          spelling("sec(?:ond)?s?", "s"),
+          spelling("min(?:ute)?s?", "min"),
+          spelling("hours?|hrs", "h"),
+          spelling("day", "days"));
+  private static final Map<String, TimeFormat> OF_TIME =
+      Map.of(
+          "ns",
+          TimeFormat.NANOSECONDS,
+          "μs",
+          TimeFormat.MICROSECONDS,
+          "ms",
+          TimeFormat.MILLISECONDS,
+          "s",
+          TimeFormat.SECONDS,
+          "min",
+          TimeFormat.MINUTES,
+          "h",
+          TimeFormat.HOURS,
+          "days",
+          TimeFormat.DAYS);
+
+  private Units() {}
+
+  private static Map.Entry<Pattern, String> spelling(String written, String unit) {
+    return Map.entry(Pattern.compile(written), unit);
+  }
+
+  /// One spelling, in lower case, for each well-known unit. Absent for any other text.
+  public static Optional<String> known(String written) {
+    if (written.isEmpty() || written.length() > 40) {
+      return Optional.empty();
+    }
+    String unit =
+        IGNORED
+            .matcher(Normalizer.normalize(written, Normalizer.Form.NFKC).toLowerCase(Locale.ROOT))
+            .replaceAll("");
+    if (KNOWN.matcher(unit).matches()) {
+      return Optional.of(unit);
+    }
+    for (Map.Entry<Pattern, String> spelling : SPELLINGS) {
+      Matcher match = spelling.getKey().matcher(unit);
+      if (match.matches()) {
+        return Optional.of(
+            match.groupCount() == 0
+                ? spelling.getValue()
+                : spelling.getValue().replace("$1", match.group(1)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// A text that is equal for all spellings of a unit, also of one that is not well known.
+  public static String key(String written) {
+    return known(written).orElseGet(() -> Column.fold(written));
+  }
+
+  /// The format of a time that is counted in a unit.
+  public static Optional<TimeFormat> ofTime(String written) {
+    return known(written).map(OF_TIME::get);
+  }
+}

@@ -1,0 +1,197 @@
+package dev.millrace.analysis.vitals;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.analysis.io.CsvWriter;
+import dev.millrace.analysis.report.ChannelCounter;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// The cells of one row that are not empty, in two arrays, because a table may have billions. Not
+/// thread-safe.
+public final class Cells {
+  public enum State {
+    VALUE(0),
+    FLAGGED(1),
+    /// Its number is what the text means for NEWS2, or NaN.
+    TEXT(2),
+    MISSING(3),
+    NO_SIGNAL(4),
+    IMPOSSIBLE(5),
+    NOT_A_NUMBER(6);
+
+    private final int code;
+
+    State(int code) {
+      this.code = code;
+    }
+
+    public boolean kept() {
+      return code <= TEXT.code;
+    }
+  }
+
+  /// One cell as a value.
+  ///
+  /// @param text empty for a number
+  public record Cell(int field, State state, double number, String text) {
+    public String written() {
+      return text.isEmpty() ? CsvWriter.plain(number) : text;
+    }
+  }
+
+  private static final State[] STATES = State.values();
+  private static final String[] NO_TEXTS = {};
+  private static final int STATE_BITS = 3;
+
+  /// For each cell its field and state, and then its number.
+  private long[] slots;
+
+  private String[] texts = NO_TEXTS;
+  private int size;
+
+  public Cells(int capacity) {
+    slots = new long[2 * capacity];
+  }
+
+  public static Cells of(List<Cell> list) {
+    var cells = new Cells(list.size());
+    list.forEach(cell -> cells.add(cell.field(), cell.state(), cell.number(), cell.text()));
+    return cells;
+  }
+
+  public void add(int field, State state, double number, String text) {
+    if (2 * size == slots.length) {
+      slots = Arrays.copyOf(slots, 2 * slots.length + 2);
+    }
+    slots[2 * size] = ((long) field << STATE_BITS) | state.code;
+    slots[2 * size + 1] = Double.doubleToRawLongBits(number);
+    if (!text.isEmpty()) {
+      texts = size < texts.length ? texts : Arrays.copyOf(texts, slots.length / 2);
+      texts[size] = text;
+    }
+    size++;
+  }
+
+  public int size() {
+    return size;
+  }
+
+  public int field(int index) {
+    return (int) (slots[2 * index] >> STATE_BITS);
+  }
+
+  public State state(int index) {
+    return STATES[(int) slots[2 * index] & ((1 << STATE_BITS) - 1)];
+  }
+
+  public void change(int index, State state) {
+    slots[2 * index] = ((long) field(index) << STATE_BITS) | state.code;
+  }
+
+  /// The number as it was read, also if it is dropped.
+  public double number(int index) {
+    return Double.longBitsToDouble(slots[2 * index + 1]);
+  }
+
+  /// The number if it is kept, and otherwise NaN.
+  public double value(int index) {
+    return state(index).kept() ? number(index) : Double.NaN;
+  }
+
+  public String text(int index) {
+    return index < texts.length ? Objects.requireNonNullElse(texts[index], "") : "";
+  }
+
+  public Cell get(int index) {
+    return new Cell(field(index), state(index), number(index), text(index));
+  }
+
+  public List<Cell> list() {
+    return IntStream.range(0, size).mapToObj(this::get).toList();
+  }
+
+  public void countIn(int index, ChannelCounter counter) {
+    switch (state(index)) {
+      case VALUE -> counter.add(number(index));
+      case FLAGGED -> {
+        counter.add(number(index));
+        counter.flagged();
+      }
+      case MISSING, TEXT -> counter.missing(1);
+      case NO_SIGNAL, IMPOSSIBLE, NOT_A_NUMBER -> counter.dropped();
+    }
+  }
+
+  /// An upper estimate of its size on the heap, and of what [#write] writes.
+  public int heapBytes() {
+    int bytes = 48 + Long.BYTES * slots.length;
+    for (int i = 0; i < texts.length; i++) {
+      bytes += 48 + 3 * text(i).length();
+    }
+    return bytes;
+  }
+
+  /// Each cell begins with its field and state. One more bit says that its number fits a `float`.
+  public void write(ByteBuffer out) {
+    out.putShort((short) size);
+    for (int i = 0; i < size; i++) {
+      double number = number(i);
+      boolean narrow = (float) number == number;
+      out.putShort((short) field(i)).put((byte) (state(i).code * 2 + (narrow ? 1 : 0)));
+      if (narrow) {
+        out.putFloat((float) number);
+      } else {
+        out.putDouble(number);
+      }
+      if (hasText(state(i))) {
+        writeText(out, text(i));
+      }
+    }
+  }
+
+  public static Cells read(ByteBuffer in) {
+    int size = in.getShort();
+    var cells = new Cells(size);
+    while (cells.size < size) {
+      int field = in.getShort();
+      int code = in.get();
+      State state = STATES[code / 2];
+      cells.add(
+          field,
+          state,
+          code % 2 == 1 ? in.getFloat() : in.getDouble(),
+          hasText(state) ? readText(in) : "");
+    }
+    return cells;
+  }
+
+  private static boolean hasText(State state) {
+    return state == State.TEXT || state == State.NOT_A_NUMBER;
+  }
+
+  public static void writeText(ByteBuffer out, String text) {
+    byte[] bytes = text.getBytes(UTF_8);
+    out.putInt(bytes.length).put(bytes);
+  }
+
+  public static String readText(ByteBuffer in) {
+    byte[] bytes = new byte[in.getInt()];
+    in.get(bytes);
+    return new String(bytes, UTF_8);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Cells cells && list().equals(cells.list());
+  }
+
+  @Override
+  public int hashCode() {
+    return list().hashCode();
+  }
+}

@@ -1,0 +1,55 @@
+package dev.millrace.analysis.vitals;
+
+import dev.millrace.analysis.template.Column;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Reads the texts that charts have for oxygen and consciousness.
+public final class News2Codes {
+  private static final Pattern AIR =
+      Pattern.compile("(?:on )?(?:room )?air|r/?a|a|no|none|nil|false|nein|(?:raum)?luft");
+
+  /// The codes of the NEWS2 chart, and usual words.
+  private static final String DEVICE =
+      "n|nc|np|sm|fm|v|vm|niv|rm|nrb|nrm|tm|cp|h|hfn[co]?|oth|[cb]i?pap|oxygen|o2|nasal|cannulae?|prongs|mask|venturi|simple|face|reservoir|non-?rebreather?|high ?flow";
+
+  private static final Pattern OXYGEN =
+      Pattern.compile("y|yes|ja?|true|(?:on |supplemental )?(?:(?:" + DEVICE + ")(?:[ ,/-]+|$))+");
+  private static final Pattern AMOUNT =
+      Pattern.compile("(?<!^o| o|\\d)(\\d{1,3}(?:[.,]\\d+)?) ?(?:%|l(?:pm|/min|itres?|iters?)?)?");
+  private static final Pattern ALERT = Pattern.compile("a|alert|awake|wach");
+  private static final Pattern NOT_ALERT =
+      Pattern.compile(
+          "[cvpu]|c?vpu|(?:new )?confus(?:ed|ion)|(?:responds to )?(?:voice|verbal|pain)|unresponsive|unconscious");
+  private static final int MOST_CHARS = 60;
+
+  private News2Codes() {}
+
+  /// 1 for oxygen and for anything but alert, 0 for air and alert, and NaN for any other text.
+  ///
+  /// @param yesOrNo whether `N` means no, and not a nasal cannula
+  public static double of(Column.Parameter parameter, String written, boolean yesOrNo) {
+    String text = written.length() > MOST_CHARS ? "" : written.toLowerCase(Locale.ROOT);
+    return switch (parameter) {
+      case OXYGEN ->
+          AIR.matcher(text).matches() || (yesOrNo && text.equals("n")) ? 0 : oxygen(text);
+      case CONSCIOUSNESS ->
+          ALERT.matcher(text).matches() ? 0 : NOT_ALERT.matcher(text).matches() ? 1 : Double.NaN;
+      case RESPIRATION, SPO2, SYSTOLIC, PULSE, TEMPERATURE -> Double.NaN;
+    };
+  }
+
+  private static double oxygen(String text) {
+    Matcher amount = AMOUNT.matcher(text);
+    if (amount.matches()) {
+      return ofAmount(Double.parseDouble(amount.group(1).replace(',', '.')));
+    }
+    return OXYGEN.matcher(amount.replaceAll(" ").strip()).matches() ? 1 : Double.NaN;
+  }
+
+  /// An amount is a flow, or the share of oxygen, of which air has 21 %.
+  static double ofAmount(double amount) {
+    return amount <= 0 || (amount > 20 && amount < 22) || amount == 0.21 ? 0 : 1;
+  }
+}
