@@ -11,6 +11,10 @@
     <h2>${group.title()}</h2>
     <p class="muted small"><span data-shown aria-live="polite"></span> of ${Figures.duration(group.toSeconds() - group.fromSeconds())}</p>
     <div class="row push">
+      !{var early = group.earlyBeats(view.report());}
+      @if(early.isPresent())
+        <button class="button" type="button" data-early="${view.folder().url("/early", "chart", early.get().file())}">Next early beat</button>
+      @endif
       <button class="button button--icon" type="button" aria-label="Earlier" data-move="-1">@template.frame.icon("left")</button>
       <button class="button button--icon" type="button" aria-label="Later" data-move="1">@template.frame.icon("right")</button>
       <div class="segments" role="group" aria-label="Time shown">
@@ -31,6 +35,7 @@
           !{var sign = series.sign().get();}
           <p class="figure">${Figures.rounded(sign.values().mean())} <small>${chart.unit()}</small></p>
           <p>@if(chart.low().isPresent() || chart.high().isPresent())${formats.number(sign.below() + sign.above())} outside the limits<br>@endif${sign.gaps() == 0 ? "No gaps" : Figures.duration(sign.gapSeconds()) + " missing"}</p>
+          @for(var line : Figures.burden(sign))<p>${line}</p>@endfor
         @else
           <p>${range}</p>
         @endif

@@ -7,6 +7,9 @@
 !{var writes = folder.allows(visit.caller(), Right.WRITE);}
 @template.frame.layout(visit = visit, title = view.title(formats), above = view.crumbs(), actions = @`
   <a class="button" href="${folder.url()}">@template.frame.icon("upload")Upload in Files</a>
+  @if(!view.page().recordings().isEmpty())
+    <a class="button" href="${ListPages.url(folder, "/cohort")}" hx-boost="false">@template.frame.icon("download")Export the table</a>
+  @endif
 `, content = @`
 <div class="browser">
   <section class="browser__list" aria-labelledby="progress">
@@ -21,7 +24,7 @@
     <div id="listing">
       @if(view.page().recordings().isEmpty())
         <form class="empty" method="post" action="${ListPages.url(folder, "/samples")}">
-          <p>Recordings are tables of vital signs (CSV, TSV, xlsx) and signals (WFDB, EDF). Upload them in Files, with a folder for each patient or device.</p>
+          <p>Recordings are tables of vital signs (CSV, TSV, xlsx) and signals (WFDB, EDF, BDF). Upload them in Files, with a folder for each patient or device.</p>
           @if(writes)
             <p>The samples are synthetic: Millrace generates them, and they come from no person.</p>
             <button class="button button--primary" type="submit">Analyse synthetic samples</button>
@@ -44,38 +47,7 @@
             @if(view.unfinished() > 0)
               <span hidden hx-get="${view.url(view.after())}" hx-trigger="every 2s" hx-target="#recordings" hx-select="#recordings" hx-select-oob="#progress" hx-swap="outerHTML"></span>
             @endif
-            @if(view.byPerson() || view.namesPersons())
-              <p class="small"><a id="grouping" href="${view.url(view.after(), !view.byPerson())}">${view.byPerson() ? "List by folder" : "List by the patient or device in the files"}</a></p>
-            @endif
-            <table class="table">
-              <caption class="sr-only">Recordings by ${view.byPerson() ? "patient or device" : "folder"}</caption>
-              <thead>
-                <tr>
-                  <th class="table__check" scope="col"><label><span class="sr-only">Select all on this page</span><input id="select-all" type="checkbox" data-select-all hx-preserve></label></th>
-                  <th class="table__name" scope="col">Recording</th>
-                  <th class="wide-only" scope="col">Result</th>
-                  <th scope="col">State</th>
-                </tr>
-              </thead>
-              @for(var group : view.groups())
-                <tbody>
-                  @if(group.person().isPresent())
-                    <tr><th colspan="4" scope="rowgroup">${formats.name(group.person().get())}</th></tr>
-                  @elseif(!group.folder().equals(folder))
-                    <tr><th colspan="4" scope="rowgroup"><a class="file file--folder" href="${ListPages.url(group.folder(), "")}">@template.frame.icon("folder")<span>${formats.name(folder.relative(group.folder().prefix()))}</span></a></th></tr>
-                  @endif
-                  @for(var recording : group.rows())
-                    !{var name = formats.name(group.name(recording));}
-                    <tr>
-                      <td class="table__check"><label><input id="select-${group.elementId(recording)}" type="checkbox" name="file" value="${recording.field()}" aria-label="Select ${name}" hx-preserve></label></td>
-                      <th class="table__name" scope="row"><a class="file" id="open-${group.elementId(recording)}" href="${group.url(recording)}">@template.frame.icon("signal")<span>${name}</span></a></th>
-                      <td class="wide-only recording__result">${recording.summary(formats)}</td>
-                      <td><span class="badge ${recording.state().style()}">${recording.state().label()}</span></td>
-                    </tr>
-                  @endfor
-                </tbody>
-              @endfor
-            </table>
+            @template.analyses.cohort(visit = visit, view = view)
           </div>
         </form>
       @endif

@@ -1,3 +1,4 @@
+@import dev.millrace.console.analyses.Figures
 @import dev.millrace.console.analyses.ListPages
 @import dev.millrace.console.analyses.RowFlow
 @import dev.millrace.console.files.Folder
@@ -8,13 +9,13 @@
 !{var folder = view.folder();}
 !{var formats = visit.formats();}
 !{var failed = report.failure().isPresent();}
-@template.frame.layout(visit = visit, title = formats.name(report.file()), above = view.crumbs(), actions = @`
+@template.frame.layout(visit = visit, title = formats.name(view.fileName()), above = view.crumbs(), actions = @`
   @if(view.mayDelete())
     <button class="button" type="button" hx-get="${folder.url("/delete-one")}">@template.frame.icon("delete")Delete the analysis</button>
   @endif
   <button class="button" type="button" data-print>Print</button>
   @if(!failed && view.has("cleaned.csv"))
-    <a class="button button--primary" href="${Folder.urlOf(folder.ref("cleaned.csv"), "/download")}" hx-boost="false">@template.frame.icon("download")Export as CSV</a>
+    <a class="button button--primary" href="${folder.url("/download", "file", "cleaned.csv")}" hx-boost="false">@template.frame.icon("download")Export as CSV</a>
   @endif
 `, content = @`
 <div class="page__body">
@@ -25,7 +26,7 @@
     @else
       <p class="voice">${formats.number(report.kept())} of ${formats.count(report.rowsIn(), "row")} ${report.rowsIn() == 1 ? "was" : "were"} kept. <span>${view.remark(formats)}</span></p>
     @endif
-    <p class="status__detail">Analysed with the template ${report.template()}. ${formats.time(view.analysedMillis())}.<br>@template.analyses.notice()</p>
+    <p class="status__detail"><b class="result__path">${formats.name(view.path())}${view.person().filter(person -> !person.name().isEmpty()).map(person -> ", " + formats.name(person.name())).orElse("")}</b><br>Analysed with the template ${report.template()}. ${formats.time(view.analysedMillis())}.<br>@template.analyses.notice()</p>
   </div>
   <div class="stack">
     @if(failed)
@@ -43,13 +44,29 @@
         @endif
       </form>
     @else
+      !{var reasons = view.reasons();}
+      @if(!reasons.isEmpty())
+        <section class="notice notice--warn" aria-labelledby="reasons">
+          <span class="notice__mark">@template.frame.icon("warning")</span>
+          <div class="notice__text">
+            <h2 id="reasons">Needs a look</h2>
+            @for(var reason : reasons)<p>${Figures.sentence(reason)}</p>@endfor
+            @if(view.outdated() && view.data().isPresent())
+              <form class="row" method="post" action="${ListPages.url(view.place(), "/confirm")}">
+                <input type="hidden" name="file" value="${Url.encode(view.data().get().key().value())}">
+                <button class="button" type="submit">Analyse again</button>
+              </form>
+            @endif
+          </div>
+        </section>
+      @endif
       !{var flow = RowFlow.of(report);}
       <section class="card sum" aria-labelledby="rows">
         <h2 class="sr-only" id="rows">Where every row went</h2>
         <p class="sum__in"><b class="figure">${formats.number(report.rowsIn())}</b> rows in</p>
         <svg class="sum__flow" viewBox="0 0 400 120" preserveAspectRatio="none" aria-hidden="true"><path class="sum__kept" d="${flow.kept()}"/><path class="sum__duplicates" d="${flow.duplicates()}"/><path class="sum__rejected" d="${flow.rejected()}"/></svg>
         <ul>
-          <li><span>=</span><b class="num">${formats.number(report.kept())}</b><span>kept</span><span><a href="${Folder.urlOf(folder.ref("cleaned.csv"), "/view")}">Open the cleaned file</a></span></li>
+          <li><span>=</span><b class="num">${formats.number(report.kept())}</b><span>kept</span><span>@if(view.has("cleaned.csv"))<a href="${Folder.urlOf(folder.ref("cleaned.csv"), "/view")}">Open the cleaned file</a>@endif</span></li>
           <li><span>+</span><b class="num">${formats.number(report.duplicates())}</b><span>duplicates</span><span>Same time, same values</span></li>
           <li><span>+</span><b class="num">${formats.number(report.rejected())}</b><span>rejected</span><span>@if(report.conflicts() > 0)${formats.count(report.conflicts(), "conflict")}. @endif@if(report.rejected() > 0)<a href="${Folder.urlOf(folder.ref("rejects.csv"), "/view")}">Show the lines</a>@endif</span></li>
         </ul>
@@ -70,6 +87,9 @@
     @for(var group : view.groups())
       @template.analyses.group(visit = visit, view = view, group = group)
     @endfor
+    @if(view.events().count() > 0 || !view.events().unreadable().isEmpty())
+      @template.analyses.events(visit = visit, view = view)
+    @endif
     @if(!report.warnings().isEmpty())
       <section class="card card--padded stack" aria-labelledby="warnings">
         <h2 id="warnings">Warnings</h2>
@@ -82,7 +102,7 @@
     <p class="row small exports">
       Download:
       @for(var file : view.exports())
-        <a href="${Folder.urlOf(folder.ref(file), "/download")}" hx-boost="false">${file}</a>
+        <a href="${folder.url("/download", "file", file)}" hx-boost="false">${file}</a>
       @endfor
     </p>
     @if(!view.groups().isEmpty())

@@ -1,5 +1,6 @@
 package dev.millrace.node;
 
+import static dev.millrace.client.operation.CohortOperations.SUMMARISE_ANALYSES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,9 +14,12 @@ import dev.millrace.cli.command.Terminal;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.operation.AnalysisOperations.Analysis;
+import dev.millrace.client.operation.AnalysisOperations.OfResult;
 import dev.millrace.client.operation.AnalysisOperations.State;
+import dev.millrace.client.operation.CohortOperations.OfResults;
 import dev.millrace.client.operation.VolunteerOperations;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectKey;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -109,6 +113,32 @@ final class AnalysesTest {
   }
 
   @Test
+  void theCohortTableHasARowForEachPersonAndReplacesNoOtherFile() throws IOException {
+    Lab.put(
+        anna,
+        "anna/in/ward/all.csv",
+        "Patient,Time [s],SpO2\n=A,0,85\n=A,60,95\nB,0,97\nB,60,97\n");
+    Lab.put(anna, "anna/in/bad.csv", "no table");
+    assertThat(run(1, "analyse mr://anna/in/ -o out"))
+        .contains("ward/all needs a look: SpO2 is under 90");
+    List<String> rows = Files.readAllLines(folder.resolve("out/cohort.csv"));
+    assertThat(rows).hasSize(4);
+    assertThat(rows.get(1)).startsWith("bad,in,bad.csv,,failed,");
+    assertThat(rows.get(2))
+        .startsWith("ward/all,ward,all.csv,'=A,done,0,60,120,1,yes,SpO2 is under 90");
+    assertThat(rows.get(3)).startsWith("ward/all,ward,all.csv,B,done,0,60,120,1,no,,");
+    int area = List.of(rows.getFirst().split(",", -1)).indexOf("SpO2_area_below");
+    assertThat(rows.get(2).split(",", -1)[area]).isEqualTo("5");
+
+    Lab.put(anna, "anna/study/cohort.csv", "my patients");
+    assertThat(run(0, "analyse mr://anna/in/ward/ -o mr://anna/study/")).contains("which stays");
+    assertThat(Lab.get(anna, Lab.ref("anna/study/cohort.csv"))).isEqualTo("my patients");
+    var result = new OfResults(List.of(new OfResult(ANNA, new ObjectKey("study/all"))));
+    assertThat(anna.call(SUMMARISE_ANALYSES, result).byResult()).containsOnlyKeys("anna/study/all");
+    assertThat(lab.user("bert").call(SUMMARISE_ANALYSES, result).byResult()).isEmpty();
+  }
+
+  @Test
   void aRecordingThatNoVolunteerGetsIsNamed() {
     lab.asHome()
         .call(VolunteerOperations.ALLOW_VOLUNTEERS, new VolunteerOperations.Allowance(ANNA, true));
@@ -153,7 +183,10 @@ final class AnalysesTest {
     run(0, "analyse records -o out");
     assertThat(Files.readString(folder.resolve("out/r/report.json")))
         .contains("\"rowsIn\": 600000,");
-    assertThat(folder.resolve("out/r/beats.csv")).hasContent("sample,label\n");
+    assertThat(folder.resolve("out/r/beats.csv"))
+        .content()
+        .startsWith("sample,label,")
+        .hasLineCount(1);
   }
 
   private List<String> names(String prefix) {

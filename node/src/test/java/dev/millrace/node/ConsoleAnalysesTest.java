@@ -3,13 +3,19 @@ package dev.millrace.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.analysis.run.Analyses;
+import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
+import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AnalysisOperations.Analysis;
+import dev.millrace.client.operation.AuditOperations;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.JobProgress;
 import dev.millrace.node.ConsoleUser.Answer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jsoup.nodes.Element;
 import org.junit.jupiter.api.AfterAll;
@@ -58,6 +64,11 @@ final class ConsoleAnalysesTest {
       assertThat(anna.get(lead + range).body().length()).as(range).isBetween(2000, 64 * 1024);
     }
     assertThat(anna.get(lead + "&from=10&to=11").body()).startsWith("{\"width\":0.0,");
+    String early = ecg.one("[data-early]").attr("data-early") + "&after=";
+    String first = anna.get(early + 0).body();
+    assertThat(Double.valueOf(first)).isBetween(35.0, 45.0);
+    assertThat(Double.valueOf(anna.get(early + first).body())).isBetween(70.0, 90.0);
+    assertThat(anna.get(early + 600).body()).isEqualTo(first);
     String beats = ecg.one("[aria-label='Table of beats']").attr("hx-get");
     assertThat(anna.get(beats + "&from=35&to=45").html().select("tbody td").eachText())
         .contains("N", "V");
@@ -143,7 +154,7 @@ final class ConsoleAnalysesTest {
     console.put("cleo", "all.csv", "Patient,Time [s],HR\n<i>A,0,60\n<i>A,1,60\nB,0,80\nB,1,80\n");
     cleo.post("/analyses/cleo/start", "file", "all.csv");
     Answer list = finished(cleo, "cleo");
-    assertThat(list.text()).contains("4 of 4 rows kept, of <i>A, B");
+    assertThat(list.html().select("[data-label=Person]").eachText()).containsExactly("<i>A", "B");
     String page = list.one("a.file").attr("href");
     assertThat(cleo.get(page).one(".channel .figure").text()).startsWith("60");
     assertThat(cleo.get(page + "&person=1").one(".channel .figure").text()).startsWith("80");
@@ -151,13 +162,80 @@ final class ConsoleAnalysesTest {
     console.put("cleo", "later/b.csv", "Bed,Time [s],HR\nB,0,90\n");
     console.put("cleo", "later/plain.csv", TABLE);
     cleo.post("/analyses/cleo/start", "subfolder", "later/");
-    Answer grouped = cleo.get(finished(cleo, "cleo").one("#grouping").attr("href"));
-    assertThat(grouped.html().select("tbody th").eachText())
-        .containsExactly("later", "plain.csv", "<i>A", "all.csv", "B", "all.csv", "later/b.csv");
-    String ofB = grouped.one("tbody:last-child a.file:contains(all.csv)").attr("href");
+    Answer grouped = cleo.get(finished(cleo, "cleo").one("th a:contains(Person)").attr("href"));
+    assertThat(grouped.html().select("a.file").eachText())
+        .containsExactly("all.csv", "all.csv", "b.csv", "plain.csv");
+    String ofB = grouped.one("tbody tr:eq(1) a.file:contains(all.csv)").attr("href");
     assertThat(cleo.get(ofB).one(".channel .figure").text()).startsWith("80");
     assertThat(cleo.post("/analyses/cleo/delete", "file", "all.csv", "file", "all.csv").status())
         .isLessThan(400);
+  }
+
+  @Test
+  void theListPutsWhatNeedsALookFirstAndSortsAndExports() {
+    ConsoleUser gus = console.add("gus", Role.USER);
+    console.put("gus", "bed 1/night.csv", TABLE);
+    console.put(
+        "gus", "bed 2/night.csv", "Time,HR\n2025-01-01 08:00:00,70\n2025-01-01 08:01:00,150\n");
+    gus.post("/analyses/gus/start", "subfolder", "bed 1/", "subfolder", "bed 2/");
+    Answer list = finished(gus, "gus");
+    assertThat(list.text()).contains("1 needs a look");
+    assertThat(list.one("tbody tr").text())
+        .contains("bed 2", "HR is over 100 in 50 % of its values");
+    Answer rising = gus.get(list.one("th a:contains(HR)").attr("href"));
+    assertThat(rising.html().select("[data-label=HR]").text()).matches("61.* 110.*");
+    Answer falling = gus.get(rising.one("th[aria-sort=ascending] a").attr("href"));
+    assertThat(falling.html().select("[data-label=HR]").text()).matches("110.* 61.*");
+    assertThat(gus.get(list.one("a:contains(Export the table)").attr("href")).body().lines())
+        .hasSize(3)
+        .anyMatch(
+            row -> row.startsWith("bed 2/night.csv,bed 2,night.csv,,done,2025-01-01T08:00:00,"));
+
+    ConsoleUser nurse = console.add("nurse", Role.USER);
+    console
+        .node()
+        .call(
+            AccountOperations.GRANT,
+            new AccountOperations.Rights("nurse", new BucketName("gus"), "", Set.of(Right.READ)));
+    assertThat(nurse.get("/analyses").header("Location")).isEqualTo("/analyses/gus");
+    assertThat(nurse.get("/analyses/gus").text()).contains("HR is over 100");
+    var log =
+        new AuditOperations.ReadAudit(
+            Optional.of("nurse"), Optional.empty(), Optional.empty(), 100);
+    assertThat(console.node().call(AuditOperations.READ_AUDIT, log).entries())
+        .extracting(entry -> entry.action() + " " + entry.subject())
+        .contains("list-figures gus/")
+        .noneMatch(entry -> entry.startsWith("download"));
+
+    Answer result = open(gus, list, "night.csv");
+    assertThat(result.text()).contains("gus/bed 2/night.csv", "HR is high, up to 150");
+    assertThat(result.one("[data-jump]").attr("data-jump")).isEqualTo("60.0");
+    assertThat(
+            gus.get(result.one("a:contains(episodes.csv)").attr("href"))
+                .header("Content-Disposition"))
+        .contains("gus_bed 2_night_episodes.csv");
+  }
+
+  @Test
+  void aResultWithoutTheLaterFiguresOpensAndOffersToAnalyseAgain() {
+    ConsoleUser hugo = console.add("hugo", Role.USER);
+    console.put("hugo", "a.csv", TABLE);
+    hugo.post("/analyses/hugo/start", "file", "a.csv");
+    Answer list = finished(hugo, "hugo");
+    console.put(
+        "hugo",
+        "analyses/a.csv/report.json",
+        """
+        {"version":1,"file":"a.csv","template":"standard","doubts":[],"rowsIn":3,"kept":3,
+         "duplicates":0,"rejected":0,"conflicts":0,"warnings":[],"channels":{},"charts":[],"notice":"",
+         "persons":[{"name":"","signs":{"HR":{"gaps":0,"gapSeconds":0,"episodes":1,"below":0,"above":3,
+           "values":{"unit":"","count":3,"missing":0,"dropped":0,"flagged":0,"mean":140}}}}],
+         "ecg":{"lead":"II","samplesPerSecond":250,"beats":9,"normalBeats":9,"earlyBeats":0,
+           "variability":{"nnIntervals":8},"noSignalSeconds":0,"noSignalStretches":0,"noSignal":[]}}
+        """);
+    Answer result = open(hugo, list, "a.csv");
+    assertThat(result.text()).contains("HR is over its limit in 100 %", "An earlier version");
+    assertThat(hugo.submit(result.one(".notice form")).text()).contains("Start the analysis");
   }
 
   @Test

@@ -190,6 +190,7 @@ final class RouteRightsTest {
               + MINE
               + "]}",
           "DELETE /analyses/{bucket}?path={key}",
+          "POST /analysis-summaries {'results':[{'bucket':'{bucket}','path':'{key}'}]}",
           "DELETE /templates/{name}",
           "POST /uploads",
           "GET /uploads/{upload}",
@@ -373,7 +374,7 @@ final class RouteRightsTest {
         assertThat(answer)
             .as(request)
             .matches(
-                "(?s)(40[34]|501) .*|200 \\{\"(entries|versions)\": ?\\[].*"
+                "(?s)(40[34]|501) .*|200 \\{\"(entries|versions)\": ?\\[].*|200 \\{\"byResult\":\\{}.*"
                     + "|200 .*(\"paths\":\\[]|\"byKey\":\\{})}");
         for (String value :
             real.values().stream()

@@ -23,6 +23,7 @@ import dev.millrace.service.accounts.Passwords;
 import dev.millrace.service.accounts.RightCheck;
 import dev.millrace.service.accounts.Throttle;
 import dev.millrace.service.analyses.AnalysisRecords;
+import dev.millrace.service.analyses.CohortReader;
 import dev.millrace.service.analyses.FileAnalyses;
 import dev.millrace.service.analyses.TemplateRecords;
 import dev.millrace.service.audit.Audit;
@@ -196,6 +197,7 @@ public final class Service implements Access, AutoCloseable {
             shared);
     erasures.addTo(handlers);
     new Quotas(parts.catalog(), accounts::user, s3, audit, parts.clock()).addTo(handlers);
+    new CohortReader(guard, audit, engine).addTo(handlers);
     new TemplateRecords(records, audit).addTo(handlers);
     this.volunteers =
         new VolunteerAdmin(

@@ -14,6 +14,7 @@ import dev.millrace.analysis.template.Template;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
 import dev.millrace.cli.command.Arguments;
 import dev.millrace.cli.command.Command;
 import dev.millrace.cli.command.ObjectName;
@@ -54,6 +55,7 @@ public final class AnalyseCommand implements Command {
 
   private final Deque<Started> running = new ArrayDeque<>();
   private final Totals.Sum sum = new Totals.Sum();
+  private final CohortOutput cohort = new CohortOutput();
   private int reused;
   private Optional<VolunteerWork> volunteered = Optional.empty();
 
@@ -63,11 +65,12 @@ public final class AnalyseCommand implements Command {
   public void define(Syntax syntax) {
     VolunteerOptions.define(AnalysisWords.defineTemplate(syntax))
         .value("DIR", "The folder for the results: local, or mr://BUCKET/PREFIX/", "-o", "--output")
+        .flag("Leave cleaned.csv out, which is the largest result", "--no-cleaned")
         .words(
             "INPUT…",
             1,
             Syntax.ANY,
-            "Files, folders or mr:// names: CSV, TSV, xlsx, WFDB headers, EDF")
+            "Files, folders or mr:// names: CSV, TSV, xlsx, WFDB headers, EDF, BDF")
         .example("millrace analyse exports/ -o results")
         .example(
             "millrace analyse mr://ward/beds/ --answer clock.format=day-first -o mr://ward/analyses/");
@@ -81,7 +84,9 @@ public final class AnalyseCommand implements Command {
             .filter(typed -> !typed.isEmpty())
             .orElseThrow(() -> new UsageException("no folder for the results: add -o DIR"));
     VolunteerUse volunteers = VolunteerOptions.of(arguments);
-    Template template = AnalysisWords.template(arguments, session);
+    Template given = AnalysisWords.template(arguments, session);
+    Template template =
+        arguments.flag("--no-cleaned") ? given.answer("algorithm.cleaned", "false") : given;
     Recordings files = AnalysisWords.recordings(arguments.words(), session);
     List<Recordings.Found> recordings = files.found();
     AnalysisWords.checkAnswers(arguments, recordings);
@@ -129,7 +134,8 @@ public final class AnalyseCommand implements Command {
       }
     }
     Totals totals = sum.totals();
-    folder.writeTotals(Json.indented(totals).getBytes(UTF_8));
+    folder.put(Report.FILE, Json.indented(totals).getBytes(UTF_8));
+    cohort.write(recordings, folder, session);
     print(totals, session);
     volunteered.ifPresent(work -> session.remark(work.describe()));
   }
@@ -184,12 +190,14 @@ public final class AnalyseCommand implements Command {
         .ifPresent(work -> volunteered = Optional.of(volunteered.map(work::plus).orElse(work)));
     Report report = folder.receive(oldest.name(), oldest.job());
     sum.add(oldest.name(), report);
+    cohort.add(oldest.name(), report);
     report
         .failure()
         .ifPresent(why -> session.report(new MillraceException(ErrorCode.BAD_INPUT, why)));
   }
 
   private void fail(String name, MillraceException why, Session session) {
+    cohort.addFailure(name, String.valueOf(why.getMessage()));
     sum.addFailure(name, String.valueOf(why.getMessage()));
     session.report(new MillraceException(why.code(), name + ": " + why.getMessage(), why));
   }
@@ -212,6 +220,12 @@ public final class AnalyseCommand implements Command {
           one.rejected());
     }
     table.print(session.out());
+    for (Totals.Entry one : totals.recordings()) {
+      cohort
+          .firstReason(one.name())
+          .ifPresent(why ->
+              session.out().line(Text.printable(one.name() + " needs a look: " + why, 1000)));
+    }
     session
         .out()
         .line(

@@ -1,5 +1,6 @@
 package dev.millrace.cli.analysis;
 
+import dev.millrace.analysis.io.Source;
 import dev.millrace.analysis.report.Findings;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.run.Analyses;
@@ -40,7 +41,10 @@ sealed interface AnalysisFolder {
   /// Completes the folder of a recording whose job has succeeded.
   Report receive(String name, JobId job);
 
-  void writeTotals(byte[] json);
+  /// Writes a file beside the folders of the recordings.
+  void put(String name, byte[] content);
+
+  Optional<Source> find(String name);
 
   static AnalysisFolder of(String typed, Session session) {
     if (!typed.startsWith(ObjectName.SCHEME)) {
@@ -73,10 +77,17 @@ sealed interface AnalysisFolder {
     }
 
     @Override
-    public void writeTotals(byte[] json) {
-      var request =
-          dev.millrace.client.Files.PutRequest.of(bucket, new ObjectKey(prefix + Report.FILE));
-      millrace.files().put(request, new ByteArrayInputStream(json));
+    public void put(String name, byte[] content) {
+      var request = dev.millrace.client.Files.PutRequest.of(bucket, new ObjectKey(prefix + name));
+      millrace.files().put(request, new ByteArrayInputStream(content));
+    }
+
+    @Override
+    public Optional<Source> find(String name) {
+      return StoredSource.under(millrace.files(), bucket, prefix + name).stream()
+          .filter(file -> file.ref().key().value().equals(prefix + name))
+          .findAny()
+          .map(Source.class::cast);
     }
   }
 
@@ -92,7 +103,9 @@ sealed interface AnalysisFolder {
             "grid.csv",
             "episodes.csv",
             "news2.csv",
-            "beats.csv");
+            "beats.csv",
+            "variability.csv",
+            "annotations.csv");
 
     @Override
     public JobId start(
@@ -141,8 +154,13 @@ sealed interface AnalysisFolder {
     }
 
     @Override
-    public void writeTotals(byte[] json) {
-      write(folder.resolve(Report.FILE), out -> out.write(json));
+    public void put(String name, byte[] content) {
+      write(folder.resolve(name), out -> out.write(content));
+    }
+
+    @Override
+    public Optional<Source> find(String name) {
+      return Optional.of(folder.resolve(name)).filter(Files::isRegularFile).map(LocalSource::of);
     }
 
     private interface Content {

@@ -15,6 +15,7 @@ import dev.millrace.model.ObjectRef;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.DoublePredicate;
 import java.util.stream.Collectors;
 
 /// One view of a chart: as JSON for `charts.js`, and as a table.
@@ -41,6 +42,7 @@ public final class ChartData {
   static void addTo(Routes routes) {
     routes.get("/analyses/{bucket}/chart", ChartData::json);
     routes.get("/analyses/{bucket}/table", ChartData::table);
+    routes.get("/analyses/{bucket}/early", ChartData::nextEarlyBeat);
   }
 
   /// A column is `[seconds, min, max, gap]`, and at most 64 characters long.
@@ -59,6 +61,26 @@ public final class ChartData {
             .collect(
                 Collectors.joining(
                     ",", "{\"width\":" + view.widthSeconds() + ",\"columns\":[", "]}"));
+    send(visit, json);
+  }
+
+  /// Answers with the seconds of the first early beat after a time. The first one follows the last.
+  private static void nextEarlyBeat(Visit visit) {
+    ChartReader beats = reader(visit);
+    DoublePredicate early =
+        value -> value == BeatLabel.EARLY.number() || value == BeatLabel.EARLY_OTHER_SHAPE.number();
+    double seconds =
+        beats
+            .next(seconds(visit, "after"), early)
+            .orElseGet(() ->
+                beats
+                    .next(Double.NEGATIVE_INFINITY, early)
+                    .orElseThrow(
+                        () -> Form.invalid("chart: it has no early beat: load the page again")));
+    send(visit, Double.toString(seconds));
+  }
+
+  private static void send(Visit visit, String json) {
     Map<String, String> headers =
         Map.of(
             "Content-Type", "application/json",
@@ -93,8 +115,12 @@ public final class ChartData {
   private static ChartView view(Visit visit, int columns) {
     double from = seconds(visit, "from");
     double to = seconds(visit, "to");
+    return reader(visit).view(from, to, columns);
+  }
+
+  private static ChartReader reader(Visit visit) {
     ObjectRef file = ResultFolder.of(visit).ref(visit.query().required("chart"));
-    return new ChartReader(StoredSource.of(visit.millrace().files(), file)).view(from, to, columns);
+    return new ChartReader(StoredSource.of(visit.millrace().files(), file));
   }
 
   private static double seconds(Visit visit, String name) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 /// Charts that share one axis of time, and are zoomed together.
 ///
 /// @param initialSeconds how much is shown at first, or 0 for all
-/// @param ecg present in the group that has the lead of an ECG
+/// @param ecg present in the group that has the lead of an ECG, or else its rate
 public record ChartGroup(
     String title, List<Series> series, int initialSeconds, Optional<EcgSummary> ecg) {
   private static final int WAVEFORM_SECONDS = 10;
@@ -57,7 +57,8 @@ public record ChartGroup(
     return List.of(
             new ChartGroup("Vital signs", vitals, 0, Optional.empty()),
             new ChartGroup(waves, waveforms, WAVEFORM_SECONDS, report.ecg()),
-            new ChartGroup("Rate from beat to beat", rates, 0, Optional.empty()))
+            new ChartGroup(
+                "Rate from beat to beat", rates, 0, report.ecg().filter(_ -> waveforms.isEmpty())))
         .stream()
         .filter(group -> !group.series.isEmpty())
         .toList();
@@ -65,6 +66,12 @@ public record ChartGroup(
 
   static boolean isBeats(Report report, Report.Chart chart) {
     return report.ecg().isPresent() && chart.channel().equals(EcgAnalysis.BEATS);
+  }
+
+  /// The chart of the beats, if this group shows an ECG that has early ones.
+  public Optional<Report.Chart> earlyBeats(Report report) {
+    return ecg.filter(found -> found.earlyBeats() > 0)
+        .flatMap(_ -> report.charts().stream().filter(chart -> isBeats(report, chart)).findAny());
   }
 
   public double fromSeconds() {

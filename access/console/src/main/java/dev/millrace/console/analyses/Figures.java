@@ -1,8 +1,11 @@
 package dev.millrace.console.analyses;
 
+import dev.millrace.analysis.report.Report;
 import java.math.BigDecimal;
 import java.math.MathContext;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Writes measured values and durations for people.
 public final class Figures {
@@ -30,6 +33,41 @@ public final class Figures {
     return low.map(value -> "from " + rounded(value))
         .or(() -> high.map(value -> "up to " + rounded(value)))
         .orElse("");
+  }
+
+  /// A share from 0 to 1. Only 1 is `100 %`.
+  public static String percent(double share) {
+    return Math.min(Math.round(100 * share), share < 1 ? 99 : 100) + " %";
+  }
+
+  /// A reason or a warning with a capital and a full stop. The name of a file keeps its case.
+  public static String sentence(String text) {
+    return (text.matches("(?s)[a-z]+ .*")
+            ? Character.toUpperCase(text.charAt(0)) + text.substring(1)
+            : text)
+        + ".";
+  }
+
+  /// How long a sign was beyond each limit, and how often it fell.
+  public static List<String> burden(Report.Sign sign) {
+    return sign.burden().stream()
+        .flatMap(burden ->
+            Stream.of(
+                beyond(burden.minutesBelow(), " under ", burden.low()),
+                beyond(burden.minutesAbove(), " over ", burden.high()),
+                burden
+                    .desaturations4PerHour()
+                    .filter(falls -> falls > 0)
+                    .map(falls -> rounded(falls) + " falls by 4 an hour")))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Optional<String> beyond(
+      Optional<Double> minutes, String side, Optional<Double> limit) {
+    return minutes
+        .filter(time -> time > 0)
+        .map(time -> duration(60 * time) + side + rounded(limit));
   }
 
   /// A value of a chart, with all its digits.

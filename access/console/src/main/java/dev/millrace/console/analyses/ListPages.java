@@ -1,26 +1,54 @@
 package dev.millrace.console.analyses;
 
+import dev.millrace.analysis.cohort.CohortTable;
+import dev.millrace.analysis.cohort.Summaries;
+import dev.millrace.analysis.run.Recordings;
 import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.AnalysisOperations;
+import dev.millrace.client.serve.ContentDisposition;
 import dev.millrace.console.analyses.RecordingRow.State;
 import dev.millrace.console.files.Folder;
 import dev.millrace.console.files.FolderPages;
 import dev.millrace.console.frame.Crumb;
+import dev.millrace.console.frame.Form;
 import dev.millrace.console.frame.Formats;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.console.frame.Visit;
+import dev.millrace.http.Response;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.ListRequest;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/// The list of recordings and their states.
+/// The list of recordings, with their states and main figures.
 public final class ListPages {
+  private static final int MOST_LINES = 2000;
+  private static final int MOST_SIGNS = 4;
+
+  /// In this many folders, and this many files of each, recordings are searched for the first list.
+  private static final int SEARCHED_ROOTS = 50;
+
+  private static final int SEARCHED_FILES = 500;
+  private static final int MOST_EXPORTED_ROWS = 20_000;
+
   /// The page.
   ///
   /// @param roots the folders at which the person's files begin
   /// @param after where this page of the list begins, or empty
-  /// @param byPerson whether tables are listed under the persons that their columns name
+  /// @param lines of the page, in their order
   public record View(
-      Folder folder, List<Folder> roots, RecordingList page, String after, boolean byPerson) {
+      Folder folder,
+      List<Folder> roots,
+      RecordingList page,
+      String after,
+      CohortOrder order,
+      List<CohortLine> lines) {
     public String title(Formats formats) {
       return roots.contains(folder) ? "Analyses" : formats.name(folder.name());
     }
@@ -33,19 +61,43 @@ public final class ListPages {
 
     /// This page at another position.
     public String url(String position) {
-      return url(position, byPerson);
+      return url(position, order);
     }
 
-    public String url(String position, boolean persons) {
-      return Url.of(ListPages.url(folder, ""), "after", position, "by", persons ? "person" : "");
+    private String url(String position, CohortOrder by) {
+      return Url.of(
+          ListPages.url(folder, ""),
+          "after",
+          position,
+          "by",
+          by.column(),
+          "order",
+          by.reversed() ? "reversed" : "");
     }
 
-    public List<RecordingGroup> groups() {
-      return RecordingGroup.of(folder, page.recordings(), byPerson);
+    public String sortUrl(String column) {
+      return url(after, order.after(column));
     }
 
-    public boolean namesPersons() {
-      return page.recordings().stream().anyMatch(row -> !row.persons().isEmpty());
+    public List<CohortLine> shown() {
+      return lines.stream().limit(MOST_LINES).toList();
+    }
+
+    /// The signs that have a column: first those with limits or scores, then those of most lines.
+    public List<String> signs() {
+      Map<String, Integer> weights = new LinkedHashMap<>();
+      for (CohortLine line : page.recordings().stream().flatMap(CohortLine::of).toList()) {
+        line.signs()
+            .filter(sign -> line.figure(sign.name()).isPresent())
+            .forEach(sign ->
+                weights.merge(
+                    sign.name(), Summaries.isJudged(sign) ? MOST_LINES : 1, Integer::sum));
+      }
+      return weights.entrySet().stream()
+          .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+          .limit(MOST_SIGNS)
+          .map(Map.Entry::getKey)
+          .toList();
     }
 
     public long unfinished() {
@@ -58,13 +110,16 @@ public final class ListPages {
       if (page.recordings().isEmpty()) {
         return complete ? "No recordings yet" : "No recordings on this page";
       }
+      long notable =
+          lines.stream().filter(CohortLine::needsLook).map(CohortLine::key).distinct().count();
       return formats.number(count(State.DONE))
           + " of "
           + formats.count(page.recordings().size(), "recording")
           + (complete ? "" : " on this page")
           + " analysed."
           + (unfinished() > 0 ? " " + unfinished() + " under way." : "")
-          + (count(State.FAILED) > 0 ? " " + count(State.FAILED) + " failed." : "");
+          + (count(State.FAILED) > 0 ? " " + count(State.FAILED) + " failed." : "")
+          + (notable > 0 ? " " + notable + (notable == 1 ? " needs" : " need") + " a look." : "");
     }
 
     private long count(State state) {
@@ -78,6 +133,7 @@ public final class ListPages {
   public static void addTo(Routes routes) {
     routes.get("/analyses", ListPages::first);
     routes.get("/analyses/{bucket}", ListPages::list);
+    routes.get("/analyses/{bucket}/cohort", ListPages::export);
     StartPages.addTo(routes);
     ResultPages.addTo(routes);
     ChartData.addTo(routes);
@@ -94,16 +150,41 @@ public final class ListPages {
     return Url.of("/analyses", "bucket", bucket);
   }
 
+  /// Opens the list where the person's analyses are, or else recordings. The own bucket comes
+  /// first.
   private static void first(Visit visit) {
-    String wanted = visit.query().optional("bucket").orElse(visit.caller().name());
-    List<Folder> roots = roots(visit);
+    Optional<String> asked = visit.query().optional("bucket");
+    Predicate<Folder> preferred =
+        root -> root.bucket().value().equals(asked.orElse(visit.caller().name()));
+    List<Folder> all = roots(visit);
+    boolean narrowed = asked.isPresent() && all.stream().anyMatch(preferred);
+    List<Folder> roots =
+        Stream.concat(
+                all.stream().filter(preferred),
+                all.stream().filter(root -> !narrowed && !preferred.test(root)))
+            .limit(SEARCHED_ROOTS)
+            .toList();
     visit.redirect(
         roots.stream()
-            .filter(root -> root.bucket().value().equals(wanted))
+            .filter(root -> roots.size() == 1 || hasAnalyses(visit, root))
             .findFirst()
+            .or(() -> roots.stream().filter(root -> hasRecordings(visit, root)).findFirst())
             .or(() -> roots.stream().findFirst())
             .map(root -> url(root, ""))
             .orElse("/files"));
+  }
+
+  private static boolean hasAnalyses(Visit visit, Folder root) {
+    var under =
+        new AnalysisOperations.Selection(
+            Optional.of(root.bucket() + "/" + root.prefix()), Optional.empty(), Optional.empty());
+    return !visit.call(AnalysisOperations.LIST_ANALYSES, under).analyses().isEmpty();
+  }
+
+  private static boolean hasRecordings(Visit visit, Folder root) {
+    var first = ListRequest.all(root.bucket(), root.prefix()).limitedTo(SEARCHED_FILES);
+    return visit.millrace().files().list(first).entries().stream()
+        .anyMatch(file -> Recordings.isMain(Folder.nameOf(file.key())));
   }
 
   private static List<Folder> roots(Visit visit) {
@@ -116,8 +197,37 @@ public final class ListPages {
     Folder folder = Folder.of(visit);
     String after = visit.query().text("after");
     RecordingList page = RecordingList.of(visit.millrace(), folder, after);
-    visit.page(
-        "analyses/list",
-        new View(folder, roots(visit), page, after, visit.query().text("by").equals("person")));
+    var order =
+        new CohortOrder(visit.query().text("by"), visit.query().text("order").equals("reversed"));
+    List<CohortLine> lines =
+        page.recordings().stream().flatMap(CohortLine::of).sorted(order.comparator()).toList();
+    visit.page("analyses/list", new View(folder, roots(visit), page, after, order, lines));
+  }
+
+  /// Sends `cohort.csv` for all pages of the list.
+  private static void export(Visit visit) {
+    Folder folder = Folder.of(visit);
+    CohortTable table = new CohortTable();
+    for (Optional<String> after = Optional.of(""); after.isPresent(); ) {
+      if (table.rows() > MOST_EXPORTED_ROWS) {
+        throw Form.invalid("folder: its table has more than 20,000 rows: export the folders in it");
+      }
+      RecordingList page = RecordingList.of(visit.millrace(), folder, after.get());
+      for (RecordingRow row : page.recordings()) {
+        String key = row.file().key().value();
+        row.outcome()
+            .ifPresent(
+                summary -> table.add(folder.relative(key), folder.name(), row.fileName(), summary));
+      }
+      after = page.next();
+    }
+    Map<String, String> headers =
+        Map.of(
+            "Content-Type", "text/csv; charset=utf-8",
+            "Content-Disposition",
+                ContentDisposition.attachment(folder.name() + "_" + CohortTable.FILE),
+            "X-Content-Type-Options", "nosniff",
+            "Cache-Control", "no-store");
+    visit.exchange().respond(new Response(200, headers, table.toCsv()));
   }
 }

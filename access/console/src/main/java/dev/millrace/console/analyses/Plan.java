@@ -1,7 +1,5 @@
 package dev.millrace.console.analyses;
 
-import dev.millrace.analysis.run.Analyses;
-import dev.millrace.client.operation.AnalysisOperations;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.analysis.dialect.Doubt;
@@ -9,11 +7,13 @@ import dev.millrace.analysis.io.BadRecording;
 import dev.millrace.analysis.layout.Layout;
 import dev.millrace.analysis.layout.Preview;
 import dev.millrace.analysis.layout.Proposal;
+import dev.millrace.analysis.run.Analyses;
 import dev.millrace.analysis.run.Recordings.Found;
 import dev.millrace.analysis.run.StoredSource;
 import dev.millrace.analysis.template.FileAnswer;
 import dev.millrace.analysis.template.Template;
 import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.AnalysisOperations;
 import dev.millrace.console.frame.Form;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,14 +58,21 @@ public final class Plan {
   private final List<Item> items = new ArrayList<>();
   private final Map<String, Question> questions = new LinkedHashMap<>();
   private final Map<String, String> leftOut;
-  private final Analyses analyses; private final Template given;
+  private final Analyses analyses;
+  private final Template given;
   private final Form form;
 
   /// Reads the first rows of each table.
   ///
   /// @param leftOut the selected files that are not recordings, each with the reason
-  Plan(Analyses analyses, List<Found> recordings, Map<String, String> leftOut, Template given, Form form) {
-    this.analyses = analyses; this.leftOut = leftOut;
+  Plan(
+      Analyses analyses,
+      List<Found> recordings,
+      Map<String, String> leftOut,
+      Template given,
+      Form form) {
+    this.analyses = analyses;
+    this.leftOut = leftOut;
     this.given = given;
     this.form = form;
     recordings.forEach(recording -> items.add(settle(recording)));
@@ -131,7 +138,9 @@ public final class Plan {
     boolean ordered =
         template.clock().flatMap(Template.Timing::format).orElse("").startsWith("time-of-day-");
     try {
-      return analyses.dependingOn(main.ref().bucket(), main.ref().key().value()).stream().filter(one -> one.state() == AnalysisOperations.State.FAILED).flatMap(one -> ResultFolder.of(one).report(main.files()).doubts().stream())
+      return analyses.dependingOn(main.ref().bucket(), main.ref().key().value()).stream()
+          .filter(one -> one.state() == AnalysisOperations.State.FAILED)
+          .flatMap(one -> ResultFolder.of(one).report(main.files()).doubts().stream())
           .filter(doubt ->
               doubt.id().equals("clock.zone")
                   ? !zoned

@@ -27,11 +27,14 @@ public final class Question {
 
   /// The name of the form's field, which is equal for doubts with the same choices.
   static String field(Doubt doubt) {
-    // The examples of rates change with the meanings of the columns, but the first shows their kind.
-int compared = doubt.id().equals("clock.rate") ? 1 : doubt.choices().size(); return "answer-"
+    // The examples of rates change with the meanings of the columns, but the first shows their
+    // kind.
+    int compared = doubt.id().equals("clock.rate") ? 1 : doubt.choices().size();
+    return "answer-"
         + doubt.id()
         + "-"
-        + Plan.digest(doubt.choices().stream().limit(compared).map(Doubt.Choice::value).toList().toString());
+        + Plan.digest(
+            doubt.choices().stream().limit(compared).map(Doubt.Choice::value).toList().toString());
   }
 
   public String field() {

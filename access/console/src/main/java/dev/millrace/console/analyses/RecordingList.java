@@ -2,16 +2,15 @@ package dev.millrace.console.analyses;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.run.Analyses;
 import dev.millrace.analysis.run.Recordings;
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.operation.AnalysisOperations.Analysis;
 import dev.millrace.client.operation.AnalysisOperations.Input;
-import dev.millrace.client.operation.AnalysisOperations.State;
+import dev.millrace.client.operation.AnalysisOperations.OfResult;
+import dev.millrace.client.operation.CohortOperations;
+import dev.millrace.client.operation.CohortOperations.RecordingSummaries;
 import dev.millrace.client.operation.UseOperations;
 import dev.millrace.console.files.Folder;
 import dev.millrace.model.ListPage;
@@ -35,8 +34,8 @@ import java.util.stream.Stream;
 ///
 /// @param next the key after which the next page begins
 public record RecordingList(List<RecordingRow> recordings, Optional<String> next) {
-  private static final int PAGE_RECORDINGS = 200;
-  private static final int PAGE_KEYS = 10_000;
+  private static final int PAGE_RECORDINGS = CohortOperations.MOST_RESULTS;
+  private static final int PAGE_KEYS = 20_000;
 
   /// The order of a listing.
   private static final Comparator<String> BY_BYTES =
@@ -68,10 +67,10 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
           new RecordingRow(
               ObjectRef.current(folder.bucket(), new ObjectKey(key)),
               analysis,
-              analysis.flatMap(one -> report(millrace.files(), one)),
+              Optional.empty(),
               outdated ? note : ""));
     }
-    return new RecordingList(rows, keys.last() ? end : Optional.of(keys.entries().getLast()));
+    return summarised(millrace, rows, keys.last() ? end : Optional.of(keys.entries().getLast()));
   }
 
   /// A file has only the analysis of its present content.
@@ -143,19 +142,24 @@ public record RecordingList(List<RecordingRow> recordings, Optional<String> next
     return cursor.map(ListRequest.Cursor::key);
   }
 
-  /// A job that has failed may have left no report, or that of an earlier analysis.
-  private static Optional<Report> report(Files files, Analysis analysis) {
-    if (analysis.state() != State.DONE && analysis.state() != State.FAILED) {
-      return Optional.empty();
-    }
-    try {
-      return Optional.of(ResultFolder.of(analysis).report(files))
-          .filter(report -> report.failure().equals(analysis.failure()));
-    } catch (MillraceException e) {
-      if (e.code() == ErrorCode.NO_SUCH_KEY || e.code() == ErrorCode.INVALID_ARGUMENT) {
-        return Optional.empty();
+  /// Gives the rows their summaries. The page ends where the answer does.
+  private static RecordingList summarised(
+      Millrace millrace, List<RecordingRow> rows, Optional<String> next) {
+    List<OfResult> results =
+        rows.stream()
+            .flatMap(row -> row.ended().stream())
+            .map(one -> new OfResult(one.bucket(), one.path()))
+            .toList();
+    RecordingSummaries summaries =
+        millrace.call(CohortOperations.SUMMARISE_ANALYSES, new CohortOperations.OfResults(results));
+    List<RecordingRow> page = new ArrayList<>();
+    int asked = 0;
+    for (RecordingRow row : rows) {
+      if (row.ended().isPresent() && ++asked > summaries.answered()) {
+        return new RecordingList(page, Optional.of(page.getLast().file().key().value()));
       }
-      throw e;
+      page.add(row.with(summaries));
     }
+    return new RecordingList(page, next);
   }
 }

@@ -1,23 +1,22 @@
 package dev.millrace.console.analyses;
 
-import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.cohort.Summaries;
 import dev.millrace.client.operation.AnalysisOperations.Analysis;
+import dev.millrace.client.operation.CohortOperations.RecordingSummaries;
+import dev.millrace.client.operation.CohortOperations.RecordingSummary;
 import dev.millrace.console.files.Folder;
-import dev.millrace.console.frame.Formats;
 import dev.millrace.console.frame.Url;
 import dev.millrace.model.ObjectRef;
-import java.util.List;
 import java.util.Optional;
 
 /// A recording in the list.
 ///
 /// @param file its main file. For data that lies elsewhere, the folder of its result
 /// @param analysis the newest one
-/// @param report of an analysis that has ended, if it can be read
+/// @param summary of an analysis that has ended, if it can be read
 /// @param note what has happened to the data since the analysis, or empty
 public record RecordingRow(
-    ObjectRef file, Optional<Analysis> analysis, Optional<Report> report, String note) {
-  private static final int NAMED_PERSONS = 5;
+    ObjectRef file, Optional<Analysis> analysis, Optional<RecordingSummary> summary, String note) {
 
   public enum State {
     UPLOADED("Not analysed", ""),
@@ -60,13 +59,23 @@ public record RecordingRow(
     return Url.encode(file.key().value());
   }
 
-  /// The patients or devices that a column names. They are known after the analysis.
-  public List<String> persons() {
-    return report.stream()
-        .flatMap(one -> one.persons().stream())
-        .map(Report.Person::name)
-        .filter(name -> !name.isEmpty())
-        .toList();
+  Optional<Analysis> ended() {
+    return analysis.filter(_ -> state() == State.DONE || state() == State.FAILED);
+  }
+
+  /// A job that has failed may have left no report, or that of an earlier analysis.
+  RecordingRow with(RecordingSummaries all) {
+    Optional<RecordingSummary> own =
+        ended()
+            .map(one -> all.byResult().get(one.bucket() + "/" + one.path()))
+            .filter(found -> found.failure().equals(analysis.flatMap(Analysis::failure)));
+    return new RecordingRow(file, analysis, own, note);
+  }
+
+  /// The summary, also for a job that has failed without a report.
+  Optional<RecordingSummary> outcome() {
+    return summary.or(
+        () -> analysis.flatMap(Analysis::failure).map(why -> Summaries.failed(fileName(), why)));
   }
 
   public String fileName() {
@@ -76,30 +85,8 @@ public record RecordingRow(
   /// The result, or else the job, or else the file.
   public String url() {
     return analysis
-        .map(one -> report.isPresent() ? ResultFolder.of(one).url("/result") : "/jobs/" + one.job())
+        .map(
+            one -> summary.isPresent() ? ResultFolder.of(one).url("/result") : "/jobs/" + one.job())
         .orElseGet(() -> Folder.urlOf(file));
-  }
-
-  public String summary(Formats formats) {
-    if (report.filter(one -> !one.doubts().isEmpty()).isPresent()) {
-      return "A question is open. " + note;
-    }
-    return analysis
-            .flatMap(Analysis::failure)
-            .or(() -> report.map(one -> counts(one, formats)))
-            .map(text -> text + ". ")
-            .orElse("")
-        + note;
-  }
-
-  private String counts(Report report, Formats formats) {
-    List<String> persons = persons().stream().map(formats::name).toList();
-    String rows = formats.number(report.kept()) + " of " + formats.count(report.rowsIn(), "row");
-    if (persons.isEmpty()) {
-      return rows + " kept";
-    }
-    int named = Math.min(persons.size(), NAMED_PERSONS);
-    String others = persons.size() > named ? " and " + (persons.size() - named) + " more" : "";
-    return rows + " kept, of " + String.join(", ", persons.subList(0, named)) + others;
   }
 }

@@ -1,10 +1,13 @@
 package dev.millrace.console.analyses;
 
+import dev.millrace.analysis.cohort.Summaries;
 import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.run.Analyses;
+import dev.millrace.analysis.run.Recordings;
 import dev.millrace.client.Files;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.AnalysisOperations.Analysis;
+import dev.millrace.client.serve.VersionResponse;
 import dev.millrace.console.files.Folder;
 import dev.millrace.console.frame.Crumb;
 import dev.millrace.console.frame.Formats;
@@ -33,7 +36,31 @@ public final class ResultPages {
       List<String> exports,
       Optional<ObjectRef> data,
       boolean mayDelete,
-      int personIndex) {
+      int personIndex,
+      Events events) {
+    /// The folder of the recording, or else that of the result.
+    public Folder place() {
+      return data.map(file -> Folder.containing(file.bucket(), file.key().value()))
+          .orElseGet(() -> Folder.containing(folder.bucket(), folder.path().value()));
+    }
+
+    public String fileName() {
+      return data.map(file -> Folder.nameOf(file.key())).orElse(report.file());
+    }
+
+    /// The bucket, the folders and the file.
+    public String path() {
+      return place().bucket() + "/" + place().prefix() + fileName();
+    }
+
+    public List<String> reasons() {
+      return Summaries.of(report, person()).reasons();
+    }
+
+    public boolean outdated() {
+      return Summaries.isOutdated(report);
+    }
+
     public Optional<Report.Person> person() {
       return report.persons().stream().skip(personIndex).findFirst();
     }
@@ -51,7 +78,9 @@ public final class ResultPages {
     }
 
     public List<Crumb> crumbs() {
-      return List.of(new Crumb("Analyses", ListPages.home(folder.bucket())));
+      return List.of(
+          new Crumb("Analyses", ListPages.home(folder.bucket())),
+          new Crumb(place().name(), ListPages.url(place(), "")));
     }
 
     /// The second sentence of the page: the number of beats, or the sign with the longest gaps.
@@ -76,33 +105,63 @@ public final class ResultPages {
 
   static void addTo(Routes routes) {
     routes.get("/analyses/{bucket}/result", ResultPages::result);
+    routes.get("/analyses/{bucket}/download", ResultPages::download);
+  }
+
+  /// Sends a file of a result under a name that says whose it is.
+  private static void download(Visit visit) {
+    ResultFolder folder = ResultFolder.of(visit);
+    String file = visit.query().required("file");
+    String recording =
+        data(analysis(visit, folder))
+            .map(data -> data.bucket() + "/" + data.key())
+            .orElse(folder.bucket() + "/" + folder.path());
+    String name = (Recordings.nameOf(recording) + "/" + file).replace('/', '_');
+    new VersionResponse(visit.exchange())
+        .named(name)
+        .send(visit.millrace().files(), folder.ref(file));
+  }
+
+  /// A local file that was analysed lies in a bucket of Millrace's own, under a name that says
+  /// nothing.
+  private static Optional<ObjectRef> data(Optional<Analysis> analysis) {
+    return analysis
+        .map(one -> one.inputs().getFirst())
+        .filter(input -> !input.bucket().system())
+        .map(input -> ObjectRef.current(input.bucket(), input.key()));
+  }
+
+  private static Optional<Analysis> analysis(Visit visit, ResultFolder folder) {
+    return new Analyses(visit.millrace())
+        .list(folder.bucket() + "/" + folder.path()).stream()
+            .filter(one -> one.path().equals(folder.path()))
+            .findAny();
   }
 
   private static void result(Visit visit) {
     ResultFolder folder = ResultFolder.of(visit);
     Files files = visit.millrace().files();
     Report report = folder.report(files);
-    Optional<Analysis> analysis =
-        new Analyses(visit.millrace())
-            .list(folder.bucket() + "/" + folder.path()).stream()
-                .filter(one -> one.path().equals(folder.path()))
-                .findAny();
+    Optional<Analysis> analysis = analysis(visit, folder);
     var listing =
         new ListRequest(
             folder.bucket(), folder.prefix(), "/", false, Optional.empty(), MOST_EXPORTS);
     int lastPerson = Math.max(0, report.persons().size() - 1);
+    int index = Math.clamp(visit.query().number("person").orElse(0L), 0, lastPerson);
+    String person = report.persons().isEmpty() ? "" : report.persons().get(index).name();
+    List<String> exports =
+        files.list(listing).entries().stream().map(file -> Folder.nameOf(file.key())).toList();
     visit.page(
         "analyses/result",
         new View(
             folder,
             report,
             files.stat(folder.ref(Report.FILE)).createdMillis(),
-            files.list(listing).entries().stream().map(file -> Folder.nameOf(file.key())).toList(),
-            analysis
-                .map(one -> one.inputs().getFirst())
-                .map(input -> ObjectRef.current(input.bucket(), input.key())),
+            exports,
+            data(analysis),
             analysis.isPresent()
                 && visit.caller().may(Right.DELETE, folder.bucket(), folder.prefix()),
-            Math.clamp(visit.query().number("person").orElse(0L), 0, lastPerson)));
+            index,
+            Events.of(files, folder, exports, report, person)));
   }
 }

@@ -96,7 +96,8 @@ public final class StartPages {
     Template template = new Templates(visit.millrace()).get(templateName(visit));
     String zone = visit.form().text("zone").strip();
     Recordings recordings = recordings(visit);
-    return new Plan(new Analyses(visit.millrace()), 
+    return new Plan(
+        new Analyses(visit.millrace()),
         found(recordings),
         recordings.leftOut(),
         zone.isEmpty() ? template : template.answer("clock.zone", zone),

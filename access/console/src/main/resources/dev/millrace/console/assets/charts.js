@@ -9,6 +9,8 @@ import { askToSignIn, find, on, showProblem } from "./page.js";
  */
 
 const SHORTEST_SECONDS = 0.25;
+const BEAT_SECONDS = 10;
+const EVENT_SECONDS = 60;
 const FETCH_MILLIS = 60_000;
 
 /** @type {Map<Element, Card>} */
@@ -33,9 +35,19 @@ async function loadLibrary() {
  * @param {AbortSignal} signal
  * @returns {Promise<View>}
  */
-async function fetchView(url, { from, to }, signal) {
+function fetchView(url, { from, to }, signal) {
+  return fetchJson(`${url}&from=${from.toFixed(6)}&to=${to.toFixed(6)}`, signal);
+}
+
+/**
+ * @template T
+ * @param {string} url
+ * @param {AbortSignal} signal
+ * @returns {Promise<T>}
+ */
+async function fetchJson(url, signal) {
   const options = { signal, headers: { "HX-Request": "true" } };
-  const answer = await fetch(`${url}&from=${from.toFixed(6)}&to=${to.toFixed(6)}`, options);
+  const answer = await fetch(url, options);
   if (answer.status === 401) {
     await askToSignIn();
     return (await fetch(answer.url, options)).json();
@@ -54,6 +66,7 @@ class Card {
   #whole;
   #range;
   #charts;
+  #earlyBeat = -Infinity;
   #request = new AbortController();
   #sizes = new ResizeObserver(() => this.redraw());
 
@@ -84,6 +97,30 @@ class Card {
   move(views) {
     const shift = views * (this.#range.to - this.#range.from);
     void this.show({ from: this.#range.from + shift, to: this.#range.to + shift });
+  }
+
+  /**
+   * Shows an event with as much time before and after it. Waveforms show its beginning.
+   * @param {number} from
+   * @param {number} seconds its length
+   */
+  jump(from, seconds) {
+    const initial = Number(this.#element.dataset.initial);
+    const margin = initial / 2 || Math.max(seconds, EVENT_SECONDS / 2);
+    void this.show({ from: from - margin, to: from + (initial ? 0 : seconds) + margin });
+  }
+
+  /** @param {string} url answers with the time of the first early beat after a time */
+  async showEarlyBeat(url) {
+    const { from, to } = this.#range;
+    const after = this.#earlyBeat >= from && this.#earlyBeat <= to ? this.#earlyBeat : from;
+    try {
+      this.#earlyBeat = await fetchJson(`${url}&after=${after.toFixed(6)}`, AbortSignal.timeout(FETCH_MILLIS));
+    } catch (error) {
+      showProblem(null, [`The beat could not be found. ${error instanceof Error ? error.message : ""}`]);
+      return;
+    }
+    await this.show({ from: this.#earlyBeat - BEAT_SECONDS / 2, to: this.#earlyBeat + BEAT_SECONDS / 2 });
   }
 
   /**
@@ -177,6 +214,11 @@ function cardOf(button) {
 
 on("click", "[data-span]", (button) => cardOf(button)?.zoom(Number(button.dataset.span)));
 on("click", "[data-move]", (button) => cardOf(button)?.move(Number(button.dataset.move)));
+on("click", "[data-early]", (button) => void cardOf(button)?.showEarlyBeat(button.dataset.early ?? ""));
+on("click", "[data-jump]", ({ dataset }) => {
+  cards.forEach((card) => card.jump(Number(dataset.jump), Number(dataset.seconds)));
+  document.querySelector("[data-charts]")?.scrollIntoView();
+});
 on("click", "[data-print]", () => print());
 
 for (const query of ["print", "(prefers-color-scheme: dark)"]) {

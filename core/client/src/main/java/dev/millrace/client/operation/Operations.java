@@ -14,6 +14,7 @@ public final class Operations {
     all.addAll(AccessOperations.ALL);
     all.addAll(AnalysisOperations.ALL);
     all.addAll(AuditOperations.ALL);
+    all.addAll(CohortOperations.ALL);
     all.addAll(EraseOperations.ALL);
     all.addAll(BackupOperations.ALL);
     all.addAll(FileOperations.ALL);

@@ -8,6 +8,8 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalDouble;
+import java.util.function.DoublePredicate;
 
 /// Reads views from a chart file. Not thread-safe.
 ///
@@ -62,6 +64,37 @@ public final class ChartReader {
     }
   }
 
+  /// The time of the first sample after `afterSeconds` that has a wanted value. It reads all
+  /// samples up to that one.
+  public OptionalDouble next(double afterSeconds, DoublePredicate wanted) {
+    long start = ChartWriter.micros(afterSeconds) + 1;
+    long offset = -1;
+    try {
+      for (Link page : covering(levels.getFirst().pages, start, Long.MAX_VALUE)) {
+        for (Link block : covering(links(page), start, Long.MAX_VALUE)) {
+          require(block.offset() >= offset);
+          offset = block.offset() + block.length();
+          for (Entry entry : entries(List.of(block), false, start, Long.MAX_VALUE)) {
+            if (entry.micros >= start && wanted.test(entry.min)) {
+              return OptionalDouble.of(entry.micros / 1e6);
+            }
+          }
+        }
+      }
+      return OptionalDouble.empty();
+    } catch (BufferUnderflowException e) {
+      throw damaged();
+    }
+  }
+
+  private List<Link> links(Link page) {
+    List<Link> links = new ArrayList<>();
+    for (ByteBuffer entries = read(page); entries.hasRemaining(); ) {
+      links.add(Link.read(entries));
+    }
+    return links;
+  }
+
   private ChartView viewOf(long from, long to, int columns) {
     long wanted = Math.max(1, Math.ceilDiv(to - from, columns - OUTER_COLUMNS));
     int index = 0;
@@ -82,9 +115,7 @@ public final class ChartReader {
         if (!links.isEmpty() && links.getLast().firstMicros() >= end) {
           break;
         }
-        for (ByteBuffer bytes = read(page); bytes.hasRemaining(); ) {
-          links.add(Link.read(bytes));
-        }
+        links.addAll(links(page));
       }
       List<Link> blocks = covering(links, start, end);
       if (blocks.stream().filter(block -> block.firstMicros() < end).count() <= VIEW_BLOCKS) {

@@ -118,7 +118,12 @@ final class Workbook implements Rows.Opener {
           if (in.read() >= 0) {
             throw tooLarge(file);
           }
-        } try (InputStream in = zip.getInputStream(entry)) { if (WorkbookHead.hasFarCell(in)) { throw new IOException("a cell lies beyond the last column"); } }
+        }
+        try (InputStream in = zip.getInputStream(entry)) {
+          if (WorkbookHead.hasFarCell(in)) {
+            throw new IOException("a cell lies beyond the last column");
+          }
+        }
       }
     }
   }

@@ -40,7 +40,8 @@ public record WorkbookHead(List<List<String>> rows, boolean onlySheet) {
       }
       try (var book =
               new ReadableWorkbook(
-                  new ByteArrayInputStream(IsoDateCells.asTexts(content)), new ReadingOptions(true, true));
+                  new ByteArrayInputStream(IsoDateCells.asTexts(content)),
+                  new ReadingOptions(true, true));
           Stream<Row> rows = book.getFirstSheet().openStream()) {
         return Optional.of(
             new WorkbookHead(

@@ -3,15 +3,19 @@ package dev.millrace.analysis.ecg;
 import dev.millrace.analysis.qrs.Qrs;
 import dev.millrace.analysis.qrs.QrsFinder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// Knows an ECG by its samples, for a channel whose name says nothing.
 public final class EcgProbe {
   private static final int LEAST_BEATS = 3;
   private static final double LOWEST_RATE = 30;
-  private static final double HIGHEST_RATE = 220;
+  private static final double HIGHEST_RATE = 170;
   private static final double LEAST_SHARE = 0.6;
   private static final double PEAK_SECONDS = 0.06;
+
+  /// A train of trigger pulses has fewer different values.
+  private static final int LEAST_VALUES = 5;
 
   private EcgProbe() {}
 
@@ -20,7 +24,8 @@ public final class EcgProbe {
   ///
   /// @param samples those of some seconds
   public static boolean looksLikeEcg(double[] samples, double hertz) {
-    if (!(hertz >= EcgAnalysis.MIN_HERTZ)) {
+    if (!(hertz >= EcgAnalysis.MIN_HERTZ)
+        || Arrays.stream(samples).distinct().limit(LEAST_VALUES).count() < LEAST_VALUES) {
       return false;
     }
     List<Qrs> beats = new ArrayList<>();

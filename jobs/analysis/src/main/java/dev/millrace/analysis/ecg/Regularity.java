@@ -118,7 +118,11 @@ final class Regularity {
       if (i < found.length && jitter[i] > END_SHARE * limit(i, STEADY_P)) {
         reached += jitter[i] > limit(i, WITHOUT_P) ? 1 : 0;
       } else {
-        Arrays.fill(found, from, i, reached >= LEAST_SHARE * (i - from));
+        if (reached > LEAST_SHARE * (i - from)) {
+          // A median rises only when most of its range lies in the stretch.
+          Arrays.fill(
+              found, Math.max(0, from - REACH / 2), Math.min(found.length, i + REACH / 2), true);
+        }
         from = i + 1;
         reached = 0;
       }

@@ -141,8 +141,9 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
           sample.steps(column, step -> step < 0) > 0.2
               && sample.steps(column, step -> step > 0) > 0.2;
       boolean numbers = sample.mostly(column, cell -> Quantity.of(cell).isPresent());
-      boolean unreadable = hasPlainName(heading) || sample.mostly(column, cell -> cell.matches(".*\\d.*"));
-// T may be a temperature.
+      boolean unreadable =
+          hasPlainName(heading) || sample.mostly(column, cell -> cell.matches(".*\\d.*"));
+      // T may be a temperature.
       return heading.is("t") && falls ? 0 : numbers ? named + 1 : unreadable ? 1 : 0;
     }
     boolean rises =

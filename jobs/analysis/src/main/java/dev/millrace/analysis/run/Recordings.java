@@ -1,5 +1,6 @@
 package dev.millrace.analysis.run;
 
+import dev.millrace.analysis.cohort.CohortTable;
 import dev.millrace.analysis.dialect.Doubt;
 import dev.millrace.analysis.dialect.TableFile;
 import dev.millrace.analysis.io.BadRecording;
@@ -108,7 +109,7 @@ public final class Recordings {
     return all.contains(folder + Report.FILE)
         && (all.contains(folder + "rejects.csv")
             || path.equals(folder + Report.FILE)
-            || path.equals(folder + "cohort.csv"));
+            || path.equals(folder + CohortTable.FILE));
   }
 
   /// Adds the recordings among the files of a folder, and notes the other files.

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -84,16 +85,20 @@ public final class Signals {
       addClockTimes(reader.clock(), output);
       return;
     }
-    List<Integer> signs = roles.signs();
-    if (!signs.isEmpty()) {
+    Map<String, Report.Sign> signs = Map.of();
+    if (!roles.signs().isEmpty()) {
       try {
-        analyseSigns(
-            file, new Trends(reader, roles, output, new Findings()), template, output, findings);
+        signs =
+            analyseSigns(
+                file,
+                new Trends(reader, roles, output, new Findings()),
+                template,
+                output,
+                findings);
         addClockTimes(reader.clock(), output);
       } catch (BadRecording e) {
         findings.warn("the vital signs have no figures: " + e.getMessage());
         output.files().clear();
-        signs = List.of();
       }
     }
     Waveforms waveforms = new Waveforms(reader, roles, signs, template, output, findings);
@@ -104,7 +109,7 @@ public final class Signals {
 
   /// Takes the figures and charts of the signs beside waveforms. Rows are counted with the
   /// waveforms.
-  private static void analyseSigns(
+  private static Map<String, Report.Sign> analyseSigns(
       String file, Trends signs, Template template, Output output, Findings findings)
       throws IOException {
     Findings own = new Findings();
@@ -117,6 +122,7 @@ public final class Signals {
       findings.chartFile();
       findings.chart(chart);
     }
+    return report.persons().isEmpty() ? Map.of() : report.persons().getFirst().signs();
   }
 
   private static void addClockTimes(RecordingClock clock, Output output) throws IOException {

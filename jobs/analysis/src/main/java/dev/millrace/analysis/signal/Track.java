@@ -4,10 +4,12 @@ import dev.millrace.analysis.chart.ChartWriter;
 import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.report.ChannelCounter;
 import dev.millrace.analysis.report.Findings;
+import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Template;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +27,14 @@ final class Track {
   private final @Nullable ChartWriter chart;
 
   /// @param sign whether it is a vital sign, which has its chart already
-  Track(Channel channel, boolean sign, Template template, Output output, Findings findings) {
+  /// @param signs the figures of all vital signs
+  Track(
+      Channel channel,
+      boolean sign,
+      Map<String, Report.Sign> signs,
+      Template template,
+      Output output,
+      Findings findings) {
     this.channel = channel;
     this.sign = sign;
     this.decimals = NumberRows.decimals(channel.resolution());
@@ -34,8 +43,9 @@ final class Track {
         template
             .column(channel.name())
             .filter(one -> sign || one.unit().orElse(unit).equalsIgnoreCase(unit));
-    this.min = column.flatMap(Column::min).orElse(Double.NEGATIVE_INFINITY) - channel.halfStep();
-    this.max = column.flatMap(Column::max).orElse(Double.POSITIVE_INFINITY) + channel.halfStep();
+    Optional<Column> range = column.filter(one -> !sign || !hasOtherUnit(one, signs));
+    this.min = range.flatMap(Column::min).orElse(Double.NEGATIVE_INFINITY) - channel.halfStep();
+    this.max = range.flatMap(Column::max).orElse(Double.POSITIVE_INFINITY) + channel.halfStep();
     this.outside = column.flatMap(Column::outside).orElse(Column.Outside.DROP);
     this.noSignal =
         column
@@ -47,6 +57,14 @@ final class Track {
             .toArray();
     this.counter = findings.channel(channel.name(), unit);
     this.chart = sign ? null : new ChartWriter(output, findings.chartFile());
+  }
+
+  /// Whether the figures of a sign have values outside its range, as those in °F have.
+  private boolean hasOtherUnit(Column column, Map<String, Report.Sign> signs) {
+    Report.Sign found = signs.getOrDefault(channel.name(), signs.get(column.name()));
+    return found != null
+        && found.values().flagged() == 0
+        && found.values().mean().filter(mean -> !column.inRange(mean)).isPresent();
   }
 
   boolean mayReject() {

@@ -4,11 +4,13 @@ import dev.millrace.analysis.ecg.EcgAnalysis;
 import dev.millrace.analysis.io.CsvWriter;
 import dev.millrace.analysis.io.Output;
 import dev.millrace.analysis.report.Findings;
+import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.template.Template;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Analyses a recording with waveforms in one pass: counts, `cleaned.csv`, `rejects.csv`, charts,
@@ -44,11 +46,11 @@ final class Waveforms implements SignalReader.Frames {
   private final double[][] cells;
   private int batched;
 
-  /// @param signs the channels that were analysed as vital signs
+  /// @param signs the figures of the vital signs, if they could be analysed
   Waveforms(
       SignalReader reader,
       ChannelRoles roles,
-      List<Integer> signs,
+      Map<String, Report.Sign> signs,
       Template template,
       Output output,
       Findings findings)
@@ -63,8 +65,10 @@ final class Waveforms implements SignalReader.Frames {
     this.cleaned = template.writesCleaned() ? beginCleaned(channels, output) : null;
     this.rejects = output.csv("rejects.csv", "line", "reason", "text");
     this.tracks = new Track[channels.size()];
-    Arrays.setAll(
-        tracks, i -> new Track(channels.get(i), signs.contains(i), template, output, findings));
+    for (int i = 0; i < tracks.length; i++) {
+      boolean sign = !signs.isEmpty() && roles.signs().contains(i);
+      tracks[i] = new Track(channels.get(i), sign, signs, template, output, findings);
+    }
     this.rejecting = Arrays.stream(tracks).anyMatch(Track::mayReject);
     this.cells = new double[tracks.length][BATCH_ROWS];
     this.leads = roles.leads().stream().mapToInt(Integer::intValue).toArray();

@@ -143,9 +143,17 @@ final class SavedFilesTest {
     assertThat(Result.of(bytes).report().warnings()).isEmpty();
   }
 
-  @Test void aCellBeyondTheLastColumnIsRefusedBeforeItTakesMemory() throws IOException { assertThat(Result.of(workbook("<row r='1'><c r='ZZZZZZ1'><v>1</v></c></row>")).report().failure().orElseThrow()).contains("not a readable xlsx"); }
+  @Test
+  void aCellBeyondTheLastColumnIsRefusedBeforeItTakesMemory() throws IOException {
+    assertThat(
+            Result.of(workbook("<row r='1'><c r='ZZZZZZ1'><v>1</v></c></row>"))
+                .report()
+                .failure()
+                .orElseThrow())
+        .contains("not a readable xlsx");
+  }
 
-private static byte[] workbook(CharSequence rows) throws IOException {
+  private static byte[] workbook(CharSequence rows) throws IOException {
     String type = "application/vnd.openxmlformats-officedocument.spreadsheetml.";
     String relations = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
     Map<String, String> parts =

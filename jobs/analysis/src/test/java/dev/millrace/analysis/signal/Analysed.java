@@ -10,6 +10,7 @@ import dev.millrace.analysis.report.Report;
 import dev.millrace.analysis.template.Column;
 import dev.millrace.analysis.template.Template;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,13 @@ record Analysed(Report report, Map<String, byte[]> files) {
                 Optional.empty())),
         Optional.empty(),
         Optional.empty());
+  }
+
+  /// A file beside the tests. Its values are made up.
+  static Source resource(String name) throws IOException {
+    try (InputStream in = Analysed.class.getResourceAsStream(name)) {
+      return Source.of(name, Objects.requireNonNull(in).readAllBytes());
+    }
   }
 
   Source file(String name) {

@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.DoubleStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +26,7 @@ final class PublicRecordsTest {
       List.of("100", "103", "105", "119", "200", "203", "208");
   private static final double HERTZ = 360;
 
-  private record Variant(String name, double hertz, double gain) {}
+  private record Variant(String name, double hertz, double gain, int leads) {}
 
   private static final class Score {
     int reference;
@@ -35,7 +34,18 @@ final class PublicRecordsTest {
     int within150;
     int within50;
 
-    void add(double[] expected, double[] detected) {
+    int earlyReference;
+    int earlyFound;
+    int earlyRight;
+
+    void add(List<String> referenceRows, List<String> rows, double hertz) {
+      double[] earlyExpected = seconds(referenceRows, "[AaJSV]", HERTZ);
+      double[] earlyDetected = seconds(rows, "[SV]", hertz);
+      earlyReference += earlyExpected.length;
+      earlyFound += earlyDetected.length;
+      earlyRight += matches(earlyExpected, earlyDetected, 0.150);
+      double[] expected = seconds(referenceRows, ".", HERTZ);
+      double[] detected = seconds(rows, ".", hertz);
       reference += expected.length;
       found += detected.length;
       within150 += matches(expected, detected, 0.150);
@@ -52,15 +62,16 @@ final class PublicRecordsTest {
 
     @Override
     public String toString() {
-      return "%d | %d | %d | %.4f | %.4f | %.4f | %.4f |"
+      return "%d | %d | %d | %.4f | %.4f | %d | %d | %d |"
           .formatted(
               reference,
               reference - within150,
               found - within150,
               sensitivity(),
               predictivity(),
-              (double) within50 / reference,
-              (double) within50 / found);
+              earlyReference,
+              earlyReference - earlyRight,
+              earlyFound - earlyRight);
     }
   }
 
@@ -69,22 +80,22 @@ final class PublicRecordsTest {
   void findsTheBeatsOfTheArrhythmiaRecords() throws IOException {
     List<Variant> variants =
         List.of(
-            new Variant("all seven", HERTZ, 1),
-            new Variant("at 250 Hz", 250, 1),
-            new Variant("at 125 Hz", 125, 1),
-            new Variant("inverted", HERTZ, -1),
-            new Variant("a fifth of the gain", HERTZ, 0.2));
+            new Variant("all seven", HERTZ, 1, 2),
+            new Variant("the first lead alone", HERTZ, 1, 1),
+            new Variant("at 250 Hz", 250, 1, 2),
+            new Variant("at 125 Hz", 125, 1, 2),
+            new Variant("inverted", HERTZ, -1, 2),
+            new Variant("a fifth of the gain", HERTZ, 0.2, 2));
     List<Score> scores = variants.stream().map(_ -> new Score()).toList();
     for (String record : RECORDS) {
-      double[] lead = firstLead(record);
-      double[] expected =
-          seconds(Files.readAllLines(path("mitdb", record + ".beats.csv")).stream(), HERTZ);
+      double[] leads = bothLeads(record);
+      List<String> expected = Files.readAllLines(path("mitdb", record + ".beats.csv"));
       for (int i = 0; i < variants.size(); i++) {
-        double[] detected = detect(lead, variants.get(i));
-        scores.get(i).add(expected, detected);
+        List<String> detected = detect(leads, variants.get(i));
+        scores.get(i).add(expected, detected, variants.get(i).hertz());
         if (i == 0) {
           Score own = new Score();
-          own.add(expected, detected);
+          own.add(expected, detected, HERTZ);
           System.out.println("| " + record + " | " + own);
         }
       }
@@ -95,12 +106,14 @@ final class PublicRecordsTest {
     Score plain = scores.getFirst();
     assertThat(plain.reference).isEqualTo(17_452);
     assertThat(plain.sensitivity()).isGreaterThanOrEqualTo(0.9976);
-    assertThat(plain.predictivity()).isGreaterThanOrEqualTo(0.995);
+    assertThat(plain.predictivity()).isGreaterThanOrEqualTo(0.9965);
     for (Score score : scores) {
       assertThat(score.sensitivity()).isCloseTo(plain.sensitivity(), within(0.001));
       assertThat(score.predictivity()).isCloseTo(plain.predictivity(), within(0.001));
       assertThat((double) score.within50 / Math.max(score.reference, score.found))
           .isGreaterThan(0.985);
+      assertThat((double) score.earlyRight / Math.max(score.earlyReference, score.earlyFound))
+          .isGreaterThan(0.85);
     }
   }
 
@@ -126,8 +139,9 @@ final class PublicRecordsTest {
     assertThat(result.channel("SpO2").count()).isEqualTo(1573);
   }
 
-  /// The samples in steps of the converter. Reading them checks the header's checksums.
-  private static double[] firstLead(String record) throws IOException {
+  /// The samples of the two leads in turn, in steps of the converter. Reading them checks the
+  /// header's checksums.
+  private static double[] bothLeads(String record) throws IOException {
     DoubleStream.Builder lead = DoubleStream.builder();
     Recording files =
         Recording.of(List.of(source("mitdb", record + ".hea"), source("mitdb", record + ".dat")));
@@ -136,7 +150,7 @@ final class PublicRecordsTest {
             new SignalReader.Frames() {
               @Override
               public void frame(double seconds, double[] values) {
-                lead.add(values[0] * 200);
+                lead.add(values[0] * 200).add(values[1] * 200);
               }
 
               @Override
@@ -148,21 +162,31 @@ final class PublicRecordsTest {
   }
 
   /// Resamples by linear interpolation, and rounds to whole steps after the gain.
-  private static double[] detect(double[] lead, Variant variant) throws IOException {
+  private static List<String> detect(double[] leads, Variant variant) throws IOException {
     try (Output output = new Output(() -> {})) {
       EcgAnalysis ecg =
           new EcgAnalysis(
-              List.of("lead"), variant.hertz(), _ -> "", BuiltIn.STANDARD, output, new Findings());
-      for (int i = 0; i < (int) (lead.length * variant.hertz() / HERTZ); i++) {
+              List.of("I", "II").subList(0, variant.leads()),
+              variant.hertz(),
+              _ -> "",
+              BuiltIn.STANDARD,
+              output,
+              new Findings());
+      int frames = leads.length / 2;
+      double[] row = new double[variant.leads()];
+      for (int i = 0; i < (int) (frames * variant.hertz() / HERTZ); i++) {
         double place = i * HERTZ / variant.hertz();
-        int left = Math.min((int) place, lead.length - 2);
-        ecg.add(
-            Math.rint(
-                variant.gain() * (lead[left] + (place - left) * (lead[left + 1] - lead[left]))));
+        int left = Math.min((int) place, frames - 2);
+        for (int lead = 0, at = 2 * left; lead < row.length; lead++, at++) {
+          row[lead] =
+              Math.rint(
+                  variant.gain() * (leads[at] + (place - left) * (leads[at + 2] - leads[at])));
+        }
+        ecg.add(row);
       }
       ecg.finish();
       byte[] table = Objects.requireNonNull(output.files().get("beats.csv")).read().readAllBytes();
-      return seconds(new String(table, US_ASCII).lines(), variant.hertz());
+      return new String(table, US_ASCII).lines().toList();
     }
   }
 
@@ -182,9 +206,10 @@ final class PublicRecordsTest {
     return count;
   }
 
-  private static double[] seconds(Stream<String> table, double hertz) {
-    return table
+  private static double[] seconds(List<String> table, String labels, double hertz) {
+    return table.stream()
         .skip(1)
+        .filter(row -> row.split(",", -1)[1].matches(labels))
         .mapToDouble(row -> Long.parseLong(row.substring(0, row.indexOf(','))) / hertz)
         .toArray();
   }

@@ -15,10 +15,21 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class WfdbTest {
   @ParameterizedTest
-  @CsvSource({"16, 6400 0080 feff, -32670", "212, 648000 fe0f, -1950", "80, e4 00 7e, -30"})
+  @CsvSource({
+    "16, 6400 0080 feff, -32670",
+    "212, 648000 fe0f, -1950",
+    "80, e4 00 7e, -30",
+    "24, 640000 000080 feffff, 98",
+    "32, 64000000 00000080 feffffff, 98",
+    "61, 0064 8000 fffe, -32670",
+    "160, 6480 0000 fe7f, -32670",
+    "310, c8f0 00fc, -414",
+    "311, 6400e83f, -414"
+  })
   void readsEachFormatWithItsInvalidSampleAndChecksum(int format, String bytes, int checksum)
       throws IOException {
     String header =
@@ -31,6 +42,49 @@ final class WfdbTest {
     assertThat(result.report().start()).contains("2001-04-03T00:01:02.5");
     assertThat(result.channel("=Left arm").missing()).isEqualTo(1);
     assertThat(result.channel("=Left arm").mean()).contains(0.255);
+  }
+
+  @Test
+  void addsDifferencesToTheFirstValueOfEachSignal() throws IOException {
+    Analysed result =
+        Analysed.of(
+            text("r.hea", "r 2 20\nr.dat 8 1/u 12 0 500\nr.dat 8 1/u 12 0 -9"),
+            hex("r.dat", "0000 8001"));
+    assertThat(result.lines("cleaned.csv")).endsWith("0,500,-9", "0.05,372,-8");
+  }
+
+  /// The reference encoder has written the files.
+  @ParameterizedTest
+  @ValueSource(ints = {8, 16, 24})
+  void readsFlacUpToItsFirstDamagedBlock(int bits) throws IOException {
+    Source header = text("r.hea", "r 2 20 500" + ("\nr.dat " + (500 + bits) + "x2 1/u").repeat(2));
+    byte[] flac = Analysed.resource("sine-" + bits + ".flac").bytes(0, 10_000);
+    List<String> rows = Analysed.of(header, Source.of("r.dat", flac)).lines("cleaned.csv");
+    assertThat(rows).hasSize(1001);
+    for (int i = 0; i < 1000; i++) {
+      long first = i < 200 ? 7 : Math.round(Math.sin(i / 9.0) * (1 << (bits - 2))) + i * i % 5;
+      assertThat(rows.get(i + 1)).endsWith("," + first + "," + (first + i % 3));
+    }
+    for (int at = 0; at < flac.length; at += 17) {
+      byte[] bad = flac.clone();
+      bad[at] ^= (byte) (1 << (at % 8));
+      try {
+        Analysed result = Analysed.of(header, Source.of("r.dat", bad));
+        int kept = (int) result.report().kept();
+        assertThat(result.lines("cleaned.csv")).isEqualTo(rows.subList(0, kept + 1));
+        assertThat(result.report().warnings().isEmpty()).isEqualTo(kept == 1000);
+      } catch (BadRecording e) {
+        assertThat(e).hasMessageStartingWith("r.");
+      }
+    }
+  }
+
+  @Test
+  void aGainOfZeroGivesStepsAndAWarning() throws IOException {
+    Analysed result =
+        Analysed.of(text("r.hea", "r 1 20\nr.dat 80 0/mmHg 8 0 0 100 0 ABP"), hex("r.dat", "e4"));
+    assertThat(result.lines("cleaned.csv")).containsExactly("Time [s],ABP [adu]", "0,100");
+    assertThat(result.report().warnings()).anyMatch(text -> text.contains("ABP is uncalibrated"));
   }
 
   @Test

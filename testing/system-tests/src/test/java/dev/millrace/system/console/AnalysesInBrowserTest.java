@@ -48,6 +48,9 @@ final class AnalysesInBrowserTest extends AbstractConsoleTest {
     window.press("Analyse");
     window.press("Start the analysis");
     window.see("55 of 55 recordings analysed");
+    window.see("HR is over 100 in 100 % of its values");
+    window.page().locator(".toast").waitFor(Window.gone());
+    window.check("cohort");
 
     window.follow("bidmc_01_Numerics.csv");
     window.see("481 of 481 rows were kept");
@@ -120,6 +123,10 @@ final class AnalysesInBrowserTest extends AbstractConsoleTest {
     window.check("ecg");
     window.press("1 s");
     window.see("08:00:44.5 to 1 Jan 08:00:45.5");
+    window.press("Next early beat");
+    window.see("to 1 Jan 08:01:");
+    window.press("1 Jan 2025, 08:06:40");
+    window.see("08:06:35 to 1 Jan 08:06:45");
   }
 
   private void analyseOwnFiles(Window window) throws IOException {

@@ -175,6 +175,8 @@ final class OldAccessTest {
     assertThat(again.status()).as(again.err()).isZero();
     assertThat(Files.readString(curl.cli().work().resolve("again/bed/report.json")))
         .containsPattern("\"template\" ?: ?\"ward\"")
+        .as("the earlier build's answer is not reused")
+        .contains("\"burden\"")
         .containsPattern("\"kept\" ?: ?20");
   }
 

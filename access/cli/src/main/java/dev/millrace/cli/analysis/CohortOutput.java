@@ -1,0 +1,67 @@
+package dev.millrace.cli.analysis;
+
+import dev.millrace.analysis.cohort.CohortTable;
+import dev.millrace.analysis.cohort.Summaries;
+import dev.millrace.analysis.io.Source;
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.run.Recordings;
+import dev.millrace.analysis.run.StoredSource;
+import dev.millrace.cli.command.Session;
+import dev.millrace.client.operation.CohortOperations.PersonSummary;
+import dev.millrace.client.operation.CohortOperations.RecordingSummary;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The `cohort.csv` of one command. Not thread-safe.
+final class CohortOutput {
+  private final Map<String, RecordingSummary> summaries = new HashMap<>();
+  private final Map<String, String> failures = new HashMap<>();
+
+  void add(String name, Report report) {
+    summaries.put(name, Summaries.of(report));
+  }
+
+  void addFailure(String name, String failure) {
+    failures.put(name, failure);
+  }
+
+  /// Why a recording that is done needs a look.
+  Optional<String> firstReason(String name) {
+    return Stream.ofNullable(summaries.get(name))
+        .filter(summary -> summary.failure().isEmpty())
+        .flatMap(summary -> summary.persons().stream())
+        .max(Comparator.comparingDouble(PersonSummary::priority))
+        .flatMap(person -> person.reasons().stream().findFirst());
+  }
+
+  void write(List<Recordings.Found> recordings, AnalysisFolder folder, Session session) {
+    if (folder.find(CohortTable.FILE).filter(file -> !CohortTable.isTable(file)).isPresent()) {
+      session.remark(
+          "cohort.csv: the folder has another file of this name, which stays: rename it to get the table");
+      return;
+    }
+    CohortTable table = new CohortTable();
+    for (Recordings.Found recording : recordings) {
+      Source main = recording.files().getFirst();
+      RecordingSummary summary =
+          summaries.computeIfAbsent(
+              recording.name(),
+              name -> Summaries.failed(main.name(), failures.getOrDefault(name, "")));
+      table.add(recording.name(), parent(main), main.name(), summary);
+    }
+    folder.put(CohortTable.FILE, table.toCsv());
+  }
+
+  private static String parent(Source file) {
+    String path =
+        file instanceof StoredSource stored
+            ? stored.ref().bucket() + "/" + stored.ref().key()
+            : ((LocalSource) file).path().toAbsolutePath().toString();
+    int end = path.lastIndexOf('/');
+    return path.substring(path.lastIndexOf('/', end - 1) + 1, end);
+  }
+}

@@ -1,0 +1,115 @@
+package dev.millrace.console.analyses;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.analysis.cohort.Summaries;
+import dev.millrace.client.operation.CohortOperations.PersonSummary;
+import dev.millrace.client.operation.CohortOperations.RecordingSummary;
+import dev.millrace.client.operation.CohortOperations.SignSummary;
+import dev.millrace.console.frame.Formats;
+import dev.millrace.console.frame.Url;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// One line of the list: one person of a recording, or a recording without a result.
+///
+/// @param index of the person in the report
+public record CohortLine(RecordingRow recording, int index, Optional<PersonSummary> person) {
+  private static final int SHOWN_REASONS = 2;
+
+  static Stream<CohortLine> of(RecordingRow recording) {
+    List<PersonSummary> persons =
+        recording.outcome().map(RecordingSummary::persons).orElse(List.of());
+    return persons.isEmpty()
+        ? Stream.of(new CohortLine(recording, 0, Optional.empty()))
+        : IntStream.range(0, persons.size())
+            .mapToObj(i -> new CohortLine(recording, i, Optional.of(persons.get(i))));
+  }
+
+  public String key() {
+    return recording.file().key().value();
+  }
+
+  /// The line as a part of an `id`. htmx puts ids into selectors without escaping them.
+  public String elementId() {
+    return HexFormat.of().formatHex(key().getBytes(UTF_8)) + "-" + index;
+  }
+
+  public String url() {
+    return index == 0 ? recording.url() : Url.of(recording.url(), "person", index);
+  }
+
+  public String personName() {
+    return person.map(PersonSummary::name).orElse("");
+  }
+
+  double priority() {
+    return person.map(PersonSummary::priority).orElse(0.0);
+  }
+
+  public boolean needsLook() {
+    return recording.state() == RecordingRow.State.DONE && priority() > 0;
+  }
+
+  /// Whole sentences on what was found.
+  public String result(Formats formats) {
+    List<String> reasons = person.map(PersonSummary::reasons).orElse(List.of());
+    List<String> sentences = new ArrayList<>();
+    reasons.stream().limit(SHOWN_REASONS).map(Figures::sentence).forEach(sentences::add);
+    if (reasons.size() > SHOWN_REASONS) {
+      sentences.add(formats.count(reasons.size() - SHOWN_REASONS, "more reason") + ".");
+    }
+    if (reasons.isEmpty() && person.isPresent()) {
+      sentences.add("Nothing stands out.");
+    }
+    recording
+        .summary()
+        .filter(one -> one.failure().isEmpty() && one.kept() < one.rowsIn())
+        .map(one -> formats.number(one.kept()) + " of " + formats.count(one.rowsIn(), "row"))
+        .ifPresent(rows -> sentences.add(rows + " kept."));
+    sentences.add(recording.note());
+    return String.join(" ", sentences).strip();
+  }
+
+  /// Its date and time to the minute, if the recording has a calendar.
+  public Optional<String> start() {
+    return Timeline.of(person.flatMap(PersonSummary::from))
+        .start()
+        .map(time -> time.withSecond(0).withNano(0).toString().replace('T', ' '));
+  }
+
+  public Optional<Double> seconds() {
+    return person.flatMap(PersonSummary::seconds);
+  }
+
+  public Optional<Double> coverage() {
+    return person.flatMap(PersonSummary::coverage);
+  }
+
+  /// The one figure that the list shows of a sign.
+  public Optional<Double> figure(String sign) {
+    String name =
+        switch (sign) {
+          case Summaries.ECG -> "mean_rate";
+          case Summaries.NEWS2 -> "highest";
+          default -> "mean";
+        };
+    return sign(sign).map(one -> one.figures().get(name));
+  }
+
+  public String unit(String sign) {
+    return sign(sign).map(one -> sign.equals(Summaries.ECG) ? "/min" : one.unit()).orElse("");
+  }
+
+  Stream<SignSummary> signs() {
+    return person.stream().flatMap(one -> one.signs().stream());
+  }
+
+  private Optional<SignSummary> sign(String name) {
+    return signs().filter(sign -> sign.name().equals(name)).findFirst();
+  }
+}

@@ -1,0 +1,31 @@
+@import dev.millrace.console.analyses.Figures
+@param dev.millrace.console.frame.Visit visit
+@param dev.millrace.console.analyses.ResultPages.View view
+!{var events = view.events();}
+!{var shown = events.shown();}
+!{var timeline = view.timeline();}
+!{var charts = !view.groups().isEmpty();}
+<section class="card" aria-labelledby="events">
+  <div class="card__head">
+    <h2 id="events">Episodes and events</h2>
+    <p class="muted small">
+      @if(events.count() > shown.size())The ${shown.size()} longest of ${visit.formats().number(events.count())}.@endif
+      @for(var file : events.unreadable())${file} could not be read to its end. @endfor
+      @if(charts)Choose a time to see it in the charts.@endif
+    </p>
+  </div>
+  <div class="scroll events" tabindex="0" role="group" aria-label="List of episodes and events">
+    <table class="table table--dense">
+      <thead><tr><th scope="col">From</th><th class="num" scope="col">Length</th><th scope="col">What</th></tr></thead>
+      <tbody>
+        @for(var event : shown)
+          <tr>
+            <th scope="row">@if(charts)<button type="button" data-jump="${event.fromSeconds()}" data-seconds="${event.seconds()}">${timeline.at(event.fromSeconds())}</button>@else${timeline.at(event.fromSeconds())}@endif</th>
+            <td class="num">${Figures.duration(event.seconds())}</td>
+            <td>${event.text()}</td>
+          </tr>
+        @endfor
+      </tbody>
+    </table>
+  </div>
+</section>

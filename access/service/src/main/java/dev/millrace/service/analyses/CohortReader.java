@@ -1,0 +1,89 @@
+package dev.millrace.service.analyses;
+
+import dev.millrace.analysis.cohort.Summaries;
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.run.Analyses;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.AnalysisOperations.OfResult;
+import dev.millrace.client.operation.CohortOperations;
+import dev.millrace.client.operation.CohortOperations.RecordingSummaries;
+import dev.millrace.client.operation.CohortOperations.RecordingSummary;
+import dev.millrace.service.audit.Audit;
+import dev.millrace.service.guard.Guard;
+import dev.millrace.service.records.Handlers;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// Sums up the reports that a caller may read. The caller gets no report, so the audit log has no
+/// downloads: it names the folder whose figures were listed. Thread-safe.
+public final class CohortReader {
+  /// Of all persons in one answer. Each takes about 1 KiB of memory.
+  private static final int MOST_SIGNS = 50_000;
+
+  private final Guard guard;
+  private final Audit audit;
+  private final Millrace engine;
+
+  /// @param engine without a check of rights
+  public CohortReader(Guard guard, Audit audit, Millrace engine) {
+    this.guard = guard;
+    this.audit = audit;
+    this.engine = engine;
+  }
+
+  public void addTo(Handlers handlers) {
+    handlers.add(CohortOperations.SUMMARISE_ANALYSES, this::summarise);
+  }
+
+  private RecordingSummaries summarise(Caller caller, CohortOperations.OfResults request) {
+    if (request.results().size() > CohortOperations.MOST_RESULTS) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT, "results: more than 1,000: ask for them in several calls");
+    }
+    Map<String, RecordingSummary> byResult = new LinkedHashMap<>();
+    Map<String, String> folders = new LinkedHashMap<>();
+    int signs = 0;
+    int answered = 0;
+    while (answered < request.results().size() && signs < MOST_SIGNS) {
+      OfResult result = request.results().get(answered++);
+      Optional<RecordingSummary> summary = summary(caller, result);
+      if (summary.isPresent()) {
+        String place = result.bucket() + "/" + result.path();
+        byResult.put(place, summary.get());
+        folders.merge(result.bucket().value(), place + "/", CohortReader::sharedFolder);
+        signs += summary.get().persons().stream().mapToInt(one -> 1 + one.signs().size()).sum();
+      }
+    }
+
+    folders.values().forEach(folder -> audit.record(caller, "list-figures", folder));
+    return new RecordingSummaries(byResult, answered);
+  }
+
+  private Optional<RecordingSummary> summary(Caller caller, OfResult result) {
+    if (!guard.may(caller, Right.READ, result.bucket(), result.path() + "/" + Report.FILE)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(
+          Summaries.of(Analyses.report(engine.files(), result.bucket(), result.path().value())));
+    } catch (MillraceException e) {
+      return switch (e.code()) {
+        case NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION, INVALID_ARGUMENT -> Optional.empty();
+        default -> throw e;
+      };
+    }
+  }
+
+  private static String sharedFolder(String one, String other) {
+    String shared = one;
+    while (!other.startsWith(shared)) {
+      shared = shared.substring(0, shared.lastIndexOf('/', shared.length() - 2) + 1);
+    }
+    return shared;
+  }
+}

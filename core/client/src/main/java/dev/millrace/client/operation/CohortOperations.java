@@ -1,0 +1,68 @@
+package dev.millrace.client.operation;
+
+import static dev.millrace.client.access.Permission.SIGNED_IN;
+
+import dev.millrace.client.operation.AnalysisOperations.OfResult;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The main figures of many analyses, as `cohort.csv` has them.
+public final class CohortOperations {
+  /// One call takes at most this many results.
+  public static final int MOST_RESULTS = 1000;
+
+  /// The results to sum up. The audit log gets one entry for each bucket.
+  public record OfResults(List<OfResult> results) {}
+
+  /// The summaries by `BUCKET/PATH`. A result is left out if it has no report that the caller may
+  /// read.
+  ///
+  /// @param answered how many of the results, from the first on, fitted into this answer
+  public record RecordingSummaries(Map<String, RecordingSummary> byResult, int answered) {}
+
+  /// What the report of one recording says in short.
+  ///
+  /// @param file the name of its main file
+  /// @param failure why it could not be analysed
+  /// @param persons at least one, which has no name if the recording names no one
+  public record RecordingSummary(
+      String file,
+      Optional<String> failure,
+      long rowsIn,
+      long kept,
+      List<String> warnings,
+      List<PersonSummary> persons) {}
+
+  /// The figures of one person in one recording.
+  ///
+  /// @param from a date and time, or seconds if the recording has no calendar
+  /// @param coverage the share of the time that has values, from 0 to 1
+  /// @param priority 0 if nothing needs a look. Higher ones come first
+  /// @param reasons why it needs a look, the most important one first
+  public record PersonSummary(
+      String name,
+      Optional<String> from,
+      Optional<String> to,
+      Optional<Double> seconds,
+      Optional<Double> coverage,
+      double priority,
+      List<String> reasons,
+      List<SignSummary> signs) {}
+
+  /// The figures of a vital sign, of the `ECG` or of `NEWS2`, by their names in `cohort.csv`.
+  public record SignSummary(String name, String unit, Map<String, Double> figures) {}
+
+  public static final Operation<OfResults, RecordingSummaries> SUMMARISE_ANALYSES =
+      Operation.of(
+          "summarise-analyses",
+          "POST /analysis-summaries",
+          SIGNED_IN,
+          OfResults.class,
+          RecordingSummaries.class,
+          "Gives the main figures of analyses, and says which need a look");
+
+  static final List<Operation<?, ?>> ALL = List.of(SUMMARISE_ANALYSES);
+
+  private CohortOperations() {}
+}

@@ -1,0 +1,123 @@
+package dev.millrace.analysis.cohort;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import dev.millrace.analysis.io.CsvWriter;
+import dev.millrace.analysis.io.Source;
+import dev.millrace.client.operation.CohortOperations.PersonSummary;
+import dev.millrace.client.operation.CohortOperations.RecordingSummary;
+import dev.millrace.client.operation.CohortOperations.SignSummary;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Collects `cohort.csv`: one row for each recording and person. Not thread-safe.
+public final class CohortTable {
+  public static final String FILE = "cohort.csv";
+
+  /// The signs of the most rows have columns. Spreadsheets open no table of more than 16,384.
+  private static final int MOST_SIGNS = 500;
+
+  private static final String HEADER =
+      "recording,folder,file,person,state,from,to,seconds,coverage,needs_look,reasons,warnings,"
+          + "rows_in,rows_kept";
+  private static final String UNIT = "unit";
+
+  private record Entry(String name, String folder, String file, RecordingSummary summary) {}
+
+  /// The figures that any row has for one sign.
+  private static final class Columns {
+    final Set<String> figures = new LinkedHashSet<>();
+    int rows;
+  }
+
+  private final List<Entry> entries = new ArrayList<>();
+  private final Map<String, Columns> signs = new LinkedHashMap<>();
+
+  /// Whether a file is such a table, and not a list of someone's own with the same name.
+  public static boolean isTable(Source file) {
+    return Arrays.equals(file.bytes(0, HEADER.length()), HEADER.getBytes(US_ASCII));
+  }
+
+  public int rows() {
+    return entries.stream().mapToInt(entry -> entry.summary.persons().size()).sum();
+  }
+
+  /// Adds a recording.
+  ///
+  /// @param parent the name of the folder that has its files. It is shown if `name` has no folders
+  public void add(String name, String parent, String file, RecordingSummary summary) {
+    int slash = name.lastIndexOf('/');
+    entries.add(new Entry(name, slash < 0 ? parent : name.substring(0, slash), file, summary));
+    for (PersonSummary person : summary.persons()) {
+      for (SignSummary sign : person.signs()) {
+        Columns columns = signs.computeIfAbsent(sign.name(), _ -> new Columns());
+        if (!sign.unit().isEmpty()) {
+          columns.figures.add(UNIT);
+        }
+        columns.figures.addAll(sign.figures().keySet());
+        columns.rows++;
+      }
+    }
+  }
+
+  public byte[] toCsv() {
+    List<String> columns =
+        signs.entrySet().stream()
+            .sorted((one, other) -> other.getValue().rows - one.getValue().rows)
+            .limit(MOST_SIGNS)
+            .flatMap(sign -> sign.getValue().figures.stream().map(it -> sign.getKey() + "_" + it))
+            .toList();
+    var bytes = new ByteArrayOutputStream();
+    CsvWriter table = new CsvWriter(bytes);
+    try {
+      List.of(HEADER.split(",", -1)).forEach(table::text);
+      columns.forEach(table::text);
+      table.endRow();
+      for (Entry entry : entries) {
+        for (PersonSummary person : entry.summary.persons()) {
+          write(table, entry, person, columns);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteArray();
+  }
+
+  private static void write(
+      CsvWriter table, Entry entry, PersonSummary person, List<String> columns) throws IOException {
+    RecordingSummary summary = entry.summary;
+    table
+        .text(entry.name)
+        .text(entry.folder)
+        .text(entry.file)
+        .text(person.name())
+        .text(summary.failure().isPresent() ? "failed" : "done")
+        .text(person.from().orElse(""))
+        .text(person.to().orElse(""))
+        .number(person.seconds().orElse(Double.NaN))
+        .number(person.coverage().orElse(Double.NaN))
+        .text(person.reasons().isEmpty() ? "no" : "yes")
+        .text(String.join(" | ", person.reasons()))
+        .text(String.join(" | ", summary.warnings()))
+        .number(summary.rowsIn())
+        .number(summary.kept());
+    Map<String, String> cells = new HashMap<>();
+    for (SignSummary sign : person.signs()) {
+      cells.put(sign.name() + "_" + UNIT, sign.unit());
+      sign.figures()
+          .forEach((name, value) -> cells.put(sign.name() + "_" + name, CsvWriter.plain(value)));
+    }
+    columns.forEach(column -> table.text(cells.getOrDefault(column, "")));
+    table.endRow();
+  }
+}

@@ -1,0 +1,204 @@
+package dev.millrace.analysis.cohort;
+
+import dev.millrace.analysis.report.EcgSummary;
+import dev.millrace.analysis.report.Findings;
+import dev.millrace.analysis.report.RecordingClock;
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.report.Report.Burden;
+import dev.millrace.client.operation.CohortOperations.PersonSummary;
+import dev.millrace.client.operation.CohortOperations.RecordingSummary;
+import dev.millrace.client.operation.CohortOperations.SignSummary;
+import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Reduces a report to the figures that a table of many recordings shows.
+public final class Summaries {
+  public static final String ECG = "ECG";
+  public static final String NEWS2 = "NEWS2";
+
+  private Summaries() {}
+
+  public static RecordingSummary of(Report report) {
+    List<PersonSummary> persons =
+        report.persons().isEmpty()
+            ? List.of(of(report, Optional.empty()))
+            : report.persons().stream().map(person -> of(report, Optional.of(person))).toList();
+    return new RecordingSummary(
+        report.file(),
+        report.failure(),
+        report.rowsIn(),
+        report.kept(),
+        report.warnings(),
+        persons);
+  }
+
+  /// The figures of a person, or without one those of a recording that has only waveforms.
+  public static PersonSummary of(Report report, Optional<Report.Person> person) {
+    DoubleSummaryStatistics charted = new DoubleSummaryStatistics();
+    if (person.flatMap(Report.Person::seconds).isEmpty()) {
+      String name = person.map(Report.Person::name).orElse("");
+      for (Report.Chart chart : report.charts()) {
+        if (chart.person().equals(name)) {
+          charted.accept(chart.fromSeconds());
+          charted.accept(chart.toSeconds());
+        }
+      }
+    }
+    var period = Optional.of(charted).filter(times -> times.getCount() > 0);
+    RecordingClock clock = RecordingClock.of(report.start());
+    Attention attention = Attention.of(report, person);
+    return new PersonSummary(
+        person.map(Report.Person::name).orElse(""),
+        period
+            .map(times -> clock.at(times.getMin()))
+            .or(() -> person.flatMap(Report.Person::from).map(clock::rewrite)),
+        period
+            .map(times -> clock.at(times.getMax()))
+            .or(() -> person.flatMap(Report.Person::to).map(clock::rewrite)),
+        period
+            .map(times -> round(times.getMax() - times.getMin()))
+            .or(() -> person.flatMap(Report.Person::seconds)),
+        coverage(report, person),
+        attention.priority(),
+        attention.reasons(),
+        signs(report, person));
+  }
+
+  /// A recording whose job has left no report.
+  public static RecordingSummary failed(String file, String failure) {
+    return of(new Findings().report(file, "", Optional.of(failure), List.of()));
+  }
+
+  /// Whether a sign has limits, or is the ECG or a score.
+  public static boolean isJudged(SignSummary sign) {
+    return Stream.of("low_limit", "high_limit", "beats", "highest")
+        .anyMatch(sign.figures()::containsKey);
+  }
+
+  /// Whether a report lacks the burden of its signs or the quality of its ECG, as those of release
+  /// 0.2.0 do.
+  public static boolean isOutdated(Report report) {
+    return report.ecg().filter(ecg -> ecg.quality().isEmpty()).isPresent()
+        || report.persons().stream().limit(1).anyMatch(person -> person.from().isEmpty());
+  }
+
+  /// The share of a person's time in which a sign has no gap.
+  static double coverage(Report.Person person, Report.Sign sign) {
+    return person
+        .seconds()
+        .filter(seconds -> seconds > 0 && sign.values().count() > 0)
+        .map(seconds -> Math.max(0, 1 - sign.gapSeconds() / seconds))
+        .orElseGet(() -> keptShare(sign.values()));
+  }
+
+  /// The mean over the ECG and the signs that have values. Without any, that over all channels.
+  private static Optional<Double> coverage(Report report, Optional<Report.Person> person) {
+    DoubleSummaryStatistics shares = new DoubleSummaryStatistics();
+    report.ecg().flatMap(EcgSummary::quality).ifPresent(ecg -> shares.accept(ecg.usableShare()));
+    person.ifPresent(one ->
+        one.signs().values().stream()
+            .filter(sign -> sign.values().count() > 0)
+            .forEach(sign -> shares.accept(coverage(one, sign))));
+    if (shares.getCount() == 0 && person.isEmpty()) {
+      report.channels().values().forEach(values -> shares.accept(keptShare(values)));
+    }
+    return report.failure().isPresent()
+        ? Optional.empty()
+        : Optional.of(round(shares.getAverage()));
+  }
+
+  private static double keptShare(Report.Channel values) {
+    return (double) values.count()
+        / Math.max(1, values.count() + values.missing() + values.dropped());
+  }
+
+  private static List<SignSummary> signs(Report report, Optional<Report.Person> person) {
+    List<SignSummary> signs = new ArrayList<>();
+    person.ifPresent(one ->
+        one.signs()
+            .forEach((name, sign) -> {
+              if (sign.values().count() + sign.values().dropped() > 0) {
+                signs.add(figures(one, sign).of(name, sign.values().unit()));
+              }
+            }));
+    person
+        .flatMap(Report.Person::news2)
+        .filter(scores -> scores.highest().or(scores::highestAtLeast).isPresent())
+        .map(scores ->
+            new Figures()
+                .put("highest", scores.highest())
+                .put("highest_at_least", scores.highestAtLeast()))
+        .ifPresent(figures -> signs.add(figures.of(NEWS2, "")));
+    report.ecg().ifPresent(ecg -> signs.add(figures(ecg).of(ECG, "")));
+    return signs;
+  }
+
+  private static Figures figures(Report.Person person, Report.Sign sign) {
+    Optional<Burden> burden = sign.burden();
+    return new Figures()
+        .put("count", sign.values().count())
+        .put("coverage", Optional.of(coverage(person, sign)))
+        .put("mean", sign.values().mean())
+        .put("min", sign.values().min())
+        .put("max", sign.values().max())
+        .put("trend_per_hour", sign.trendPerHour())
+        .put("episodes", sign.episodes())
+        .put("low_limit", burden.flatMap(Burden::low))
+        .put("minutes_below", burden.flatMap(Burden::minutesBelow))
+        .put("area_below", burden.flatMap(Burden::areaBelow))
+        .put("high_limit", burden.flatMap(Burden::high))
+        .put("minutes_above", burden.flatMap(Burden::minutesAbove))
+        .put("area_above", burden.flatMap(Burden::areaAbove))
+        .put("desaturations3_per_hour", burden.flatMap(Burden::desaturations3PerHour))
+        .put("desaturations4_per_hour", burden.flatMap(Burden::desaturations4PerHour));
+  }
+
+  private static Figures figures(EcgSummary ecg) {
+    Optional<EcgSummary.Quality> quality = ecg.quality();
+    EcgSummary.Variability variability = ecg.variability();
+    return new Figures()
+        .put("beats", ecg.beats())
+        .put("mean_rate", ecg.meanRate())
+        .put("early_beats", ecg.earlyBeats())
+        .put("fast_runs", quality.map(EcgSummary.Quality::fastRuns))
+        .put("usable_share", quality.map(EcgSummary.Quality::usableShare))
+        .put("left_out_share", quality.map(EcgSummary.Quality::leftOutShare))
+        .put("irregular_share", quality.map(EcgSummary.Quality::irregularShare))
+        .put("paced_share", quality.map(EcgSummary.Quality::pacedShare))
+        .put("sdnn_ms", variability.sdnnMillis())
+        .put("rmssd_ms", variability.rmssdMillis())
+        .put("pnn50", variability.pnn50())
+        .put("sd1_ms", variability.sd1Millis())
+        .put("sd2_ms", variability.sd2Millis())
+        .put("lf", variability.lf())
+        .put("hf", variability.hf())
+        .put("lf_hf", variability.lfHf());
+  }
+
+  private static double round(double value) {
+    return Math.abs(value) < 1e9 ? Math.rint(value * 1e6) / 1e6 : value;
+  }
+
+  /// The figures of a sign that are present, in order.
+  private static final class Figures {
+    private final Map<String, Double> byName = new LinkedHashMap<>();
+
+    Figures put(String name, long count) {
+      return put(name, Optional.of(count));
+    }
+
+    Figures put(String name, Optional<? extends Number> value) {
+      value.ifPresent(number -> byName.put(name, round(number.doubleValue())));
+      return this;
+    }
+
+    SignSummary of(String name, String unit) {
+      return new SignSummary(name, unit, byName);
+    }
+  }
+}
