@@ -1,5 +1,7 @@
 package dev.millrace.system.console;
 
+import dev.millrace.system.process.Cli;
+import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.options.AriaRole;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,34 +15,47 @@ import org.junit.jupiter.api.io.TempDir;
 final class BackupInBrowserTest extends AbstractConsoleTest {
 
   @Test
-  void anAdministratorSetsUpABackupAndSeesItFail(@TempDir Path disk) throws IOException {
-    try (Window window = firstRun()) {
+  void anAdministratorSetsUpABackupSeesItFailAndConfirmsARestore(@TempDir Path disk) throws Exception {
+    String key;
+try (Window window = firstRun()) {
       window.follow("Backup");
       window.seePage("Backup");
       window.see("There is no backup.");
-      window.check("backup-none");
+      window.checkBothWidths("backup-none");
       window.press("Back up to an S3 server");
       window.see("Secret key");
-      window.check("backup-s3");
+      window.checkBothWidths("backup-s3");
       window.press("Cancel");
       window.press("Back up to a folder");
       window.fill("Folder", disk.resolve("millrace").toString());
       window.press("Add the target");
       window.find(AriaRole.CHECKBOX, "I have saved the key away from this machine").check();
-      window.check("backup-key");
+      key = window.page().locator("#copy").inputValue(); window.checkBothWidths("backup-key");
       window.press("Make the first backup");
       window.see("The last good backup is");
-      window.check("backup");
+      window.checkBothWidths("backup");
       window.press("Snapshots");
       window.see("00000001-");
-      window.check("backup-snapshots");
+      window.checkBothWidths("backup-snapshots");
       window.press("Close");
       Files.move(disk.resolve("millrace"), disk.resolve("unplugged"));
       window.press("Back up now");
       window.see("is plugged in and mounted");
       window.follow("Backup");
       window.see("Needs attention");
-      window.check("backup-failed");
+      window.checkBothWidths("backup-failed");
     }
+killNode();
+Cli.Result restored = cli.shell("rm -r home && echo " + key + " | $MILLRACE backup restore " + disk + "/unplugged --recovery-key-stdin && $MILLRACE users enable admin");
+assertThat(restored.status()).as(restored.err()).isZero();
+restartNode();
+try (Window window = stranger()) {
+window.open("/backup");
+window.signIn(ADMINISTRATOR, PASSWORD);
+window.see("This store is paused");
+window.checkBothWidths("backup-paused");
+window.press("Confirm the restore");
+window.see("The pause has ended.");
+}
   }
 }
