@@ -3,9 +3,10 @@
 @param dev.millrace.console.files.EraseDialog.View view
 !{var erasure = view.erasure();}
 !{var asks = erasure.dryRun();}
+!{var backedUp = erasure.remains().stream().anyMatch(it -> it.kind().equals("backup"));}
 !{var folder = view.selection().folder();}
 !{var name = visit.formats().name(view.selection().firstName());}
-@template.frame.dialog(title = asks ? "Erase " + name + "?" : erasure.complete() ? "Erased " + name : "Some of " + name + " can still be read", action = asks ? folder.url("/erase") : null, submit = "Erase for good", danger = true, next = asks ? null : folder.url(), content = @`
+@template.frame.dialog(title = asks ? "Erase " + name + "?" : erasure.complete() ? "Erased " + name + (backedUp ? ", but not yet from the backups" : "") : "Some of " + name + " can still be read", action = asks ? folder.url("/erase") : null, submit = "Erase for good", danger = true, next = asks ? null : folder.url(), content = @`
   @if(asks)
     @template.files.selected(view.selection())
     <input type="hidden" name="until" value="${erasure.storedUntilMillis()}">

@@ -1,13 +1,14 @@
 package dev.millrace.node;
 
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import java.nio.file.Path;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Stored data opens: the folder `backup-1` is a target that release 0.3.0 wrote. It never changes.
 final class BackupFormatTest {
@@ -25,9 +26,11 @@ final class BackupFormatTest {
     shell.useKey("GMPFT2W-WRQYCC1-BAE2MHC-WS654PD-GW066F3-SS232V5-GZWRAW2-1RBGKBY");
     assertThat(shell.ok("backup verify usb KEY")).contains("2 snapshots", "no damage");
 
-    assertThat(shell.ok("backup restore usb KEY --snapshot 00000001-c728a390")).contains("erased since the snapshot are left out (1)");
+    assertThat(shell.ok("backup restore usb KEY --snapshot 00000001-c728a390"))
+        .contains("erased since the snapshot are left out (1)");
 
-    assertThat(shell.ok("cat lab/numbers").lines()).isEqualTo(IntStream.rangeClosed(1, 14_000).mapToObj(Integer::toString).toList());
+    assertThat(shell.ok("cat lab/numbers").lines())
+        .isEqualTo(IntStream.rangeClosed(1, 14_000).mapToObj(Integer::toString).toList());
     assertThat(shell.ok("cat lab/note")).isEqualTo("second\n");
     assertThat(shell.ok("ls --versions lab")).contains("6 B", "7 B").doesNotContain("erased");
     assertThat(shell.ok("backup status")).contains("account anna");

@@ -190,13 +190,13 @@ final class BackupTest {
     String first = " --snapshot " + shell.snapshot();
     shell.ok("rm lab/derived/sorted");
     shell.ok("rm -r --old-versions lab/derived/");
-    shell.ok("erase lab/patients/meier --yes");
+    assertThat(shell.ok("erase lab/patients/meier --yes"))
+        .contains("the snapshots in " + temp.resolve("usb"), "the backups can still give it back");
     long erasedMillis = Clock.system().currentMillis();
     Supplier<List<BackupRemains>> remains =
         () -> withCatalog("home", it -> BackupRemains.of(it, erasedMillis));
-    assertThat(remains.get()).extracting(BackupRemains::seenLaterRun).containsExactly(false);
     shell.snapshot();
-    assertThat(remains.get()).extracting(BackupRemains::seenLaterRun).containsExactly(true);
+    assertThat(remains.get()).hasSize(1);
 
     shell.ok("backup get usb lab/ -o out" + first);
     assertThat(shell.files("out").toString()).contains("large").doesNotContain("meier", "sorted");

@@ -79,7 +79,7 @@ public final class EraseCommand implements Command {
                   Optional.of(erasure.storedUntilMillis()),
                   Optional.empty()));
     }
-    if (!dryRun && erasure.remains().stream().anyMatch(remain -> remain.kind().equals("locked"))) {
+    if (!dryRun && remains(erasure, "locked")) {
       session.report(
           new MillraceException(
               ErrorCode.OBJECT_LOCKED,
@@ -161,6 +161,13 @@ public final class EraseCommand implements Command {
                     : erasure.complete()
                         ? "erased " + erasure.target() + " from the store: " + versions
                         : "destroyed " + versions + "; the files that are kept can still be read"));
+    if (!erasure.dryRun() && remains(erasure, "backup")) {
+      session.out().line("the backups can still give it back: run 'millrace backup run'");
+    }
+  }
+
+  private static boolean remains(Erasure erasure, String kind) {
+    return erasure.remains().stream().anyMatch(remain -> remain.kind().equals(kind));
   }
 
   private static Stream<String> apart(Erasure erasure, Group group) {

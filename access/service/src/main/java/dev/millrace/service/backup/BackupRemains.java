@@ -6,10 +6,9 @@ import java.util.Optional;
 
 /// A target that may still hold the bytes of erased files.
 ///
-/// @param seenLaterRun whether it knows of the erasure, so that no restore from it gives the files
 /// @param untilMillis when the schedule has pruned them at the latest, if its backups succeed;
 ///   absent without a schedule
-public record BackupRemains(String target, boolean seenLaterRun, Optional<Long> untilMillis) {
+public record BackupRemains(String target, Optional<Long> untilMillis) {
 
   /// The targets that may hold what was erased at this time. Those that were removed from the store
   /// are not known.
@@ -19,11 +18,7 @@ public record BackupRemains(String target, boolean seenLaterRun, Optional<Long> 
         records.period().map(period -> records.retention().endMillis(erasedMillis, period));
     return records.targets().stream()
         .filter(it -> it.cleanMillis() <= erasedMillis)
-        .map(it ->
-            new BackupRemains(
-                it.address(),
-                it.lastGoodMillis().orElse(0L) > erasedMillis,
-                until.filter(_ -> !it.owner().isEmpty())))
+        .map(it -> new BackupRemains(it.address(), until.filter(_ -> !it.owner().isEmpty())))
         .toList();
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.service.erase;
 
 import dev.millrace.client.operation.EraseOperations.Remain;
 import dev.millrace.model.ObjectLock;
+import dev.millrace.service.backup.BackupRemains;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,12 +50,22 @@ final class Remains {
             "catalog",
             "snapshots of the catalog, with names, messages of jobs, and encrypted files of up to 4 KiB; a restore does not bring them back",
             Optional.of(now + CATALOG_COPIES.toMillis())));
+    BackupRemains.of(parts.catalog(), now).forEach(target -> remains.add(backup(target)));
     remains.add(
         new Remain(
             "audit",
             "names, in the audit log for good, and in the records of jobs while these have other results",
             Optional.empty()));
     return remains;
+  }
+
+  private static Remain backup(BackupRemains remains) {
+    return new Remain(
+        "backup",
+        "the snapshots in "
+            + remains.target()
+            + ", which can give the files back until the next backup to it, and hold their encrypted bytes until they are pruned",
+        remains.untilMillis());
   }
 
   private static Remain locked(TracedVersion version, ObjectLock lock) {

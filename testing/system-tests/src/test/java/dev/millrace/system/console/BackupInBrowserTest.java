@@ -1,9 +1,9 @@
 package dev.millrace.system.console;
 
-import dev.millrace.system.process.Cli;
 import static org.assertj.core.api.Assertions.assertThat;
+
 import com.microsoft.playwright.options.AriaRole;
-import java.io.IOException;
+import dev.millrace.system.process.Cli;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -15,9 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class BackupInBrowserTest extends AbstractConsoleTest {
 
   @Test
-  void anAdministratorSetsUpABackupSeesItFailAndConfirmsARestore(@TempDir Path disk) throws Exception {
+  void anAdministratorSetsUpABackupSeesItFailAndConfirmsARestore(@TempDir Path disk)
+      throws Exception {
     String key;
-try (Window window = firstRun()) {
+    try (Window window = firstRun()) {
       window.follow("Backup");
       window.seePage("Backup");
       window.see("There is no backup.");
@@ -30,7 +31,8 @@ try (Window window = firstRun()) {
       window.fill("Folder", disk.resolve("millrace").toString());
       window.press("Add the target");
       window.find(AriaRole.CHECKBOX, "I have saved the key away from this machine").check();
-      key = window.page().locator("#copy").inputValue(); window.checkBothWidths("backup-key");
+      key = window.page().locator("#copy").inputValue();
+      window.checkBothWidths("backup-key");
       window.press("Make the first backup");
       window.see("The last good backup is");
       window.checkBothWidths("backup");
@@ -45,17 +47,23 @@ try (Window window = firstRun()) {
       window.see("Needs attention");
       window.checkBothWidths("backup-failed");
     }
-killNode();
-Cli.Result restored = cli.shell("rm -r home && echo " + key + " | $MILLRACE backup restore " + disk + "/unplugged --recovery-key-stdin && $MILLRACE users enable admin");
-assertThat(restored.status()).as(restored.err()).isZero();
-restartNode();
-try (Window window = stranger()) {
-window.open("/backup");
-window.signIn(ADMINISTRATOR, PASSWORD);
-window.see("This store is paused");
-window.checkBothWidths("backup-paused");
-window.press("Confirm the restore");
-window.see("The pause has ended.");
-}
+    killNode();
+    Cli.Result restored =
+        cli.shell(
+            "rm -r home && echo "
+                + key
+                + " | $MILLRACE backup restore "
+                + disk
+                + "/unplugged --recovery-key-stdin && $MILLRACE users enable admin");
+    assertThat(restored.status()).as(restored.err()).isZero();
+    restartNode();
+    try (Window window = stranger()) {
+      window.open("/backup");
+      window.signIn(ADMINISTRATOR, PASSWORD);
+      window.see("This store is paused");
+      window.checkBothWidths("backup-paused");
+      window.press("Confirm the restore");
+      window.see("The pause has ended.");
+    }
   }
 }
