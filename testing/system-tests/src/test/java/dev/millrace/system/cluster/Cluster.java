@@ -45,13 +45,14 @@ final class Cluster implements AutoCloseable {
   static Cluster ofLocal(Server local, Cli cli) throws Exception {
     local.awaitOutput("\nready");
     Path first = cli.home().resolve("local/1");
-    BearerToken token = BearerToken.read(RunningNode.tokenFile(first));
+    // A rotation of the key replaces the token.
+    Supplier<BearerToken> token = () -> BearerToken.read(RunningNode.tokenFile(first));
     Cluster cluster =
         new Cluster(
             cli,
             () ->
                 GatewayList.read(first).stream()
-                    .map(address -> new Gateway(address, Optional.empty(), token, false))
+                    .map(address -> new Gateway(address, Optional.empty(), token.get(), false))
                     .toList());
     cluster.awaitHealth();
     return cluster;

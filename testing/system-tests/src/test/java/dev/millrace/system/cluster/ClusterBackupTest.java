@@ -70,7 +70,12 @@ final class ClusterBackupTest {
                     cli,
                     "$MILLRACE rm -r hot/doomed/ cold/doomed/ && $MILLRACE rm -r --old-versions hot/doomed/ cold/doomed/ && $MILLRACE key rotate"));
         shell(cli, "$MILLRACE put in/ cold/later/ && $MILLRACE put in/ hot/later/");
-        NodeStatus leader = cluster.leader();
+        int earlier = acknowledged.size();
+        Await.until("writes under the new key", acknowledged::size, now -> now > earlier + 10);
+        NodeStatus leader;
+        try (Cluster rotated = Cluster.ofLocal(local, cli)) {
+          leader = rotated.leader();
+        }
         before = List.copyOf(acknowledged);
         during(cliAt(leader), () -> local.killChild(leader.pid()));
       } finally {
@@ -83,7 +88,6 @@ final class ClusterBackupTest {
       shell(cli, "$MILLRACE backup run && $MILLRACE backup verify");
     }
     Homes.delete(work.resolve("home"));
-    assertThat(before).hasSizeGreaterThan(10);
     restoreClusterFromSecondSnapshot(before);
 
     Cli alone = Cli.of(work.resolve("alone"), work);
