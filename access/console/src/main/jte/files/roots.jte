@@ -23,5 +23,8 @@
       </ul>
     </section>
   @endif
+  @if(!view.received().isEmpty())
+    @template.share.received(visit, view.received())
+  @endif
 </div>
 `)

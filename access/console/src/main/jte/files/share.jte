@@ -3,7 +3,7 @@
 !{var one = view.size() == 1;}
 !{var result = view.folder().bucket().equals(dev.millrace.model.BucketName.RESULTS);}
 @template.frame.dialog(title = "Share " + (one && result ? "the result" : one ? visit.formats().name(view.firstName()) : view.size() + (view.folders().isEmpty() ? " files" : " items")), action = view.folder().url("/share"), submit = one ? "Make the link" : "Make " + view.size() + " links", content = @`
-  @template.files.selected(view)
+  @template.share.ways(visit, view, "link")
   <p>
     ${one ? "Anyone who has the link can download it" : "Each gets a link. Anyone who has it can download"}, without an account. You can end a link at any time.
     @if(!view.folders().isEmpty())

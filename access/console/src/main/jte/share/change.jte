@@ -2,12 +2,15 @@
 @param dev.millrace.client.operation.LinkOperations.Link view
 @template.frame.dialog(title = "Your link", action = "/links/" + view.id(), submit = "Change the link", content = @`
   @template.frame.copy(label = visit.formats().name(view.bucket() + "/" + view.path()), value = view.url().orElse(""))
-  <div class="dialog__pair">
+  @template.share.localOnly(view.url().orElse(""))
+<div class="dialog__pair">
     <div class="field">
       <label for="link-days">It ends</label>
       <select class="input" id="link-days" name="days"><option value="">As before</option><option value="1">In 1 day</option><option value="7">In 7 days</option><option value="30">In 30 days</option><option value="0">Never</option></select>
     </div>
+    @if(view.uploads().isEmpty())
     @template.frame.field(label = "Most downloads", name = "limit", type = "number", required = false, value = view.limit().map(String::valueOf).orElse(""), hint = "So far: " + view.downloads())
+  @endif
   </div>
   @template.frame.field(label = "New password", name = "password", type = "password", autocomplete = "new-password", required = false)
   @if(view.hasPassword())

@@ -16,21 +16,28 @@
       <a class="button button--primary" href="/files">Go to Files</a>
     </div>
   @else
-    <p class="voice">Anyone who has a working link can download its files. <span>Revoking a link stops new downloads at once.</span></p>
+    <p class="voice">Anyone who has a working link can use it. <span>Revoking a link stops new downloads at once.</span></p>
     <div class="card">
       <div class="scroll" tabindex="0" role="group" aria-label="Links">
         <table class="table table--stacked">
           <thead>
-            <tr><th scope="col">File or folder</th><th scope="col">State</th><th scope="col">Ends</th><th scope="col">Downloads</th><th scope="col"><span class="sr-only">Actions</span></th></tr>
+            <tr><th scope="col">File or folder</th><th scope="col">State</th><th scope="col">Ends</th><th scope="col">Used</th><th scope="col"><span class="sr-only">Actions</span></th></tr>
           </thead>
           <tbody>
             @for(var link : view.page().links())
               !{var place = formats.name(link.bucket() + "/" + link.path());}
               <tr>
-                <th scope="row">${place}<br><span class="muted small">${link.folder() ? "The folder" : link.version().isPresent() ? "One version" : "The newest version"}${link.hasPassword() ? ", with a password" : ""}${view.all() ? ", by " + link.user() : ""}</span>@template.share.fileEnd(visit, link)</th>
+                <th scope="row">${place}<br><span class="muted small">${link.uploads().isPresent() ? "For uploads" : link.recipient().isPresent() ? "For " + link.recipient().get() + ", who may " + dev.millrace.client.access.Right.words(link.rights()).replace(",", ", ") : link.folder() ? "The folder" : link.version().isPresent() ? "One version" : "The newest version"}${link.hasPassword() ? ", with a password" : ""}${view.all() ? ", by " + link.user() : ""}</span>@template.share.fileEnd(visit, link)</th>
                 <td><span class="badge ${link.state() == State.ACTIVE ? "badge--ok" : "badge--warn"}">${switch (link.state()) { case ACTIVE -> "Works"; case EXPIRED -> "Expired"; case USED_UP -> "Used up"; case SUSPENDED -> !link.deleted() ? "No right to share" : link.folder() ? "Folder deleted" : "File deleted"; }}</span></td>
                 <td data-label="Ends">${link.expiresMillis().map(formats::time).orElse("Never")}</td>
-                <td data-label="Downloads">${formats.number(link.downloads())}${link.limit().map(limit -> " of " + formats.number(limit)).orElse("")}</td>
+                @if(link.uploads().isPresent())
+                  !{var taken = link.uploads().get();}
+                  <td>${formats.number(taken.files())} of ${formats.count(taken.mostFiles(), "file")}, ${formats.size(taken.bytes())} of ${formats.size(taken.mostBytes())}</td>
+                @elseif(link.folder() && link.recipient().isPresent())
+                  <td></td>
+                @else
+                  <td>${link.limit().map(limit -> formats.number(link.downloads()) + " of " + formats.count(limit, "download")).orElse(formats.count(link.downloads(), "download"))}</td>
+                @endif
                 <td class="num">
                   @if(link.url().isPresent())
                     <button class="button" type="button" hx-get="/links/${link.id()}" aria-label="Copy or change the link to ${place}">Copy or change</button>

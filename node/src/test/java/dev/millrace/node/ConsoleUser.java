@@ -83,7 +83,10 @@ final class ConsoleUser {
             .POST(HttpRequest.BodyPublishers.ofString(String.join("&", pairs))));
   }
 
-  /// Sends the fields of a form as they are.
+  /// Sends a file as `curl -T` does.
+Answer put(String url, String text) { return send(request(url).PUT(HttpRequest.BodyPublishers.ofString(text))); }
+
+/// Sends the fields of a form as they are.
   Answer submit(Element form) {
     List<String> fields = new ArrayList<>();
     form.select("input").forEach(input -> fields.addAll(List.of(input.attr("name"), input.val())));

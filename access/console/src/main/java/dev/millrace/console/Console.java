@@ -1,5 +1,6 @@
 package dev.millrace.console;
 
+import dev.millrace.console.share.ColleaguePages;
 import dev.millrace.base.Clock;
 import dev.millrace.client.Access;
 import dev.millrace.console.access.AccessPages;
@@ -58,6 +59,7 @@ public final class Console {
     SharePages.addTo(routes, access);
     ShareDialog.addTo(routes);
     LinkPages.addTo(routes);
+ColleaguePages.addTo(routes, access);
     JobForm.addTo(routes);
     JobPages.addTo(routes, live);
     JobActions.addTo(routes);

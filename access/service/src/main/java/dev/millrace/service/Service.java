@@ -1,5 +1,6 @@
 package dev.millrace.service;
 
+import dev.millrace.service.links.AccountShares;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.client.Access;
@@ -171,8 +172,7 @@ public final class Service implements Access, AutoCloseable {
                 parts.catalog(),
                 engine.files(),
                 engine::jobs,
-                rights,
-                accounts::caller,
+                rights, accounts::withoutShares,
                 audit,
                 passwords,
                 parts.keys(),
@@ -180,6 +180,9 @@ public final class Service implements Access, AutoCloseable {
                 parts.clock()),
             random);
     links.addTo(handlers, exports);
+var shares = new AccountShares(links, accounts::bySignInName);
+shares.addTo(handlers);
+accounts.includeShares(shares::grants);
     this.publicLinks = new LinkVisits(links, throttle, parts.requests()::count, shared);
     new KeepRules(parts.catalog(), rights, audit, parts.requests(), parts.clock()).addTo(handlers);
     var analyses = new AnalysisRecords(records, new FileAnalyses(parts.catalog()), guard, engine);

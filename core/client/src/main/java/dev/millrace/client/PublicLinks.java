@@ -1,5 +1,10 @@
 package dev.millrace.client;
 
+import dev.millrace.client.access.Caller;
+import dev.millrace.base.ErrorCode;
+import java.io.InputStream;
+import dev.millrace.client.operation.LinkOperations;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
 import java.io.OutputStream;
@@ -25,7 +30,22 @@ public interface PublicLinks {
   ///   resume; UNAUTHENTICATED without the right password; TOO_MANY_REQUESTS
   OpenLink open(String token, Visitor visitor);
 
-  /// What a link tells its visitors.
+  /// Opens what was shared with the caller's account. NO_SUCH_RECORD for any other link.
+default OpenLink openReceived(Caller caller, String id) {
+throw new MillraceException(ErrorCode.UNSUPPORTED, "share: not served here: ask a gateway");
+}
+
+/// The folder behind an upload link.
+interface Inbox {
+LinkOperations.Allowance allowance();
+
+/// Stores a new file. A name that is taken gets a number, and the visitor is not told.
+///
+/// @throws MillraceException INVALID_KEY for a name with a folder, TOO_LARGE beyond the allowance
+void add(String name, long sizeBytes, InputStream body);
+}
+
+/// What a link tells its visitors.
   ///
   /// @param sharedBy the name of its maker's account; absent for the home's token
   /// @param name of the file or folder, without the folders above it
@@ -50,6 +70,9 @@ public interface PublicLinks {
   /// and is empty for the shared file or folder itself. NO_SUCH_KEY for anything that is not there.
   interface OpenLink {
     About about();
+
+/// Present for an upload link, which shows and gives no files.
+default Optional<Inbox> inbox() { return Optional.empty(); }
 
     /// Stands for the password for some hours, at every gateway, until the password is changed.
     String pass();

@@ -1,5 +1,7 @@
 package dev.millrace.console.files;
 
+import dev.millrace.client.operation.LinkOperations;
+import dev.millrace.client.operation.Operation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ByteUnits;
@@ -25,7 +27,9 @@ public final class FolderPages {
   private static final int URL_CHARACTERS = (int) (7 * ByteUnits.KIB);
 
   /// The folders at which a person's files begin.
-  public record Roots(List<Folder> folders) {}
+  ///
+/// @param received what colleagues have shared, which is not among `folders`
+public record Roots(List<Folder> folders, List<LinkOperations.Link> received) {}
 
   /// The page of a folder.
   ///
@@ -87,11 +91,13 @@ public final class FolderPages {
   }
 
   private static void roots(Visit visit) {
-    List<Folder> folders = rootsOf(visit);
-    if (folders.size() == 1 && !visit.caller().administrator()) {
+    List<LinkOperations.Link> received = visit.call(LinkOperations.LIST_RECEIVED, Operation.NONE).links();
+List<String> shared = received.stream().map(it -> it.bucket() + "/" + it.path()).toList();
+List<Folder> folders = rootsOf(visit).stream().filter(it -> !shared.contains(it.path())).toList();
+if (folders.size() == 1 && received.isEmpty() && !visit.caller().administrator()) {
       visit.redirect(folders.getFirst().url());
     } else {
-      visit.page("files/roots", new Roots(folders));
+      visit.page("files/roots", new Roots(folders, received));
     }
   }
 

@@ -76,7 +76,7 @@ public final class Transfer {
   }
 
   private void run(boolean moves) {
-    List<String> paths = selection.keys();
+    List<String> paths = selection.paths();
     if (index == 0 && after.isEmpty()) {
       check(moves);
     }
@@ -108,9 +108,7 @@ public final class Transfer {
 
   /// Refuses before anything is changed.
   private void check(boolean moves) {
-    if (FileChanges.paths(selection).paths().size() < selection.size()) {
-      throw Form.invalid("selection: the name of a file ends with '/': select its folder");
-    }
+    
     Set<String> taken = new HashSet<>();
     for (String path : selection.keys()) {
       String name = "'" + Text.printable(KeyPaths.name(path)) + "'";

@@ -1,5 +1,6 @@
 package dev.millrace.console.share;
 
+import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.PublicLinks;
 import dev.millrace.console.frame.Url;
 import java.util.Optional;
@@ -19,7 +20,10 @@ public record Shared(
   /// @param problem empty before the first attempt
   public record Locked(String url, String problem) {}
 
-  public String name() {
+  /// The page of an upload link.
+public record Upload(String url, PublicLinks.About about, LinkOperations.Allowance allowance) {}
+
+public String name() {
     return path.isEmpty() ? about.name() : nameOf(path);
   }
 

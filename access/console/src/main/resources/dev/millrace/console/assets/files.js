@@ -1,6 +1,7 @@
 // The page of a folder: the selection, and files that are dropped or chosen.
 
 import { find, load, on, showProblem } from "./page.js";
+import { sendToInbox } from "./inbox.js";
 import { persist, request } from "./requests.js";
 import { formatSize, upload } from "./uploads.js";
 
@@ -170,7 +171,9 @@ document.addEventListener("drop", (event) => {
   const place = destination();
   const entries = [...event.dataTransfer.items].map((item) => item.webkitGetAsEntry());
   const files = [...event.dataTransfer.files].map((file) => ({ file, path: file.name }));
-  if (!place) {
+  if (document.querySelector("#inbox")) {
+    sendToInbox(event.dataTransfer.files);
+  } else if (!place) {
     showProblem(null, ["To upload, open a folder in which you may store files."]);
   } else {
     // Files that lie on no disk, such as the attachments of a mail, have no entries.

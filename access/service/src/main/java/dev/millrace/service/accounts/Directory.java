@@ -1,5 +1,7 @@
 package dev.millrace.service.accounts;
 
+import java.util.function.Function;
+import java.util.stream.Stream;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -26,6 +28,7 @@ import java.util.Optional;
 final class Directory {
   private final Records records;
   private final Catalog catalog;
+private volatile Function<String, List<Grant>> shared = _ -> List.of();
 
   Directory(Records records, Catalog catalog) {
     this.records = records;
@@ -130,6 +133,13 @@ final class Directory {
 
   /// The caller that an account is at present. Empty when it is disabled, suspended or removed.
   Optional<Caller> caller(String id, String credential) {
+return withoutShares(id, credential).map(own -> own.withGrants(Stream.concat(own.grants().stream(), shared.apply(id).stream()).toList()));
+}
+
+void includeShares(Function<String, List<Grant>> grants) { shared = grants; }
+
+/// The same without what others have shared with it.
+Optional<Caller> withoutShares(String id, String credential) {
     return records
         .get(Account.KIND, id)
         .map(Row::value)

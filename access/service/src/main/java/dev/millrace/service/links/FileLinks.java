@@ -102,7 +102,8 @@ public final class FileLinks {
 
   boolean isDeleted(StoredLink link) {
     Target target = link.target();
-    Optional<Listed> current = versions.current(target.scope()).findFirst();
+    
+Optional<Listed> current = versions.current(target.scope()).findFirst();
     if (current.isEmpty() || target.suspendedOver().isPresent()) {
       return true;
     }
@@ -209,6 +210,7 @@ public final class FileLinks {
     List<RecordChange> changes = new ArrayList<>(index.write(Optional.empty(), id, link));
     changes.add(StoredLink.KIND.create(id, link));
     changes.add(StoredLink.BY_USER.put(link.indexKey(id), new StoredLink.OfUser(id)));
+link.recipient().ifPresent(to -> changes.add(StoredLink.BY_RECIPIENT.put(to.id() + "/" + id, new StoredLink.OfUser(id))));
     return changes;
   }
 
@@ -219,6 +221,7 @@ public final class FileLinks {
         .ifPresent(row -> {
           List<RecordChange> changes = new ArrayList<>(index.deleteEntries(row));
           changes.add(StoredLink.KIND.delete(id));
+row.value().recipient().ifPresent(to -> changes.add(StoredLink.BY_RECIPIENT.delete(to.id() + "/" + id)));
           changes.add(StoredLink.BY_USER.delete(row.value().indexKey(id)));
           records.change(changes);
         });

@@ -42,14 +42,14 @@ final class LinkVisit implements PublicLinks.OpenLink {
   private final String id;
   private final StoredLink link;
   private final Target target;
-  private final String address;
+  private final Caller visitor;
   private final String pass;
   private final Consumer<ObjectInfo> requests;
 
   LinkVisit(
       Links links,
       Row<StoredLink> row,
-      String address,
+      Caller visitor,
       String pass,
       Consumer<ObjectInfo> requests,
       SharedReads reads) {
@@ -59,7 +59,7 @@ final class LinkVisit implements PublicLinks.OpenLink {
     this.id = row.key();
     this.link = row.value();
     this.target = link.target();
-    this.address = address;
+    this.visitor = visitor;
     this.pass = pass;
     this.requests = requests;
   }
@@ -78,6 +78,9 @@ final class LinkVisit implements PublicLinks.OpenLink {
   }
 
   @Override
+public Optional<PublicLinks.Inbox> inbox() { return link.uploads().map(allowance -> new UploadLink(links, id, target, allowance, visitor)); }
+
+@Override
   public String pass() {
     return pass;
   }
@@ -98,7 +101,7 @@ final class LinkVisit implements PublicLinks.OpenLink {
   }
 
   private ObjectRef ref(String path) {
-    if (!target.folder() && !path.isEmpty()) {
+    if (link.uploads().isPresent() || (!target.folder() && !path.isEmpty())) {
       throw Refusals.noFile();
     }
     ObjectKey key = Refusals.hidingNames(() -> new ObjectKey(target.path() + path));
@@ -106,7 +109,7 @@ final class LinkVisit implements PublicLinks.OpenLink {
   }
 
   private String prefix(String path) {
-    if (!target.folder() || !(path.isEmpty() || path.endsWith("/"))) {
+    if (link.uploads().isPresent() || !target.folder() || !(path.isEmpty() || path.endsWith("/"))) {
       throw Refusals.noFile();
     }
     return target.path() + path;
@@ -183,7 +186,7 @@ final class LinkVisit implements PublicLinks.OpenLink {
 
   private Usage.Request request(OpenObject object) {
     ObjectInfo version = object.info();
-    return new Usage.Request(address, version.id().toString(), version.sizeBytes(), object.part());
+    return new Usage.Request(visitor.address(), version.id().toString(), version.sizeBytes(), object.part());
   }
 
   @Override
@@ -258,7 +261,7 @@ final class LinkVisit implements PublicLinks.OpenLink {
   }
 
   private void audit(String action, String path) {
-    links.parts().audit().record(Caller.anonymous(address), action, link.subject(id, path));
+    links.parts().audit().record(visitor, action, link.subject(id, path));
   }
 
   /// A part of a version, which is counted when it is written.

@@ -38,7 +38,7 @@ public final class LinkVisits implements PublicLinks {
     Row<StoredLink> row =
         Refusals.hidingNames(() ->
                 links.find(token.id()).filter(it -> token.hasHash(it.value().secret().hash())))
-            .orElseThrow(Refusals::unknown);
+            .filter(it -> it.value().recipient().isEmpty()).orElseThrow(Refusals::unknown);
     StoredLink link = row.value();
     long now = links.parts().clock().currentMillis();
     Optional<MillraceException> refusal = Refusals.hidingNames(() -> refusal(link, visitor, now));
@@ -58,8 +58,15 @@ public final class LinkVisits implements PublicLinks {
       checkPassword(row, visitor);
     }
     String pass = hash.map(it -> token.pass(it, now)).orElse("");
-    return new LinkVisit(links, row, visitor.address(), pass, requests, reads);
-  }
+    return new LinkVisit(links, row, Caller.anonymous(visitor.address()), pass, requests, reads);
+}
+
+@Override
+public OpenLink openReceived(Caller caller, String id) {
+caller.requireUnlimited("shares");
+Row<StoredLink> row = links.find(id).filter(it -> it.value().isFor(caller) && links.permitted(it.value()) && !links.isDeleted(it.value())).orElseThrow(Refusals::unknown);
+return new LinkVisit(links, row, caller, "", requests, reads);
+}
 
   private Optional<MillraceException> refusal(StoredLink link, Visitor visitor, long now) {
     if (!links.permitted(link)) {
@@ -69,7 +76,7 @@ public final class LinkVisits implements PublicLinks {
       return Optional.of(Refusals.expired());
     }
     if (link.usedUp() && !link.usage().mayResume(visitor.address(), now)) {
-      return Optional.of(Refusals.usedUp());
+      return Optional.of(link.uploads().isPresent() ? Refusals.full() : Refusals.usedUp());
     }
     return links.isDeleted(link) ? Optional.of(Refusals.noFile()) : Optional.empty();
   }

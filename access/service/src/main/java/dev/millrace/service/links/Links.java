@@ -1,5 +1,7 @@
 package dev.millrace.service.links;
 
+import dev.millrace.model.KeyScope;
+import java.util.Set;
 import static dev.millrace.service.links.StoredLink.BY_USER;
 import static dev.millrace.service.links.StoredLink.KIND;
 
@@ -20,6 +22,7 @@ import dev.millrace.client.operation.LinkOperations.Link;
 import dev.millrace.client.operation.LinkOperations.ListLinks;
 import dev.millrace.client.operation.LinkOperations.State;
 import dev.millrace.client.serve.ResultName;
+import dev.millrace.client.operation.LinkOperations.Allowance;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ListRequest;
@@ -87,11 +90,12 @@ public final class Links {
   }
 
   public static List<Kind<?>> kinds() {
-    return List.of(StoredLink.KIND, StoredLink.BY_USER, StoredLink.BY_FILE);
+    return List.of(StoredLink.KIND, StoredLink.BY_USER, StoredLink.BY_FILE, StoredLink.BY_RECIPIENT);
   }
 
   public void addTo(Handlers handlers, Exports exports) {
-    handlers.add(LinkOperations.CREATE_LINK, this::create);
+    handlers.add(LinkOperations.CREATE_LINK, (caller, request) -> create(caller, request, Optional.empty(), Optional.empty()));
+handlers.add(LinkOperations.CREATE_UPLOAD_LINK, (caller, request) -> UploadLink.create(this, caller, request));
     handlers.add(LinkOperations.LIST_LINKS, this::list);
     handlers.add(LinkOperations.GET_LINK, (caller, it) -> view(caller, visible(caller, it.id())));
     handlers.add(LinkOperations.CHANGE_LINK, this::change);
@@ -116,13 +120,15 @@ public final class Links {
     records.change(KIND.replace(read, read.value().with(usage)));
   }
 
-  /// Whether the maker of a link could make it at present.
+  void store(Row<StoredLink> read, Allowance uploads) { records.change(KIND.replace(read, read.value().with(uploads))); }
+
+/// Whether the maker of a link could make it at present.
   boolean permitted(StoredLink link) {
     Target target = link.target();
     try {
       Optional<Caller> maker = parts.callers().apply(link.userId());
-      maker.ifPresent(caller -> requireRights(caller, target.bucket(), target.path()));
-      return maker.isPresent() && fileLinks.bucketId(target.bucket()) == target.bucketId();
+      maker.ifPresent(caller -> requireRights(caller, target.scope(), link.rights()));
+return maker.isPresent() && link.recipient().map(to -> parts.callers().apply(to.id()).isPresent()).orElse(true) && fileLinks.bucketId(target.bucket()) == target.bucketId();
     } catch (MillraceException e) {
       if (e.code().kind() == ErrorCode.Kind.USER) {
         return false;
@@ -131,13 +137,13 @@ public final class Links {
     }
   }
 
-  private void requireRights(Caller caller, BucketName bucket, String path) {
-    parts.rights().require(caller, Right.SHARE, bucket, path);
-    parts.rights().require(caller, Right.READ, bucket, path);
+  void requireRights(Caller caller, KeyScope scope, Set<Right> given) {
+parts.rights().require(caller, Right.SHARE, scope.bucket(), scope.path());
+given.forEach(right -> parts.rights().require(caller, right, scope.bucket(), scope.path()));
   }
 
   boolean isDeleted(StoredLink link) {
-    return fileLinks.isDeleted(link);
+    return link.outlastsFiles() ? link.target().suspendedOver().isPresent() : fileLinks.isDeleted(link);
   }
 
   /// Those of the links that work, as a caller sees them. It checks no rights.
@@ -149,8 +155,9 @@ public final class Links {
         .toList();
   }
 
-  private Link create(Caller caller, CreateLink request) {
-    requireRights(caller, request.bucket(), request.path());
+  /// Makes a link for downloads, unless it has a recipient or takes uploads.
+Link create(Caller caller, CreateLink request, Optional<StoredLink.Recipient> recipient, Optional<Allowance> uploads) {
+requireRights(caller, new KeyScope(request.bucket(), request.path()), StoredLink.rights(recipient, uploads));
     Target target =
         new Target(
             request.bucket(),
@@ -159,7 +166,7 @@ public final class Links {
             request.version(),
             resultName(request),
             Optional.empty());
-    requireExisting(target);
+    
     long now = parts.clock().currentMillis();
     Terms terms =
         new Terms(
@@ -168,10 +175,14 @@ public final class Links {
             request.password().flatMap(this::hash));
     Token token = Token.random(random);
     var secret = new StoredLink.Secret(token.hash(), token.wrap(parts.keys()));
-    var link = new StoredLink(secret, caller.id(), caller.name(), target, now, terms, Usage.NONE);
+    var link = new StoredLink(secret, caller.id(), caller.name(), target, now, terms, Usage.NONE, recipient, uploads);
+requireExisting(target, link.outlastsFiles());
+if (recipient.isPresent() || uploads.isPresent()) {
+records.requireUpgraded(); // Release 0.2 would take it for a link that anyone downloads from.
+}
     String id = token.id();
     List<RecordChange> changes = new ArrayList<>(fileLinks.creation(id, link));
-    changes.add(parts.audit().entry(caller, "create-link", link.subject(id, "")));
+    changes.add(parts.audit().entry(caller, uploads.isPresent() ? "create-upload-link" : "create-link", link.subject(id, "")));
     records.change(changes);
     return view(caller, new Row<>(id, 0, link));
   }
@@ -190,9 +201,9 @@ public final class Links {
     }
   }
 
-  private void requireExisting(Target target) {
+  private void requireExisting(Target target, boolean mayBeEmpty) {
     BucketName bucket = target.bucket();
-    if (bucket.system() && !bucket.equals(BucketName.RESULTS)) {
+    if (bucket.system() && (mayBeEmpty || !bucket.equals(BucketName.RESULTS))) {
       throw invalid(
           "bucket '"
               + bucket
@@ -203,7 +214,7 @@ public final class Links {
           parts.files().stat(new ObjectRef(bucket, new ObjectKey(target.path()), target.version()));
     } else if (target.version().isPresent()) {
       throw invalid("version: a folder has none: name a file, or leave the version out");
-    } else if (parts
+    } else if (!mayBeEmpty && parts
         .files()
         .list(ListRequest.all(bucket, target.path()).limitedTo(1))
         .entries()
@@ -251,7 +262,10 @@ public final class Links {
           ErrorCode.ACCESS_DENIED,
           "link " + request.id() + ": only its maker can change it: revoke it instead");
     }
-    requireRights(caller, seen.target().bucket(), seen.target().path());
+    requireRights(caller, seen.target().scope(), seen.rights());
+if (seen.recipient().isPresent() || (seen.uploads().isPresent() && request.limit().orElse(0L) != 0)) {
+throw invalid("link " + request.id() + ": it has no such terms: revoke it, and make another");
+}
     long now = parts.clock().currentMillis();
     Optional<String> passwordHash = request.password().flatMap(this::hash);
     return update(
@@ -276,8 +290,8 @@ public final class Links {
         });
   }
 
-  private void revoke(Caller caller, String id) {
-    StoredLink link = visible(caller, id).value();
+  void revoke(Caller caller, String id) {
+StoredLink link = find(id).filter(row -> row.value().isFor(caller)).orElseGet(() -> visible(caller, id)).value();
     fileLinks.revoke(id);
     parts.audit().record(caller, "revoke-link", link.subject(id, ""));
   }
@@ -293,14 +307,14 @@ public final class Links {
                     + "': no such link: 'millrace share ls' lists yours"));
   }
 
-  private Link view(Caller caller, Row<StoredLink> row) {
+  Link view(Caller caller, Row<StoredLink> row) {
     StoredLink link = row.value();
     Target target = link.target();
     State state = state(link);
     boolean deleted = state == State.ACTIVE && isDeleted(link);
     return new Link(
         row.key(),
-        (link.userId().equals(caller.id()) && caller.limit().isEmpty())
+        (link.userId().equals(caller.id()) && caller.limit().isEmpty() && link.recipient().isEmpty())
             ? url(link)
             : Optional.empty(),
         link.userName(),
@@ -313,8 +327,7 @@ public final class Links {
         link.terms().expiresMillis(),
         link.terms().limit(),
         link.usage().downloads(),
-        link.terms().passwordHash().isPresent(),
-        deleted);
+        link.terms().passwordHash().isPresent(), deleted, link.rights(), link.recipient().map(StoredLink.Recipient::name), link.uploads());
   }
 
   /// Absent when the master key of that time was taken out of the ring. The link still works.

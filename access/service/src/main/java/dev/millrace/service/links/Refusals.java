@@ -28,7 +28,11 @@ final class Refusals {
         ErrorCode.LINK_ENDED, "link: all its downloads are used up: ask the sender for a new one");
   }
 
-  static MillraceException noFile() {
+  static MillraceException full() {
+return new MillraceException(ErrorCode.LINK_ENDED, "link: it has taken all the files that it may: ask the sender for a new one");
+}
+
+static MillraceException noFile() {
     return new MillraceException(
         ErrorCode.NO_SUCH_KEY, "file: it is not there, or was deleted: ask the sender");
   }
@@ -40,12 +44,12 @@ final class Refusals {
     } catch (MillraceException e) {
       throw switch (e.code()) {
         case NO_SUCH_BUCKET, NO_SUCH_KEY, NO_SUCH_VERSION, INVALID_KEY -> noFile();
-        case TOO_LARGE, BUSY, INVALID_RANGE -> e;
+        case TOO_LARGE, BUSY, INVALID_RANGE, LINK_ENDED, NO_SUCH_RECORD -> e;
         default -> {
           LOG.info("event=link-failed reason=\"{}\"", e.getMessage());
           yield new MillraceException(
               e.code(),
-              "link: the server can't deliver it at the moment: try again later, or tell the sender",
+              "link: the server can't do this at the moment: try again later, or tell the sender",
               e);
         }
       };

@@ -1,5 +1,11 @@
 package dev.millrace.service.links;
 
+import dev.millrace.client.access.Caller;
+import java.util.Collections;
+import dev.millrace.client.access.Right;
+import java.util.Set;
+import java.util.TreeSet;
+import dev.millrace.client.operation.LinkOperations.Allowance;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.VersionId;
@@ -9,6 +15,9 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /// The record of a link, under its id.
+///
+/// @param recipient present for a share with one account, which no token opens
+/// @param uploads present for a link that takes files
 record StoredLink(
     Secret secret,
     String userId,
@@ -16,7 +25,7 @@ record StoredLink(
     Target target,
     long createdMillis,
     Terms terms,
-    Usage usage) {
+    Usage usage, Optional<Recipient> recipient, Optional<Allowance> uploads) {
   static final Kind<StoredLink> KIND = new Kind<>("link", StoredLink.class, Kind.Access.GRANTS);
 
   /// The index of links by account, newest first.
@@ -25,7 +34,14 @@ record StoredLink(
   static final Kind<FileIndex.Entry> BY_FILE =
       new Kind<>("link-of-file", FileIndex.Entry.class, Kind.Access.GRANTS);
 
-  record OfUser(String id) {}
+  /// The index of shares by the id of their recipient.
+static final Kind<OfUser> BY_RECIPIENT = new Kind<>("link-to-user", OfUser.class, Kind.Access.GRANTS);
+
+record OfUser(String id) {}
+
+record Recipient(String id, String name, Set<Right> rights) {
+Recipient { rights = Collections.unmodifiableSet(new TreeSet<>(rights)); }
+}
 
   record Secret(String hash, Token.Wrapped wrapped) {}
 
@@ -66,19 +82,32 @@ record StoredLink(
   }
 
   boolean usedUp() {
-    return terms.limit.filter(most -> usage.downloads() >= most).isPresent();
-  }
+return terms.limit.filter(most -> usage.downloads() >= most).isPresent()
+|| uploads.filter(it -> it.files() >= it.mostFiles() || it.bytes() >= it.mostBytes()).isPresent();
+}
+
+/// What it gives. Its maker needs these rights, and that to share.
+Set<Right> rights() { return rights(recipient, uploads); }
+
+static Set<Right> rights(Optional<Recipient> recipient, Optional<Allowance> uploads) { return recipient.map(Recipient::rights).orElse(Set.of(uploads.isPresent() ? Right.WRITE : Right.READ)); }
+
+boolean isFor(Caller caller) { return recipient.filter(it -> it.id().equals(caller.id())).isPresent(); }
+
+/// Whether it also works while its folder has no files.
+boolean outlastsFiles() { return target.folder() && (uploads.isPresent() || recipient.isPresent()); }
+
+StoredLink with(Allowance other) { return new StoredLink(secret, userId, userName, target, createdMillis, terms, usage, recipient, Optional.of(other)); }
 
   StoredLink with(Target other) {
-    return new StoredLink(secret, userId, userName, other, createdMillis, terms, usage);
+    return new StoredLink(secret, userId, userName, other, createdMillis, terms, usage, recipient, uploads);
   }
 
   StoredLink with(Terms other) {
-    return new StoredLink(secret, userId, userName, target, createdMillis, other, usage);
+    return new StoredLink(secret, userId, userName, target, createdMillis, other, usage, recipient, uploads);
   }
 
   StoredLink with(Usage other) {
-    return new StoredLink(secret, userId, userName, target, createdMillis, terms, other);
+    return new StoredLink(secret, userId, userName, target, createdMillis, terms, other, recipient, uploads);
   }
 
   /// For the audit log.

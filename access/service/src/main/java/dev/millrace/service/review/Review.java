@@ -146,7 +146,7 @@ final class Review {
 
   private Finding of(Link link) {
     String detail =
-        "made by "
+        (link.recipient().isPresent() ? "shared by " : link.uploads().isPresent() ? "for uploads, made by " : "made by ")
             + link.user()
             + (link.hasPassword() ? ", with a password" : "")
             + link.expiresMillis()
@@ -158,13 +158,11 @@ final class Review {
     return new Finding(
         new AccessEntry(
             Optional.of(link.id()),
-            "(whoever has the link)",
-            Basis.LINK,
-            Set.of(Right.READ),
+            link.recipient().orElse("(whoever has the link)"), Basis.LINK, link.rights(),
             link.bucket() + "/" + link.path(),
             detail,
             suspended),
-        link.user()::equals,
+        name -> name.equals(link.user()) || link.recipient().equals(Optional.of(name)),
         Optional.of(
             () -> millrace.call(LinkOperations.REVOKE_LINK, new LinkOperations.LinkId(link.id()))));
   }

@@ -1,0 +1,14 @@
+@import dev.millrace.client.access.Right
+@param dev.millrace.console.frame.Visit visit
+@param dev.millrace.console.files.Selection view
+@template.frame.dialog(title = "Share with a colleague", action = view.folder().url("/colleague"), submit = "Share", content = @`
+@template.share.ways(visit, view, "colleague")
+<p>Your colleague finds it under Files, and can read ${view.folders().isEmpty() ? "its newest version" : "all of it, also earlier versions and deleted files"}. You can end that under Shared links.</p>
+@template.frame.field(label = "Account or e-mail address", name = "user", autofocus = true)
+@if(view.files().isEmpty() && view.folder().allows(visit.caller(), Right.WRITE))
+  <label class="check"><input type="checkbox" name="write">May add and change files</label>
+@endif
+@if(view.files().isEmpty() && view.folder().allows(visit.caller(), Right.DELETE))
+  <label class="check"><input type="checkbox" name="delete">May delete files, also for good</label>
+@endif
+`)

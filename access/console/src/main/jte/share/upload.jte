@@ -1,0 +1,18 @@
+@param dev.millrace.console.frame.Visit visit
+@param dev.millrace.console.share.Shared.Upload view
+!{var formats = visit.formats();}
+!{var files = view.allowance().mostFiles() - view.allowance().files();}
+!{var bytes = view.allowance().mostBytes() - view.allowance().bytes();}
+@template.share.parcel(title = "Send files", content = @`
+<div>
+  <h1 class="voice">${view.about().sharedBy().orElse("Someone")} asks you for files</h1>
+  <p class="muted">No one can see or download them through this link.</p>
+</div>
+<label class="dropzone dropzone--large">@template.frame.icon("upload")<span>Drop files here, or <b>choose files</b></span><input class="sr-only" id="inbox" type="file" multiple data-url="${view.url()}" data-files="${files}" data-bytes="${bytes}"></label>
+<ul class="sent" id="sent" aria-live="polite"></ul>
+<template id="sent-file"><li><b></b><span class="muted">Waiting</span><progress aria-label="This file" max="1" value="0"></progress></li></template>
+`, figures = @`
+<div><dt>The link works until</dt><dd>${view.about().expiresMillis().map(formats::time).orElse("It is revoked")}</dd></div>
+<div><dt>Files left</dt><dd id="files-left">${formats.number(files)}</dd></div>
+<div><dt>Room left</dt><dd id="bytes-left">${formats.size(bytes)}</dd></div>
+`)
