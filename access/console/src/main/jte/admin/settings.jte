@@ -6,6 +6,7 @@
 @param SettingsPages.View view
 !{var usages = dev.millrace.console.admin.QuotaForms.buckets(visit);}
 @template.frame.layout(visit = visit, title = "Settings", actions = @`
+  <a class="button" href="/first-day">First steps</a>
   <button class="button button--primary" type="button" hx-get="/new-bucket">@template.frame.icon("plus")New bucket</button>
 `, content = @`
 <div class="page__body">

@@ -1,9 +1,15 @@
 @param dev.millrace.console.frame.Visit visit
-@param dev.millrace.console.overview.OverviewPage.View view
+@param dev.millrace.console.overview.OverviewPage.Whole view
 @template.frame.layout(visit = visit, title = "Overview", actions = @`@template.live.state()`, content = @`
   @if(visit.caller().administrator())
     <div hidden hx-get="/access/public" hx-trigger="load" hx-target="this" hx-swap="outerHTML"></div>
   @endif
   <div hidden hx-get="/quota-warnings" hx-trigger="load" hx-target="this" hx-swap="outerHTML"></div>
-  @template.overview.state(visit = visit, view = view)
+  @if(view.steps().isPresent())
+    @template.overview.steps(view.steps().get())
+  @endif
+  @template.overview.state(visit = visit, view = view.figures())
+  @if(visit.caller().administrator() && view.figures().jobs().isPresent())
+    <div hidden hx-get="/last-backup" hx-trigger="load" hx-target="this" hx-swap="outerHTML"></div>
+  @endif
 `)

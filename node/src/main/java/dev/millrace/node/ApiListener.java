@@ -7,6 +7,7 @@ import dev.millrace.client.Access;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.FirstDayOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.console.Console;
 import dev.millrace.foreign.volunteer.VolunteerDesk;
@@ -126,6 +127,21 @@ final class ApiListener implements AutoCloseable {
   /// The address that people should use for this gateway, without a final slash.
   URI publicUrl() {
     return place.web().site().publicUrl(place.advertised(), server.port());
+  }
+
+  /// A line about the master key, until an administrator has confirmed a copy of it.
+  Optional<String> keyReminder() {
+    try {
+      var state = access.as(Caller.HOME).call(FirstDayOperations.STATE, Operation.NONE);
+      return Optional.of(
+              "Keep a copy of the master key ("
+                  + state.keyFile().orElse("MILLRACE_MASTER_KEYS")
+                  + ") in another place: without it no file can be read.")
+          .filter(_ -> !state.keySaved());
+    } catch (MillraceException e) {
+      LOG.info("event=no-key-reminder reason=\"{}\"", e.getMessage());
+      return Optional.empty();
+    }
   }
 
   /// A line that tells a person where the console is, with the one-time link while there is no

@@ -137,6 +137,10 @@ final class ClusterNode implements AutoCloseable {
     return Optional.ofNullable(api).flatMap(ApiListener::welcome);
   }
 
+  Optional<String> keyReminder() {
+    return Optional.ofNullable(api).flatMap(ApiListener::keyReminder);
+  }
+
   /// Starts the roles that the map gives this node, and stops a master that it does not name.
   ///
   /// @throws MillraceException when a role can't start. The next step tries again

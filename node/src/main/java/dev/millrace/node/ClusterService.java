@@ -72,6 +72,7 @@ final class ClusterService {
         node.describeHttps().ifPresent(line -> UpService.say(terminal, line));
         node.describeS3().ifPresent(line -> UpService.say(terminal, line));
         node.welcome().ifPresent(line -> UpService.say(terminal, line));
+        node.keyReminder().ifPresent(line -> UpService.say(terminal, line));
         UpService.sayLast(terminal, home);
         return;
       }

@@ -50,6 +50,7 @@ final class UpService {
       say(terminal, api.describeHttps());
       say(terminal, api.describeS3());
       api.welcome().ifPresent(line -> say(terminal, line));
+      api.keyReminder().ifPresent(line -> say(terminal, line));
       sayLast(terminal, node.home());
       asked.await();
     } catch (InterruptedException e) {

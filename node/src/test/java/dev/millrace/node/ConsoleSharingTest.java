@@ -1,31 +1,32 @@
 package dev.millrace.node;
 
-import dev.millrace.client.operation.AccessOperations;
-import dev.millrace.client.operation.AccountOperations;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import dev.millrace.model.BucketName;
-import java.io.ByteArrayInputStream;
-import java.util.stream.Gatherers;
-import java.util.stream.IntStream;
-import dev.millrace.model.KeyPaths;
-import java.util.List;
-import dev.millrace.model.ListRequest;
-import dev.millrace.base.MillraceException;
-import java.util.Optional;
-import java.nio.file.Path;
-import dev.millrace.client.PublicLinks;
-import dev.millrace.client.access.Right;
-import java.util.Set;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.net.URI;
-import dev.millrace.console.frame.Url;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.PublicLinks;
+import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
+import dev.millrace.client.operation.AccessOperations;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.console.frame.Url;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.ListRequest;
 import dev.millrace.node.ConsoleUser.Answer;
+import java.io.ByteArrayInputStream;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Shares with an account, and upload links.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -45,15 +46,20 @@ final class ConsoleSharingTest {
     eve = console.add("eve", Role.USER);
   }
 
-  @AfterAll void stop() { console.close(); }
+  @AfterAll
+  void stop() {
+    console.close();
+  }
 
   @Test
   void aSharedFolderFollowsItsRenameAndEndsWithItsDeletion() {
     console.put("jane", "bed-1/ecg", "first");
     jane.post("/files/jane/colleague", "subfolder", "bed-1/", "user", "Mark");
     assertThat(download(mark, "bed-1/ecg").body()).isEqualTo("first");
-    assertThat(mark.post("/files/jane/new-folder?folder=bed-1/", "name", "x").status()).isEqualTo(403);
-    assertThat(mark.post("/files/jane/colleague", "subfolder", "bed-1/", "user", "eve").status()).isEqualTo(403);
+    assertThat(mark.post("/files/jane/new-folder?folder=bed-1/", "name", "x").status())
+        .isEqualTo(403);
+    assertThat(mark.post("/files/jane/colleague", "subfolder", "bed-1/", "user", "eve").status())
+        .isEqualTo(403);
     assertThat(access("jane/bed-1/")).contains("mark [READ]");
 
     jane.post("/files/jane/rename", "subfolder", "bed-1/", "name", "left");
@@ -67,22 +73,29 @@ final class ConsoleSharingTest {
   }
 
   @Test
-void aShareOfAFolderWithoutFilesDoesNotStayWithAFreedName() {
-console.put("jane", "ward/notes", "n");
-jane.post("/files/jane/colleague", "subfolder", "ward/bed/", "user", "mark");
-assertThat(access("jane/ward/bed/")).contains("mark [READ]");
-jane.post("/files/jane/rename", "subfolder", "ward/", "name", "old-ward");
-console.put("jane", "ward/bed/ecg", "next");
-assertThat(download(mark, "ward/bed/ecg").status()).isIn(403, 404);
-}
+  void aShareOfAFolderWithoutFilesDoesNotStayWithAFreedName() {
+    console.put("jane", "ward/notes", "n");
+    jane.post("/files/jane/colleague", "subfolder", "ward/bed/", "user", "mark");
+    assertThat(access("jane/ward/bed/")).contains("mark [READ]");
+    jane.post("/files/jane/rename", "subfolder", "ward/", "name", "old-ward");
+    console.put("jane", "ward/bed/ecg", "next");
+    assertThat(download(mark, "ward/bed/ecg").status()).isIn(403, 404);
+  }
 
-@Test
+  @Test
   void aShareNeverGivesMoreThanItsMakerHas() {
     console.put("jane", "study/a", "a");
-    var rights = new AccountOperations.Rights("eve", JANE, "study/", Set.of(Right.READ, Right.SHARE));
+    var rights =
+        new AccountOperations.Rights("eve", JANE, "study/", Set.of(Right.READ, Right.SHARE));
     console.node().call(AccountOperations.GRANT, rights);
-    assertThat(eve.post("/files/jane/colleague", "subfolder", "study/", "user", "mark", "write", "on").status()).isEqualTo(403);
-    assertThat(eve.post("/files/jane/upload-link", "subfolder", "study/", "files", "1", "bytes", "1").status()).isEqualTo(403);
+    assertThat(
+            eve.post("/files/jane/colleague", "subfolder", "study/", "user", "mark", "write", "on")
+                .status())
+        .isEqualTo(403);
+    assertThat(
+            eve.post("/files/jane/upload-link", "subfolder", "study/", "files", "1", "bytes", "1")
+                .status())
+        .isEqualTo(403);
     eve.post("/files/jane/colleague", "subfolder", "study/", "user", "mark");
     assertThat(download(mark, "study/a").body()).isEqualTo("a");
 
@@ -113,7 +126,9 @@ assertThat(download(mark, "ward/bed/ecg").status()).isIn(403, 404);
     for (String query : List.of("", "?download=1", "?path=a.txt", "?path=a.txt&plan=0")) {
       assertThat(stranger.get(link + query).status()).as(query).isEqualTo(404);
     }
-    assertThat(stranger.get(link, "Accept", "text/html").text()).contains("asks you").doesNotContain("a.txt");
+    assertThat(stranger.get(link, "Accept", "text/html").text())
+        .contains("asks you")
+        .doesNotContain("a.txt");
     assertThat(access("jane/in/")).contains("(whoever has the link) [WRITE]");
 
     assertThat(stranger.put(link + "/..%2Fout", "x").status()).isEqualTo(400);
@@ -123,13 +138,23 @@ assertThat(download(mark, "ward/bed/ecg").status()).isIn(403, 404);
     assertThat(stranger.put(link + "/third", "x").status()).isEqualTo(410);
     assertThat(keys("in/")).containsExactly("in/5% ü;+#", "in/a (2).txt", "in/a.txt");
     assertThat(download(jane, "in/a.txt").body()).isEqualTo("secret");
-    assertThat(stranger.put(path(jane.post("/files/jane/share", "subfolder", "in/")) + "/b", "x").status()).isEqualTo(403);
+    assertThat(
+            stranger
+                .put(path(jane.post("/files/jane/share", "subfolder", "in/")) + "/b", "x")
+                .status())
+        .isEqualTo(403);
   }
 
   @Test
   void uploadsAtTheSameTimeShareOneAllowance() {
     String link = uploadLink("race/", 100, 10);
-    List<Integer> statuses = IntStream.range(0, 12).boxed().gather(Gatherers.mapConcurrent(12, i -> console.stranger().put(link + "/" + i, "xxx").status())).toList();
+    List<Integer> statuses =
+        IntStream.range(0, 12)
+            .boxed()
+            .gather(
+                Gatherers.mapConcurrent(
+                    12, i -> console.stranger().put(link + "/" + i, "xxx").status()))
+            .toList();
     assertThat(statuses).filteredOn(status -> status == 201).hasSize(3);
     assertThat(keys("race/")).hasSize(3);
   }
@@ -139,30 +164,54 @@ assertThat(download(mark, "ward/bed/ecg").status()).isIn(403, 404);
     console.put("jane", "slow/", "");
     String link = uploadLink("slow/", 1, 10);
     var visitor = new PublicLinks.Visitor("", Optional.empty(), Optional.empty());
-    PublicLinks.Inbox begun = console.node().service().links().open(KeyPaths.name(link), visitor).inbox().orElseThrow();
+    PublicLinks.Inbox begun =
+        console.node().service().links().open(KeyPaths.name(link), visitor).inbox().orElseThrow();
 
-    assertThatThrownBy(() -> begun.add("short", 10, new ByteArrayInputStream(new byte[4]))).isInstanceOf(MillraceException.class);
+    assertThatThrownBy(() -> begun.add("short", 10, new ByteArrayInputStream(new byte[4])))
+        .isInstanceOf(MillraceException.class);
     jane.post("/files/jane/rename", "subfolder", "slow/", "name", "moved");
-    assertThatThrownBy(() -> begun.add("late", 10, new ByteArrayInputStream(new byte[10]))).hasMessageContaining("changed during");
+    assertThatThrownBy(() -> begun.add("late", 10, new ByteArrayInputStream(new byte[10])))
+        .hasMessageContaining("changed during");
     assertThat(console.stranger().put(link + "/again", "x".repeat(10)).status()).isEqualTo(201);
     assertThat(keys("slow/")).isEmpty();
     assertThat(keys("moved/")).containsExactly("moved/", "moved/again");
   }
 
   private String uploadLink(String folder, int files, int bytes) {
-    return path(jane.post("/files/jane/upload-link", "subfolder", folder, "files", "" + files, "bytes", "" + bytes));
+    return path(
+        jane.post(
+            "/files/jane/upload-link",
+            "subfolder",
+            folder,
+            "files",
+            "" + files,
+            "bytes",
+            "" + bytes));
   }
 
-  private static String path(Answer made) { return URI.create(made.one(".copy input").val()).getPath(); }
+  private static String path(Answer made) {
+    return URI.create(made.one(".copy input").val()).getPath();
+  }
 
-  private static Answer download(ConsoleUser user, String key) { return user.get(Url.of("/files/jane/download", "file", key)); }
+  private static Answer download(ConsoleUser user, String key) {
+    return user.get(Url.of("/files/jane/download", "file", key));
+  }
 
   private List<String> keys(String prefix) {
-    return console.node().files().list(ListRequest.all(JANE, prefix)).entries().stream().map(it -> it.key().value()).toList();
+    return console.node().files().list(ListRequest.all(JANE, prefix)).entries().stream()
+        .map(it -> it.key().value())
+        .toList();
   }
 
   private List<String> access(String place) {
-    return console.node().call(AccessOperations.LIST, new AccessOperations.ListAccess(Optional.of(place), Optional.empty(), false))
-        .entries().stream().map(it -> it.who() + " " + it.rights()).toList();
+    return console
+        .node()
+        .call(
+            AccessOperations.LIST,
+            new AccessOperations.ListAccess(Optional.of(place), Optional.empty(), false))
+        .entries()
+        .stream()
+        .map(it -> it.who() + " " + it.rights())
+        .toList();
   }
 }

@@ -84,9 +84,11 @@ final class ConsoleUser {
   }
 
   /// Sends a file as `curl -T` does.
-Answer put(String url, String text) { return send(request(url).PUT(HttpRequest.BodyPublishers.ofString(text))); }
+  Answer put(String url, String text) {
+    return send(request(url).PUT(HttpRequest.BodyPublishers.ofString(text)));
+  }
 
-/// Sends the fields of a form as they are.
+  /// Sends the fields of a form as they are.
   Answer submit(Element form) {
     List<String> fields = new ArrayList<>();
     form.select("input").forEach(input -> fields.addAll(List.of(input.attr("name"), input.val())));

@@ -1,6 +1,5 @@
 package dev.millrace.console;
 
-import dev.millrace.console.share.ColleaguePages;
 import dev.millrace.base.Clock;
 import dev.millrace.client.Access;
 import dev.millrace.console.access.AccessPages;
@@ -31,6 +30,7 @@ import dev.millrace.console.jobs.ResultActions;
 import dev.millrace.console.live.EventStream;
 import dev.millrace.console.live.LiveData;
 import dev.millrace.console.overview.OverviewPage;
+import dev.millrace.console.share.ColleaguePages;
 import dev.millrace.console.share.LinkPages;
 import dev.millrace.console.share.SharePages;
 import dev.millrace.http.Route;
@@ -59,7 +59,7 @@ public final class Console {
     SharePages.addTo(routes, access);
     ShareDialog.addTo(routes);
     LinkPages.addTo(routes);
-ColleaguePages.addTo(routes, access);
+    ColleaguePages.addTo(routes, access);
     JobForm.addTo(routes);
     JobPages.addTo(routes, live);
     JobActions.addTo(routes);

@@ -1,6 +1,5 @@
 package dev.millrace.service;
 
-import dev.millrace.service.links.AccountShares;
 import dev.millrace.base.Clock;
 import dev.millrace.base.IdSource;
 import dev.millrace.client.Access;
@@ -37,7 +36,9 @@ import dev.millrace.service.erase.Erasures;
 import dev.millrace.service.files.FileMoves;
 import dev.millrace.service.files.FileUses;
 import dev.millrace.service.files.Trash;
+import dev.millrace.service.firstday.FirstDayRecords;
 import dev.millrace.service.guard.Guard;
+import dev.millrace.service.links.AccountShares;
 import dev.millrace.service.links.LinkVisits;
 import dev.millrace.service.links.Links;
 import dev.millrace.service.quotas.Quotas;
@@ -172,7 +173,8 @@ public final class Service implements Access, AutoCloseable {
                 parts.catalog(),
                 engine.files(),
                 engine::jobs,
-                rights, accounts::withoutShares,
+                rights,
+                accounts::withoutShares,
                 audit,
                 passwords,
                 parts.keys(),
@@ -180,9 +182,10 @@ public final class Service implements Access, AutoCloseable {
                 parts.clock()),
             random);
     links.addTo(handlers, exports);
-var shares = new AccountShares(links, accounts::bySignInName);
-shares.addTo(handlers);
-accounts.includeShares(shares::grants);
+    var shares = new AccountShares(links, accounts::bySignInName);
+    shares.addTo(handlers);
+    accounts.includeShares(shares::grants);
+    new FirstDayRecords(records, parts.keys(), audit, parts.publicUrl()).addTo(handlers);
     this.publicLinks = new LinkVisits(links, throttle, parts.requests()::count, shared);
     new KeepRules(parts.catalog(), rights, audit, parts.requests(), parts.clock()).addTo(handlers);
     var analyses = new AnalysisRecords(records, new FileAnalyses(parts.catalog()), guard, engine);

@@ -7,6 +7,7 @@ import dev.millrace.service.audit.Audit;
 import dev.millrace.service.backup.BackupRecords;
 import dev.millrace.service.erase.Erasures;
 import dev.millrace.service.files.FolderDeletions;
+import dev.millrace.service.firstday.FirstDayRecords;
 import dev.millrace.service.links.Links;
 import dev.millrace.service.records.Kind;
 import dev.millrace.service.retention.KeepRules;
@@ -32,6 +33,7 @@ public final class StoredKinds {
             Erasures.kinds(),
             BackupRecords.kinds(),
             Links.kinds(),
+            FirstDayRecords.kinds(),
             FolderDeletions.kinds(),
             KeepRules.kinds(),
             StoredBucketRules.kinds(),

@@ -1,12 +1,12 @@
 package dev.millrace.client;
 
-import dev.millrace.client.access.Caller;
 import dev.millrace.base.ErrorCode;
-import java.io.InputStream;
-import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.model.ByteRange;
 import dev.millrace.model.ObjectInfo;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
@@ -31,21 +31,22 @@ public interface PublicLinks {
   OpenLink open(String token, Visitor visitor);
 
   /// Opens what was shared with the caller's account. NO_SUCH_RECORD for any other link.
-default OpenLink openReceived(Caller caller, String id) {
-throw new MillraceException(ErrorCode.UNSUPPORTED, "share: not served here: ask a gateway");
-}
+  default OpenLink openReceived(Caller caller, String id) {
+    throw new MillraceException(ErrorCode.UNSUPPORTED, "share: not served here: ask a gateway");
+  }
 
-/// The folder behind an upload link.
-interface Inbox {
-LinkOperations.Allowance allowance();
+  /// The folder behind an upload link.
+  interface Inbox {
+    LinkOperations.Allowance allowance();
 
-/// Stores a new file. A name that is taken gets a number, and the visitor is not told.
-///
-/// @throws MillraceException INVALID_KEY for a name with a folder, TOO_LARGE beyond the allowance
-void add(String name, long sizeBytes, InputStream body);
-}
+    /// Stores a new file. A name that is taken gets a number, and the visitor is not told.
+    ///
+    /// @throws MillraceException INVALID_KEY for a name with a folder, TOO_LARGE beyond the
+    ///   allowance
+    void add(String name, long sizeBytes, InputStream body);
+  }
 
-/// What a link tells its visitors.
+  /// What a link tells its visitors.
   ///
   /// @param sharedBy the name of its maker's account; absent for the home's token
   /// @param name of the file or folder, without the folders above it
@@ -71,8 +72,10 @@ void add(String name, long sizeBytes, InputStream body);
   interface OpenLink {
     About about();
 
-/// Present for an upload link, which shows and gives no files.
-default Optional<Inbox> inbox() { return Optional.empty(); }
+    /// Present for an upload link, which shows and gives no files.
+    default Optional<Inbox> inbox() {
+      return Optional.empty();
+    }
 
     /// Stands for the password for some hours, at every gateway, until the password is changed.
     String pass();

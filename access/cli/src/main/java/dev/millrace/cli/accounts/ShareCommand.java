@@ -160,9 +160,15 @@ public final class ShareCommand implements Command {
           link.id(),
           link.state().name().toLowerCase(Locale.ROOT).replace('_', ' '),
           expiry(link, session.terminal().surroundings().zone(), "never"),
-          link.uploads().map(it -> it.files() + " of " + it.mostFiles() + " uploads").orElse(link.downloads() + link.limit().map(most -> " of " + most).orElse("")),
+          link.uploads()
+              .map(it -> it.files() + " of " + it.mostFiles() + " uploads")
+              .orElse(link.downloads() + link.limit().map(most -> " of " + most).orElse("")),
           link.hasPassword() ? "yes" : "no",
-          link.bucket() + "/" + link.path() + link.version().map(id -> "@" + id).orElse("") + link.recipient().map(name -> " with " + name).orElse(""),
+          link.bucket()
+              + "/"
+              + link.path()
+              + link.version().map(id -> "@" + id).orElse("")
+              + link.recipient().map(name -> " with " + name).orElse(""),
           all ? link.user() : link.url().orElse("-"));
     }
     table.print(session.out());

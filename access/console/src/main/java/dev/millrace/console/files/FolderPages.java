@@ -1,7 +1,5 @@
 package dev.millrace.console.files;
 
-import dev.millrace.client.operation.LinkOperations;
-import dev.millrace.client.operation.Operation;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ByteUnits;
@@ -9,6 +7,8 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
 import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.LinkOperations;
+import dev.millrace.client.operation.Operation;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Url;
 import dev.millrace.console.frame.Visit;
@@ -28,8 +28,8 @@ public final class FolderPages {
 
   /// The folders at which a person's files begin.
   ///
-/// @param received what colleagues have shared, which is not among `folders`
-public record Roots(List<Folder> folders, List<LinkOperations.Link> received) {}
+  /// @param received what colleagues have shared, which is not among `folders`
+  public record Roots(List<Folder> folders, List<LinkOperations.Link> received) {}
 
   /// The page of a folder.
   ///
@@ -91,10 +91,12 @@ public record Roots(List<Folder> folders, List<LinkOperations.Link> received) {}
   }
 
   private static void roots(Visit visit) {
-    List<LinkOperations.Link> received = visit.call(LinkOperations.LIST_RECEIVED, Operation.NONE).links();
-List<String> shared = received.stream().map(it -> it.bucket() + "/" + it.path()).toList();
-List<Folder> folders = rootsOf(visit).stream().filter(it -> !shared.contains(it.path())).toList();
-if (folders.size() == 1 && received.isEmpty() && !visit.caller().administrator()) {
+    List<LinkOperations.Link> received =
+        visit.call(LinkOperations.LIST_RECEIVED, Operation.NONE).links();
+    List<String> shared = received.stream().map(it -> it.bucket() + "/" + it.path()).toList();
+    List<Folder> folders =
+        rootsOf(visit).stream().filter(it -> !shared.contains(it.path())).toList();
+    if (folders.size() == 1 && received.isEmpty() && !visit.caller().administrator()) {
       visit.redirect(folders.getFirst().url());
     } else {
       visit.page("files/roots", new Roots(folders, received));

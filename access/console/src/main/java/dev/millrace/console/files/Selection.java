@@ -39,12 +39,14 @@ public record Selection(Folder folder, List<ObjectKey> files, List<Folder> folde
   }
 
   /// As [#keys], for calls that tell a folder by the slash at its end.
-public List<String> paths() {
-if (files.stream().anyMatch(key -> key.value().endsWith("/"))) { throw Form.invalid("selection: the name of a file ends with '/': select its folder"); }
-return keys();
-}
+  public List<String> paths() {
+    if (files.stream().anyMatch(key -> key.value().endsWith("/"))) {
+      throw Form.invalid("selection: the name of a file ends with '/': select its folder");
+    }
+    return keys();
+  }
 
-/// The name of the first file or folder.
+  /// The name of the first file or folder.
   public String firstName() {
     return files.isEmpty() ? folders.getFirst().name() : Folder.nameOf(files.getFirst());
   }

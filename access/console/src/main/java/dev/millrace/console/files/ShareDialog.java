@@ -31,8 +31,9 @@ public final class ShareDialog {
     routes.post(
         "/files/{bucket}/share-dialog", visit -> visit.dialog("files/share", selection(visit)));
     routes.post("/files/{bucket}/share", ShareDialog::share);
-routes.post("/files/{bucket}/upload-link-dialog", visit -> visit.dialog("share/ask", selection(visit)));
-routes.post("/files/{bucket}/upload-link", ShareDialog::askForFiles);
+    routes.post(
+        "/files/{bucket}/upload-link-dialog", visit -> visit.dialog("share/ask", selection(visit)));
+    routes.post("/files/{bucket}/upload-link", ShareDialog::askForFiles);
   }
 
   private static Selection selection(Visit visit) {
@@ -63,14 +64,22 @@ routes.post("/files/{bucket}/upload-link", ShareDialog::askForFiles);
   }
 
   private static void askForFiles(Visit visit) {
-Selection selection = selection(visit);
-Form form = visit.form();
-Link link = visit.call(LinkOperations.CREATE_UPLOAD_LINK, new LinkOperations.CreateUploadLink(selection.folder().bucket(), selection.paths().getFirst(),
-form.number("files").orElse(0L), form.number("bytes").orElse(0L), form.number("days").map(TimeUnit.DAYS::toMillis), form.optional("password")));
-visit.dialog("files/shared", new Made(selection.folder(), List.of(link), Optional.empty()));
-}
+    Selection selection = selection(visit);
+    Form form = visit.form();
+    Link link =
+        visit.call(
+            LinkOperations.CREATE_UPLOAD_LINK,
+            new LinkOperations.CreateUploadLink(
+                selection.folder().bucket(),
+                selection.paths().getFirst(),
+                form.number("files").orElse(0L),
+                form.number("bytes").orElse(0L),
+                form.number("days").map(TimeUnit.DAYS::toMillis),
+                form.optional("password")));
+    visit.dialog("files/shared", new Made(selection.folder(), List.of(link), Optional.empty()));
+  }
 
-private static Link create(Visit visit, BucketName bucket, String path, boolean isFile) {
+  private static Link create(Visit visit, BucketName bucket, String path, boolean isFile) {
     Form form = visit.form();
     // Without a version, a key that ends with a slash would share all of that folder.
     Optional<VersionId> version =

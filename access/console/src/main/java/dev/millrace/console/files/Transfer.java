@@ -108,7 +108,7 @@ public final class Transfer {
 
   /// Refuses before anything is changed.
   private void check(boolean moves) {
-    
+
     Set<String> taken = new HashSet<>();
     for (String path : selection.keys()) {
       String name = "'" + Text.printable(KeyPaths.name(path)) + "'";

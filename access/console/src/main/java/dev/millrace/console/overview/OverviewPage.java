@@ -1,6 +1,7 @@
 package dev.millrace.console.overview;
 
 import dev.millrace.base.MillraceException;
+import dev.millrace.console.backup.BackupPages;
 import dev.millrace.console.frame.Routes;
 import dev.millrace.console.frame.Visit;
 import dev.millrace.console.live.JobList;
@@ -44,10 +45,28 @@ public final class OverviewPage {
     }
   }
 
+  /// The figures, and the part of the page that does not update itself.
+  public record Whole(View figures, Optional<FirstSteps> steps) {}
+
   private OverviewPage() {}
 
   public static void addTo(Routes routes, LiveData live) {
-    routes.get("/", visit -> visit.page("overview/overview", view(visit, live)));
+    FirstSteps.addTo(routes.forAdministrators());
+    routes.get(
+        "/",
+        visit -> {
+          View view = view(visit, live);
+          visit.page(
+              "overview/overview",
+              new Whole(view, view.jobs().flatMap(_ -> FirstSteps.pending(visit))));
+        });
+    routes
+        .forAdministrators()
+        .get(
+            "/last-backup",
+            visit ->
+                visit.fragment(
+                    "overview/backup", BackupPages.summary(BackupPages.status(visit), visit)));
     routes.get("/network", visit -> visit.page("overview/network", ""));
     routes.get("/live/overview", visit -> visit.fragment("overview/state", view(visit, live)));
   }

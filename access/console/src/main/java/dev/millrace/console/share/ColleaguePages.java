@@ -1,33 +1,48 @@
 package dev.millrace.console.share;
 
 import dev.millrace.client.Access;
-import java.util.stream.Collectors;
-import dev.millrace.console.frame.Confirmation;
-import dev.millrace.console.frame.Form;
-import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.PublicLinks;
 import dev.millrace.client.access.Right;
-import dev.millrace.console.frame.Routes;
-import java.util.Set;
-import java.util.stream.Stream;
+import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.serve.VersionResponse;
-import dev.millrace.console.frame.Visit;
 import dev.millrace.console.files.Selection;
+import dev.millrace.console.frame.Confirmation;
+import dev.millrace.console.frame.Form;
+import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Visit;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Sharing with someone who has an account: the dialog, and what the recipient does with a share.
 public final class ColleaguePages {
   private ColleaguePages() {}
 
   public static void addTo(Routes routes, Access access) {
-    routes.post("/files/{bucket}/colleague-dialog", visit -> visit.dialog("share/colleague", Selection.of(visit)));
+    routes.post(
+        "/files/{bucket}/colleague-dialog",
+        visit -> visit.dialog("share/colleague", Selection.of(visit)));
     routes.post("/files/{bucket}/colleague", ColleaguePages::share);
-    routes.get("/received/{id}", visit -> {
+    routes.get(
+        "/received/{id}",
+        visit -> {
           PublicLinks.OpenLink link = access.links().openReceived(visit.caller(), visit.path("id"));
-          new VersionResponse(visit.exchange()).named(link.about().name()).send(choice -> link.open("", choice));
+          new VersionResponse(visit.exchange())
+              .named(link.about().name())
+              .send(choice -> link.open("", choice));
         });
-    routes.get("/received/{id}/remove", visit -> new Confirmation("Give up this share?",
-        "You lose your access. The files stay with your colleague.", visit.exchange().path(), "Give it up").ask(visit));
-    routes.post("/received/{id}/remove", visit -> {
+    routes.get(
+        "/received/{id}/remove",
+        visit ->
+            new Confirmation(
+                    "Give up this share?",
+                    "You lose your access. The files stay with your colleague.",
+                    visit.exchange().path(),
+                    "Give it up")
+                .ask(visit));
+    routes.post(
+        "/received/{id}/remove",
+        visit -> {
           visit.call(LinkOperations.REVOKE_LINK, new LinkOperations.LinkId(visit.path("id")));
           visit.done("Gave up the share", "/files");
         });
@@ -37,10 +52,17 @@ public final class ColleaguePages {
     Selection selection = Selection.of(visit);
     Form form = visit.form();
     String user = form.required("user").strip();
-    Set<Right> rights = Stream.of(Right.WRITE, Right.DELETE).filter(right -> form.checked(right.word())).collect(Collectors.toSet());
+    Set<Right> rights =
+        Stream.of(Right.WRITE, Right.DELETE)
+            .filter(right -> form.checked(right.word()))
+            .collect(Collectors.toSet());
     for (String path : selection.paths()) {
-      visit.call(LinkOperations.SHARE_WITH, new LinkOperations.ShareWith(selection.folder().bucket(), path, user, rights));
+      visit.call(
+          LinkOperations.SHARE_WITH,
+          new LinkOperations.ShareWith(selection.folder().bucket(), path, user, rights));
     }
-    visit.done("Shared with " + visit.formats().name(user), selection.folder().bucket().system() ? "" : selection.folder().url());
+    visit.done(
+        "Shared with " + visit.formats().name(user),
+        selection.folder().bucket().system() ? "" : selection.folder().url());
   }
 }

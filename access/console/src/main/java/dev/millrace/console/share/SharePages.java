@@ -57,7 +57,10 @@ public final class SharePages {
     routes.open("GET", template, visit -> new SharePages(access, visit).answer(SharePages::get));
     routes.open(
         "POST", template, visit -> new SharePages(access, visit).answer(SharePages::unlock));
-routes.open("PUT", template + "/{name}", visit -> new SharePages(access, visit).answer(SharePages::upload));
+    routes.open(
+        "PUT",
+        template + "/{name}",
+        visit -> new SharePages(access, visit).answer(SharePages::upload));
   }
 
   private void answer(Consumer<SharePages> action) {
@@ -82,8 +85,9 @@ routes.open("PUT", template + "/{name}", visit -> new SharePages(access, visit).
     boolean folder = link.about().folder() && (path.isEmpty() || path.endsWith("/"));
     Optional<Long> planFrom = visit.query().number("plan");
     if (link.inbox().isPresent() && acceptsHtml()) {
-visit.page("share/upload", new Shared.Upload(url(), link.about(), link.inbox().get().allowance()));
-} else if (planFrom.isPresent()) {
+      visit.page(
+          "share/upload", new Shared.Upload(url(), link.about(), link.inbox().get().allowance()));
+    } else if (planFrom.isPresent()) {
       String name =
           new Shared(url(), link.about(), path, Optional.empty(), Optional.empty()).name();
       sendPlan(
@@ -113,13 +117,22 @@ visit.page("share/upload", new Shared.Upload(url(), link.about(), link.inbox().g
   }
 
   private void upload() {
-PublicLinks.Inbox inbox = open(basicPassword()).inbox().orElseThrow(() -> new MillraceException(ErrorCode.ACCESS_DENIED, "link: it takes no files: ask the sender for an upload link"));
-long sizeBytes = exchange.bodyBytes().orElseThrow(() -> Form.invalid("file: its size is not given: send Content-Length"));
-inbox.add(visit.path("name"), sizeBytes, exchange.body());
-exchange.respond(new Response(201, BYTES_HEADERS, new byte[0]));
-}
+    PublicLinks.Inbox inbox =
+        open(basicPassword())
+            .inbox()
+            .orElseThrow(() ->
+                new MillraceException(
+                    ErrorCode.ACCESS_DENIED,
+                    "link: it takes no files: ask the sender for an upload link"));
+    long sizeBytes =
+        exchange
+            .bodyBytes()
+            .orElseThrow(() -> Form.invalid("file: its size is not given: send Content-Length"));
+    inbox.add(visit.path("name"), sizeBytes, exchange.body());
+    exchange.respond(new Response(201, BYTES_HEADERS, new byte[0]));
+  }
 
-private void sendPlan(LinkPlan plan) {
+  private void sendPlan(LinkPlan plan) {
     Map<String, String> headers = new HashMap<>(BYTES_HEADERS);
     headers.put("Content-Type", ApiNames.JSON);
     exchange.respond(new Response(200, headers, PlanJson.of(plan).bytes()));

@@ -1,7 +1,7 @@
 package dev.millrace.console.share;
 
-import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.PublicLinks;
+import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.console.frame.Url;
 import java.util.Optional;
 
@@ -21,9 +21,9 @@ public record Shared(
   public record Locked(String url, String problem) {}
 
   /// The page of an upload link.
-public record Upload(String url, PublicLinks.About about, LinkOperations.Allowance allowance) {}
+  public record Upload(String url, PublicLinks.About about, LinkOperations.Allowance allowance) {}
 
-public String name() {
+  public String name() {
     return path.isEmpty() ? about.name() : nameOf(path);
   }
 

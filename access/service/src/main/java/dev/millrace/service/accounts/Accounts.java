@@ -199,21 +199,27 @@ public final class Accounts {
   }
 
   /// The caller that an account is at present, without what others have shared with it. Only these
-/// rights can be passed on. Empty when it is disabled or removed.
-///
-/// @param id [Caller#id], which may be that of [Caller#HOME]
-public Optional<Caller> withoutShares(String id) {
-return id.equals(Caller.HOME.id()) ? Optional.of(Caller.HOME) : directory.withoutShares(id, "").map(caller -> policies.outsideS3(caller, false));
-}
+  /// rights can be passed on. Empty when it is disabled or removed.
+  ///
+  /// @param id [Caller#id], which may be that of [Caller#HOME]
+  public Optional<Caller> withoutShares(String id) {
+    return id.equals(Caller.HOME.id())
+        ? Optional.of(Caller.HOME)
+        : directory.withoutShares(id, "").map(caller -> policies.outsideS3(caller, false));
+  }
 
-/// The same for the name or the e-mail address with which a person signs in.
-public Optional<Caller> bySignInName(String typed) { return directory.bySignInName(typed).flatMap(account -> withoutShares(account.id())); }
+  /// The same for the name or the e-mail address with which a person signs in.
+  public Optional<Caller> bySignInName(String typed) {
+    return directory.bySignInName(typed).flatMap(account -> withoutShares(account.id()));
+  }
 
-/// Adds to each caller the rights that `grants` gives for its id. Shares are built on accounts, so
-/// they can't be among their parts.
-public void includeShares(Function<String, List<Grant>> grants) { directory.includeShares(grants); }
+  /// Adds to each caller the rights that `grants` gives for its id. Shares are built on accounts,
+  /// so they can't be among their parts.
+  public void includeShares(Function<String, List<Grant>> grants) {
+    directory.includeShares(grants);
+  }
 
-/// The caller of an access key with the rights that it has at this moment.
+  /// The caller of an access key with the rights that it has at this moment.
   public Caller latestWithAccessKey(Caller caller) {
     Caller latest = byAccessKey.reload(caller.credential(), accessKeys::find).caller();
     if (!latest.id().equals(caller.id())) {

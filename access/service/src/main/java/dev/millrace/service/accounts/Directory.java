@@ -1,7 +1,5 @@
 package dev.millrace.service.accounts;
 
-import java.util.function.Function;
-import java.util.stream.Stream;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -23,12 +21,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// Looks up accounts and groups, and the rights that they have at present. Thread-safe.
 final class Directory {
   private final Records records;
   private final Catalog catalog;
-private volatile Function<String, List<Grant>> shared = _ -> List.of();
+  private volatile Function<String, List<Grant>> shared = _ -> List.of();
 
   Directory(Records records, Catalog catalog) {
     this.records = records;
@@ -133,13 +133,18 @@ private volatile Function<String, List<Grant>> shared = _ -> List.of();
 
   /// The caller that an account is at present. Empty when it is disabled, suspended or removed.
   Optional<Caller> caller(String id, String credential) {
-return withoutShares(id, credential).map(own -> own.withGrants(Stream.concat(own.grants().stream(), shared.apply(id).stream()).toList()));
-}
+    return withoutShares(id, credential)
+        .map(own ->
+            own.withGrants(
+                Stream.concat(own.grants().stream(), shared.apply(id).stream()).toList()));
+  }
 
-void includeShares(Function<String, List<Grant>> grants) { shared = grants; }
+  void includeShares(Function<String, List<Grant>> grants) {
+    shared = grants;
+  }
 
-/// The same without what others have shared with it.
-Optional<Caller> withoutShares(String id, String credential) {
+  /// The same without what others have shared with it.
+  Optional<Caller> withoutShares(String id, String credential) {
     return records
         .get(Account.KIND, id)
         .map(Row::value)

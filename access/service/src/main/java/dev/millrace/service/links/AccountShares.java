@@ -1,25 +1,26 @@
 package dev.millrace.service.links;
 
-import dev.millrace.client.access.Caller;
-import java.util.EnumSet;
 import dev.millrace.base.ErrorCode;
-import java.util.function.Function;
-import dev.millrace.service.records.Handlers;
-import dev.millrace.model.KeyScope;
-import dev.millrace.client.operation.LinkOperations;
-import java.util.List;
 import dev.millrace.base.MillraceException;
-import java.util.Optional;
-import dev.millrace.service.records.Records;
-import dev.millrace.client.access.Right;
-import java.util.Set;
 import dev.millrace.base.Text;
+import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Grant;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.LinkOperations.Link;
+import dev.millrace.model.KeyScope;
+import dev.millrace.service.records.Handlers;
+import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 
 /// Files and folders that people share with other accounts. Each share is a link with a recipient,
-/// so it follows its files and works only while its maker has the rights that it gives. Thread-safe.
+/// so it follows its files and works only while its maker has the rights that it gives.
+/// Thread-safe.
 public final class AccountShares {
   /// The shares of an account are checked whenever its rights are looked up.
   private static final int MOST_RECEIVED = 100;
@@ -37,20 +38,34 @@ public final class AccountShares {
 
   public void addTo(Handlers handlers) {
     handlers.add(LinkOperations.SHARE_WITH, this::share);
-    handlers.add(LinkOperations.LIST_RECEIVED, (caller, _) -> new LinkOperations.Links(
-        received(caller.id()).stream().map(row -> links.view(caller, row)).filter(link -> link.state() == LinkOperations.State.ACTIVE).toList(), Optional.empty()));
+    handlers.add(
+        LinkOperations.LIST_RECEIVED,
+        (caller, _) ->
+            new LinkOperations.Links(
+                received(caller.id()).stream()
+                    .map(row -> links.view(caller, row))
+                    .filter(link -> link.state() == LinkOperations.State.ACTIVE)
+                    .toList(),
+                Optional.empty()));
   }
 
   /// The rights that an account has through the folders that are shared with it.
   public List<Grant> grants(String accountId) {
-    return received(accountId).stream().map(Row::value).filter(link -> link.target().folder() && works(link))
-        .map(link -> new Grant(link.target().bucket().value(), link.target().path(), link.rights())).toList();
+    return received(accountId).stream()
+        .map(Row::value)
+        .filter(link -> link.target().folder() && works(link))
+        .map(link -> new Grant(link.target().bucket().value(), link.target().path(), link.rights()))
+        .toList();
   }
 
-  private boolean works(StoredLink link) { return links.permitted(link) && !links.isDeleted(link); }
+  private boolean works(StoredLink link) {
+    return links.permitted(link) && !links.isDeleted(link);
+  }
 
   private List<Row<StoredLink>> received(String accountId) {
-    return records.all(StoredLink.BY_RECIPIENT, accountId + "/").stream().flatMap(row -> links.find(row.value().id()).stream()).toList();
+    return records.all(StoredLink.BY_RECIPIENT, accountId + "/").stream()
+        .flatMap(row -> links.find(row.value().id()).stream())
+        .toList();
   }
 
   private Link share(Caller caller, LinkOperations.ShareWith request) {
@@ -59,21 +74,55 @@ public final class AccountShares {
     rights.addAll(request.rights());
     links.requireRights(caller, scope, rights);
     if (rights.contains(Right.SHARE) || (rights.size() > 1 && !scope.folder())) {
-      throw new MillraceException(ErrorCode.INVALID_ARGUMENT, "rights: a share can't give these: give read, or for a folder also write and delete");
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "rights: a share can't give these: give read, or for a folder also write and delete");
     }
-    Caller to = accounts.apply(request.user()).filter(it -> !it.id().equals(caller.id()))
-        .orElseThrow(() -> new MillraceException(ErrorCode.NO_SUCH_RECORD,
-            "account '" + Text.printable(request.user()) + "': no one else has it: ask your colleague for the name"));
+    Caller to =
+        accounts
+            .apply(request.user())
+            .filter(it -> !it.id().equals(caller.id()))
+            .orElseThrow(() ->
+                new MillraceException(
+                    ErrorCode.NO_SUCH_RECORD,
+                    "account '"
+                        + Text.printable(request.user())
+                        + "': no one else has it: ask your colleague for the name"));
     List<Row<StoredLink>> before = received(to.id());
-    Optional<Row<StoredLink>> replaced = before.stream()
-        .filter(row -> row.value().userId().equals(caller.id()) && row.value().target().scope().equals(scope)).findAny();
+    Optional<Row<StoredLink>> replaced =
+        before.stream()
+            .filter(row ->
+                row.value().userId().equals(caller.id())
+                    && row.value().target().scope().equals(scope))
+            .findAny();
     if (replaced.isEmpty() && before.size() >= MOST_RECEIVED) {
-      throw new MillraceException(ErrorCode.TOO_LARGE, "account '" + to.name() + "': it has " + MOST_RECEIVED + " shares: revoke some, or ask your administrator to give it rights");
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "account '"
+              + to.name()
+              + "': it has "
+              + MOST_RECEIVED
+              + " shares: revoke some, or ask your administrator to give it rights");
     }
-    Link made = links.create(caller,
-        new LinkOperations.CreateLink(request.bucket(), request.path(), Optional.empty(), Optional.of(0L), Optional.empty(), Optional.empty()),
-        Optional.of(new StoredLink.Recipient(to.id(), to.name(), rights)), Optional.empty());
-    links.parts().audit().record(caller, "share-with", to.name() + " " + request.bucket() + "/" + request.path() + " " + Right.words(rights));
+    Link made =
+        links.create(
+            caller,
+            new LinkOperations.CreateLink(
+                request.bucket(),
+                request.path(),
+                Optional.empty(),
+                Optional.of(0L),
+                Optional.empty(),
+                Optional.empty()),
+            Optional.of(new StoredLink.Recipient(to.id(), to.name(), rights)),
+            Optional.empty());
+    links
+        .parts()
+        .audit()
+        .record(
+            caller,
+            "share-with",
+            to.name() + " " + request.bucket() + "/" + request.path() + " " + Right.words(rights));
     replaced.ifPresent(row -> links.revoke(caller, row.key()));
     return made;
   }

@@ -102,8 +102,8 @@ public final class FileLinks {
 
   boolean isDeleted(StoredLink link) {
     Target target = link.target();
-    
-Optional<Listed> current = versions.current(target.scope()).findFirst();
+
+    Optional<Listed> current = versions.current(target.scope()).findFirst();
     if (current.isEmpty() || target.suspendedOver().isPresent()) {
       return true;
     }
@@ -210,7 +210,10 @@ Optional<Listed> current = versions.current(target.scope()).findFirst();
     List<RecordChange> changes = new ArrayList<>(index.write(Optional.empty(), id, link));
     changes.add(StoredLink.KIND.create(id, link));
     changes.add(StoredLink.BY_USER.put(link.indexKey(id), new StoredLink.OfUser(id)));
-link.recipient().ifPresent(to -> changes.add(StoredLink.BY_RECIPIENT.put(to.id() + "/" + id, new StoredLink.OfUser(id))));
+    link.recipient()
+        .ifPresent(to ->
+            changes.add(
+                StoredLink.BY_RECIPIENT.put(to.id() + "/" + id, new StoredLink.OfUser(id))));
     return changes;
   }
 
@@ -221,7 +224,9 @@ link.recipient().ifPresent(to -> changes.add(StoredLink.BY_RECIPIENT.put(to.id()
         .ifPresent(row -> {
           List<RecordChange> changes = new ArrayList<>(index.deleteEntries(row));
           changes.add(StoredLink.KIND.delete(id));
-row.value().recipient().ifPresent(to -> changes.add(StoredLink.BY_RECIPIENT.delete(to.id() + "/" + id)));
+          row.value()
+              .recipient()
+              .ifPresent(to -> changes.add(StoredLink.BY_RECIPIENT.delete(to.id() + "/" + id)));
           changes.add(StoredLink.BY_USER.delete(row.value().indexKey(id)));
           records.change(changes);
         });

@@ -78,9 +78,11 @@ final class LinkVisit implements PublicLinks.OpenLink {
   }
 
   @Override
-public Optional<PublicLinks.Inbox> inbox() { return link.uploads().map(allowance -> new UploadLink(links, id, target, allowance, visitor)); }
+  public Optional<PublicLinks.Inbox> inbox() {
+    return link.uploads().map(allowance -> new UploadLink(links, id, target, allowance, visitor));
+  }
 
-@Override
+  @Override
   public String pass() {
     return pass;
   }
@@ -186,7 +188,8 @@ public Optional<PublicLinks.Inbox> inbox() { return link.uploads().map(allowance
 
   private Usage.Request request(OpenObject object) {
     ObjectInfo version = object.info();
-    return new Usage.Request(visitor.address(), version.id().toString(), version.sizeBytes(), object.part());
+    return new Usage.Request(
+        visitor.address(), version.id().toString(), version.sizeBytes(), object.part());
   }
 
   @Override

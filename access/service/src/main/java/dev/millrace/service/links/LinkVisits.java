@@ -38,7 +38,8 @@ public final class LinkVisits implements PublicLinks {
     Row<StoredLink> row =
         Refusals.hidingNames(() ->
                 links.find(token.id()).filter(it -> token.hasHash(it.value().secret().hash())))
-            .filter(it -> it.value().recipient().isEmpty()).orElseThrow(Refusals::unknown);
+            .filter(it -> it.value().recipient().isEmpty())
+            .orElseThrow(Refusals::unknown);
     StoredLink link = row.value();
     long now = links.parts().clock().currentMillis();
     Optional<MillraceException> refusal = Refusals.hidingNames(() -> refusal(link, visitor, now));
@@ -59,14 +60,21 @@ public final class LinkVisits implements PublicLinks {
     }
     String pass = hash.map(it -> token.pass(it, now)).orElse("");
     return new LinkVisit(links, row, Caller.anonymous(visitor.address()), pass, requests, reads);
-}
+  }
 
-@Override
-public OpenLink openReceived(Caller caller, String id) {
-caller.requireUnlimited("shares");
-Row<StoredLink> row = links.find(id).filter(it -> it.value().isFor(caller) && links.permitted(it.value()) && !links.isDeleted(it.value())).orElseThrow(Refusals::unknown);
-return new LinkVisit(links, row, caller, "", requests, reads);
-}
+  @Override
+  public OpenLink openReceived(Caller caller, String id) {
+    caller.requireUnlimited("shares");
+    Row<StoredLink> row =
+        links
+            .find(id)
+            .filter(it ->
+                it.value().isFor(caller)
+                    && links.permitted(it.value())
+                    && !links.isDeleted(it.value()))
+            .orElseThrow(Refusals::unknown);
+    return new LinkVisit(links, row, caller, "", requests, reads);
+  }
 
   private Optional<MillraceException> refusal(StoredLink link, Visitor visitor, long now) {
     if (!links.permitted(link)) {

@@ -1,7 +1,5 @@
 package dev.millrace.service.links;
 
-import dev.millrace.model.KeyScope;
-import java.util.Set;
 import static dev.millrace.service.links.StoredLink.BY_USER;
 import static dev.millrace.service.links.StoredLink.KIND;
 
@@ -16,15 +14,16 @@ import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Permission;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.LinkOperations;
+import dev.millrace.client.operation.LinkOperations.Allowance;
 import dev.millrace.client.operation.LinkOperations.ChangeLink;
 import dev.millrace.client.operation.LinkOperations.CreateLink;
 import dev.millrace.client.operation.LinkOperations.Link;
 import dev.millrace.client.operation.LinkOperations.ListLinks;
 import dev.millrace.client.operation.LinkOperations.State;
 import dev.millrace.client.serve.ResultName;
-import dev.millrace.client.operation.LinkOperations.Allowance;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Missing;
 import dev.millrace.model.ObjectKey;
@@ -50,6 +49,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -90,12 +90,17 @@ public final class Links {
   }
 
   public static List<Kind<?>> kinds() {
-    return List.of(StoredLink.KIND, StoredLink.BY_USER, StoredLink.BY_FILE, StoredLink.BY_RECIPIENT);
+    return List.of(
+        StoredLink.KIND, StoredLink.BY_USER, StoredLink.BY_FILE, StoredLink.BY_RECIPIENT);
   }
 
   public void addTo(Handlers handlers, Exports exports) {
-    handlers.add(LinkOperations.CREATE_LINK, (caller, request) -> create(caller, request, Optional.empty(), Optional.empty()));
-handlers.add(LinkOperations.CREATE_UPLOAD_LINK, (caller, request) -> UploadLink.create(this, caller, request));
+    handlers.add(
+        LinkOperations.CREATE_LINK,
+        (caller, request) -> create(caller, request, Optional.empty(), Optional.empty()));
+    handlers.add(
+        LinkOperations.CREATE_UPLOAD_LINK,
+        (caller, request) -> UploadLink.create(this, caller, request));
     handlers.add(LinkOperations.LIST_LINKS, this::list);
     handlers.add(LinkOperations.GET_LINK, (caller, it) -> view(caller, visible(caller, it.id())));
     handlers.add(LinkOperations.CHANGE_LINK, this::change);
@@ -120,15 +125,19 @@ handlers.add(LinkOperations.CREATE_UPLOAD_LINK, (caller, request) -> UploadLink.
     records.change(KIND.replace(read, read.value().with(usage)));
   }
 
-  void store(Row<StoredLink> read, Allowance uploads) { records.change(KIND.replace(read, read.value().with(uploads))); }
+  void store(Row<StoredLink> read, Allowance uploads) {
+    records.change(KIND.replace(read, read.value().with(uploads)));
+  }
 
-/// Whether the maker of a link could make it at present.
+  /// Whether the maker of a link could make it at present.
   boolean permitted(StoredLink link) {
     Target target = link.target();
     try {
       Optional<Caller> maker = parts.callers().apply(link.userId());
       maker.ifPresent(caller -> requireRights(caller, target.scope(), link.rights()));
-return maker.isPresent() && link.recipient().map(to -> parts.callers().apply(to.id()).isPresent()).orElse(true) && fileLinks.bucketId(target.bucket()) == target.bucketId();
+      return maker.isPresent()
+          && link.recipient().map(to -> parts.callers().apply(to.id()).isPresent()).orElse(true)
+          && fileLinks.bucketId(target.bucket()) == target.bucketId();
     } catch (MillraceException e) {
       if (e.code().kind() == ErrorCode.Kind.USER) {
         return false;
@@ -138,12 +147,14 @@ return maker.isPresent() && link.recipient().map(to -> parts.callers().apply(to.
   }
 
   void requireRights(Caller caller, KeyScope scope, Set<Right> given) {
-parts.rights().require(caller, Right.SHARE, scope.bucket(), scope.path());
-given.forEach(right -> parts.rights().require(caller, right, scope.bucket(), scope.path()));
+    parts.rights().require(caller, Right.SHARE, scope.bucket(), scope.path());
+    given.forEach(right -> parts.rights().require(caller, right, scope.bucket(), scope.path()));
   }
 
   boolean isDeleted(StoredLink link) {
-    return link.outlastsFiles() ? link.target().suspendedOver().isPresent() : fileLinks.isDeleted(link);
+    return link.outlastsFiles()
+        ? link.target().suspendedOver().isPresent()
+        : fileLinks.isDeleted(link);
   }
 
   /// Those of the links that work, as a caller sees them. It checks no rights.
@@ -156,8 +167,15 @@ given.forEach(right -> parts.rights().require(caller, right, scope.bucket(), sco
   }
 
   /// Makes a link for downloads, unless it has a recipient or takes uploads.
-Link create(Caller caller, CreateLink request, Optional<StoredLink.Recipient> recipient, Optional<Allowance> uploads) {
-requireRights(caller, new KeyScope(request.bucket(), request.path()), StoredLink.rights(recipient, uploads));
+  Link create(
+      Caller caller,
+      CreateLink request,
+      Optional<StoredLink.Recipient> recipient,
+      Optional<Allowance> uploads) {
+    requireRights(
+        caller,
+        new KeyScope(request.bucket(), request.path()),
+        StoredLink.rights(recipient, uploads));
     Target target =
         new Target(
             request.bucket(),
@@ -166,7 +184,7 @@ requireRights(caller, new KeyScope(request.bucket(), request.path()), StoredLink
             request.version(),
             resultName(request),
             Optional.empty());
-    
+
     long now = parts.clock().currentMillis();
     Terms terms =
         new Terms(
@@ -175,14 +193,22 @@ requireRights(caller, new KeyScope(request.bucket(), request.path()), StoredLink
             request.password().flatMap(this::hash));
     Token token = Token.random(random);
     var secret = new StoredLink.Secret(token.hash(), token.wrap(parts.keys()));
-    var link = new StoredLink(secret, caller.id(), caller.name(), target, now, terms, Usage.NONE, recipient, uploads);
-requireExisting(target, link.outlastsFiles());
-if (recipient.isPresent() || uploads.isPresent()) {
-records.requireUpgraded(); // Release 0.2 would take it for a link that anyone downloads from.
-}
+    var link =
+        new StoredLink(
+            secret, caller.id(), caller.name(), target, now, terms, Usage.NONE, recipient, uploads);
+    requireExisting(target, link.outlastsFiles());
+    if (recipient.isPresent() || uploads.isPresent()) {
+      records.requireUpgraded(); // Release 0.2 would take it for a link that anyone downloads from.
+    }
     String id = token.id();
     List<RecordChange> changes = new ArrayList<>(fileLinks.creation(id, link));
-    changes.add(parts.audit().entry(caller, uploads.isPresent() ? "create-upload-link" : "create-link", link.subject(id, "")));
+    changes.add(
+        parts
+            .audit()
+            .entry(
+                caller,
+                uploads.isPresent() ? "create-upload-link" : "create-link",
+                link.subject(id, "")));
     records.change(changes);
     return view(caller, new Row<>(id, 0, link));
   }
@@ -214,11 +240,12 @@ records.requireUpgraded(); // Release 0.2 would take it for a link that anyone d
           parts.files().stat(new ObjectRef(bucket, new ObjectKey(target.path()), target.version()));
     } else if (target.version().isPresent()) {
       throw invalid("version: a folder has none: name a file, or leave the version out");
-    } else if (!mayBeEmpty && parts
-        .files()
-        .list(ListRequest.all(bucket, target.path()).limitedTo(1))
-        .entries()
-        .isEmpty()) {
+    } else if (!mayBeEmpty
+        && parts
+            .files()
+            .list(ListRequest.all(bucket, target.path()).limitedTo(1))
+            .entries()
+            .isEmpty()) {
       throw Missing.prefix(Text.printable(bucket + "/" + target.path()), bucket);
     }
   }
@@ -263,9 +290,10 @@ records.requireUpgraded(); // Release 0.2 would take it for a link that anyone d
           "link " + request.id() + ": only its maker can change it: revoke it instead");
     }
     requireRights(caller, seen.target().scope(), seen.rights());
-if (seen.recipient().isPresent() || (seen.uploads().isPresent() && request.limit().orElse(0L) != 0)) {
-throw invalid("link " + request.id() + ": it has no such terms: revoke it, and make another");
-}
+    if (seen.recipient().isPresent()
+        || (seen.uploads().isPresent() && request.limit().orElse(0L) != 0)) {
+      throw invalid("link " + request.id() + ": it has no such terms: revoke it, and make another");
+    }
     long now = parts.clock().currentMillis();
     Optional<String> passwordHash = request.password().flatMap(this::hash);
     return update(
@@ -291,7 +319,11 @@ throw invalid("link " + request.id() + ": it has no such terms: revoke it, and m
   }
 
   void revoke(Caller caller, String id) {
-StoredLink link = find(id).filter(row -> row.value().isFor(caller)).orElseGet(() -> visible(caller, id)).value();
+    StoredLink link =
+        find(id)
+            .filter(row -> row.value().isFor(caller))
+            .orElseGet(() -> visible(caller, id))
+            .value();
     fileLinks.revoke(id);
     parts.audit().record(caller, "revoke-link", link.subject(id, ""));
   }
@@ -314,7 +346,9 @@ StoredLink link = find(id).filter(row -> row.value().isFor(caller)).orElseGet(()
     boolean deleted = state == State.ACTIVE && isDeleted(link);
     return new Link(
         row.key(),
-        (link.userId().equals(caller.id()) && caller.limit().isEmpty() && link.recipient().isEmpty())
+        (link.userId().equals(caller.id())
+                && caller.limit().isEmpty()
+                && link.recipient().isEmpty())
             ? url(link)
             : Optional.empty(),
         link.userName(),
@@ -327,7 +361,11 @@ StoredLink link = find(id).filter(row -> row.value().isFor(caller)).orElseGet(()
         link.terms().expiresMillis(),
         link.terms().limit(),
         link.usage().downloads(),
-        link.terms().passwordHash().isPresent(), deleted, link.rights(), link.recipient().map(StoredLink.Recipient::name), link.uploads());
+        link.terms().passwordHash().isPresent(),
+        deleted,
+        link.rights(),
+        link.recipient().map(StoredLink.Recipient::name),
+        link.uploads());
   }
 
   /// Absent when the master key of that time was taken out of the ring. The link still works.

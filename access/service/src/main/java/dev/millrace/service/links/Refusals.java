@@ -29,10 +29,12 @@ final class Refusals {
   }
 
   static MillraceException full() {
-return new MillraceException(ErrorCode.LINK_ENDED, "link: it has taken all the files that it may: ask the sender for a new one");
-}
+    return new MillraceException(
+        ErrorCode.LINK_ENDED,
+        "link: it has taken all the files that it may: ask the sender for a new one");
+  }
 
-static MillraceException noFile() {
+  static MillraceException noFile() {
     return new MillraceException(
         ErrorCode.NO_SUCH_KEY, "file: it is not there, or was deleted: ask the sender");
   }

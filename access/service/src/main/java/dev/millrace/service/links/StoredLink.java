@@ -1,18 +1,18 @@
 package dev.millrace.service.links;
 
 import dev.millrace.client.access.Caller;
-import java.util.Collections;
 import dev.millrace.client.access.Right;
-import java.util.Set;
-import java.util.TreeSet;
 import dev.millrace.client.operation.LinkOperations.Allowance;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.VersionId;
 import dev.millrace.service.records.FileIndex;
 import dev.millrace.service.records.Kind;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// The record of a link, under its id.
 ///
@@ -25,7 +25,9 @@ record StoredLink(
     Target target,
     long createdMillis,
     Terms terms,
-    Usage usage, Optional<Recipient> recipient, Optional<Allowance> uploads) {
+    Usage usage,
+    Optional<Recipient> recipient,
+    Optional<Allowance> uploads) {
   static final Kind<StoredLink> KIND = new Kind<>("link", StoredLink.class, Kind.Access.GRANTS);
 
   /// The index of links by account, newest first.
@@ -35,13 +37,16 @@ record StoredLink(
       new Kind<>("link-of-file", FileIndex.Entry.class, Kind.Access.GRANTS);
 
   /// The index of shares by the id of their recipient.
-static final Kind<OfUser> BY_RECIPIENT = new Kind<>("link-to-user", OfUser.class, Kind.Access.GRANTS);
+  static final Kind<OfUser> BY_RECIPIENT =
+      new Kind<>("link-to-user", OfUser.class, Kind.Access.GRANTS);
 
-record OfUser(String id) {}
+  record OfUser(String id) {}
 
-record Recipient(String id, String name, Set<Right> rights) {
-Recipient { rights = Collections.unmodifiableSet(new TreeSet<>(rights)); }
-}
+  record Recipient(String id, String name, Set<Right> rights) {
+    Recipient {
+      rights = Collections.unmodifiableSet(new TreeSet<>(rights));
+    }
+  }
 
   record Secret(String hash, Token.Wrapped wrapped) {}
 
@@ -82,32 +87,58 @@ Recipient { rights = Collections.unmodifiableSet(new TreeSet<>(rights)); }
   }
 
   boolean usedUp() {
-return terms.limit.filter(most -> usage.downloads() >= most).isPresent()
-|| uploads.filter(it -> it.files() >= it.mostFiles() || it.bytes() >= it.mostBytes()).isPresent();
-}
+    return terms.limit.filter(most -> usage.downloads() >= most).isPresent()
+        || uploads
+            .filter(it -> it.files() >= it.mostFiles() || it.bytes() >= it.mostBytes())
+            .isPresent();
+  }
 
-/// What it gives. Its maker needs these rights, and that to share.
-Set<Right> rights() { return rights(recipient, uploads); }
+  /// What it gives. Its maker needs these rights, and that to share.
+  Set<Right> rights() {
+    return rights(recipient, uploads);
+  }
 
-static Set<Right> rights(Optional<Recipient> recipient, Optional<Allowance> uploads) { return recipient.map(Recipient::rights).orElse(Set.of(uploads.isPresent() ? Right.WRITE : Right.READ)); }
+  static Set<Right> rights(Optional<Recipient> recipient, Optional<Allowance> uploads) {
+    return recipient
+        .map(Recipient::rights)
+        .orElse(Set.of(uploads.isPresent() ? Right.WRITE : Right.READ));
+  }
 
-boolean isFor(Caller caller) { return recipient.filter(it -> it.id().equals(caller.id())).isPresent(); }
+  boolean isFor(Caller caller) {
+    return recipient.filter(it -> it.id().equals(caller.id())).isPresent();
+  }
 
-/// Whether it also works while its folder has no files.
-boolean outlastsFiles() { return target.folder() && (uploads.isPresent() || recipient.isPresent()); }
+  /// Whether it also works while its folder has no files.
+  boolean outlastsFiles() {
+    return target.folder() && (uploads.isPresent() || recipient.isPresent());
+  }
 
-StoredLink with(Allowance other) { return new StoredLink(secret, userId, userName, target, createdMillis, terms, usage, recipient, Optional.of(other)); }
+  StoredLink with(Allowance other) {
+    return new StoredLink(
+        secret,
+        userId,
+        userName,
+        target,
+        createdMillis,
+        terms,
+        usage,
+        recipient,
+        Optional.of(other));
+  }
 
   StoredLink with(Target other) {
-    return new StoredLink(secret, userId, userName, other, createdMillis, terms, usage, recipient, uploads);
+    return new StoredLink(
+        secret, userId, userName, other, createdMillis, terms, usage, recipient, uploads);
   }
 
   StoredLink with(Terms other) {
-    return new StoredLink(secret, userId, userName, target, createdMillis, other, usage, recipient, uploads);
+    return new StoredLink(
+        secret, userId, userName, target, createdMillis, other, usage, recipient, uploads);
   }
 
   StoredLink with(Usage other) {
-    return new StoredLink(secret, userId, userName, target, createdMillis, terms, other, recipient, uploads);
+    return new StoredLink(
+        secret, userId, userName, target, createdMillis, terms, other, recipient, uploads);
   }
 
   /// For the audit log.

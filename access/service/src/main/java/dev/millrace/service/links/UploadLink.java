@@ -1,64 +1,97 @@
 package dev.millrace.service.links;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.base.ByteUnits;
-import dev.millrace.client.access.Caller;
 import dev.millrace.base.ErrorCode;
-import dev.millrace.client.Files;
-import java.io.InputStream;
-import dev.millrace.model.KeyPaths;
-import dev.millrace.client.operation.LinkOperations;
-import dev.millrace.model.ListRequest;
-import java.util.Map;
 import dev.millrace.base.MillraceException;
+import dev.millrace.client.Files;
+import dev.millrace.client.PublicLinks;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.LinkOperations;
+import dev.millrace.client.operation.LinkOperations.Allowance;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.ListRequest;
 import dev.millrace.model.ObjectKey;
+import dev.millrace.model.catalog.Precondition;
+import dev.millrace.service.records.Row;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import dev.millrace.model.catalog.Precondition;
-import dev.millrace.client.PublicLinks;
-import java.io.SequenceInputStream;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import dev.millrace.client.operation.LinkOperations.Allowance;
-import dev.millrace.service.records.Row;
 
 /// Takes a visitor's files into the folder of an upload link.
 ///
 /// A file is charged to the link before its first byte, so that uploads at the same time can't
 /// exceed the allowance together. The charge is given back when nothing was stored.
-record UploadLink(Links links, String id, StoredLink.Target target, Allowance allowance, Caller visitor) implements PublicLinks.Inbox {
+record UploadLink(
+    Links links, String id, StoredLink.Target target, Allowance allowance, Caller visitor)
+    implements PublicLinks.Inbox {
   private static final int NAME_BYTES = 255;
 
   /// Separators, control characters, and the marks that reverse how a name reads.
-  private static final Pattern BAD_NAME = Pattern.compile("[/\\\\\\p{Cc}\\x{202A}-\\x{202E}\\x{2066}-\\x{2069}]|^[. ]*$");
+  private static final Pattern BAD_NAME =
+      Pattern.compile("[/\\\\\\p{Cc}\\x{202A}-\\x{202E}\\x{2066}-\\x{2069}]|^[. ]*$");
 
-  static LinkOperations.Link create(Links links, Caller caller, LinkOperations.CreateUploadLink request) {
+  static LinkOperations.Link create(
+      Links links, Caller caller, LinkOperations.CreateUploadLink request) {
     if (!request.folder().isEmpty() && !request.folder().endsWith("/")) {
-      throw new MillraceException(ErrorCode.INVALID_ARGUMENT, "upload link: it is for a folder: end its name with '/'");
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT, "upload link: it is for a folder: end its name with '/'");
     }
     if (request.mostFiles() < 1 || request.mostBytes() < 1) {
-      throw new MillraceException(ErrorCode.INVALID_ARGUMENT, "upload link: it needs limits: allow at least one file and one byte");
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "upload link: it needs limits: allow at least one file and one byte");
     }
-    return links.create(caller,
-        new LinkOperations.CreateLink(request.bucket(), request.folder(), Optional.empty(), request.lifeMillis(), Optional.empty(), request.password()),
-        Optional.empty(), Optional.of(new Allowance(request.mostFiles(), request.mostBytes(), 0, 0)));
+    return links.create(
+        caller,
+        new LinkOperations.CreateLink(
+            request.bucket(),
+            request.folder(),
+            Optional.empty(),
+            request.lifeMillis(),
+            Optional.empty(),
+            request.password()),
+        Optional.empty(),
+        Optional.of(new Allowance(request.mostFiles(), request.mostBytes(), 0, 0)));
   }
 
   @Override
   public void add(String name, long sizeBytes, InputStream body) {
     if (BAD_NAME.matcher(name).find() || name.getBytes(UTF_8).length > NAME_BYTES) {
-      throw new MillraceException(ErrorCode.INVALID_KEY, "name: it is too long, or has a slash or a control character: rename the file");
+      throw new MillraceException(
+          ErrorCode.INVALID_KEY,
+          "name: it is too long, or has a slash or a control character: rename the file");
     }
     ObjectKey key = Refusals.hidingNames(() -> unusedKey(name));
-    var put = new Files.PutRequest(target.bucket(), key, Map.of(), new Precondition.Absent(), Optional.of(sizeBytes), Optional.empty(), _ -> {});
+    var put =
+        new Files.PutRequest(
+            target.bucket(),
+            key,
+            Map.of(),
+            new Precondition.Absent(),
+            Optional.of(sizeBytes),
+            Optional.empty(),
+            _ -> {});
     var end = new EndOfBody(this);
     StoredLink link = Refusals.hidingNames(() -> charge(1, sizeBytes));
     try {
-      var _ = Refusals.hidingNames(() -> links.parts().files().put(put, new SequenceInputStream(body, end)));
+      var _ =
+          Refusals.hidingNames(
+              () -> links.parts().files().put(put, new SequenceInputStream(body, end)));
     } catch (MillraceException e) {
       // A commit without an answer may have been executed.
-      if (!end.passed || !e.code().isOutage()) { var _ = Refusals.hidingNames(() -> charge(-1, -sizeBytes)); }
+      if (!end.passed || !e.code().isOutage()) {
+        var _ = Refusals.hidingNames(() -> charge(-1, -sizeBytes));
+      }
       throw e;
     }
-    links.parts().audit().record(visitor, "link-upload", link.subject(id, KeyPaths.name(key.value())));
+    links
+        .parts()
+        .audit()
+        .record(visitor, "link-upload", link.subject(id, KeyPaths.name(key.value())));
   }
 
   /// A key without any version, so that a visitor's file never takes the place of a deleted one.
@@ -66,20 +99,34 @@ record UploadLink(Links links, String id, StoredLink.Target target, Allowance al
     for (int number = 1; ; number++) {
       var key = new ObjectKey(KeyPaths.numbered(target.path() + name, number));
       var first = new ListRequest(target.bucket(), key.value(), "", true, Optional.empty(), 1);
-      if (links.parts().files().list(first).entries().stream().noneMatch(it -> it.key().equals(key))) { return key; }
+      if (links.parts().files().list(first).entries().stream()
+          .noneMatch(it -> it.key().equals(key))) {
+        return key;
+      }
     }
   }
 
   private StoredLink charge(int files, long bytes) {
-    return links.update(id, () -> {
+    return links.update(
+        id,
+        () -> {
           Row<StoredLink> row = links.find(id).orElseThrow(Refusals::unknown);
           Allowance old = row.value().uploads().orElseThrow();
           long leftBytes = old.mostBytes() - old.bytes();
-          if (old.files() + files > old.mostFiles()) { throw Refusals.full(); }
-          if (bytes > leftBytes) {
-            throw new MillraceException(ErrorCode.TOO_LARGE, "file: this link has room for only " + ByteUnits.format(leftBytes) + ": ask the sender for a new one");
+          if (old.files() + files > old.mostFiles()) {
+            throw Refusals.full();
           }
-          links.store(row, new Allowance(old.mostFiles(), old.mostBytes(), old.files() + files, old.bytes() + bytes));
+          if (bytes > leftBytes) {
+            throw new MillraceException(
+                ErrorCode.TOO_LARGE,
+                "file: this link has room for only "
+                    + ByteUnits.format(leftBytes)
+                    + ": ask the sender for a new one");
+          }
+          links.store(
+              row,
+              new Allowance(
+                  old.mostFiles(), old.mostBytes(), old.files() + files, old.bytes() + bytes));
           return row.value();
         });
   }
@@ -91,13 +138,16 @@ record UploadLink(Links links, String id, StoredLink.Target target, Allowance al
     private final UploadLink upload;
     private volatile boolean passed;
 
-    EndOfBody(UploadLink upload) { this.upload = upload; }
+    EndOfBody(UploadLink upload) {
+      this.upload = upload;
+    }
 
     @Override
     public int read() {
       StoredLink link = upload.links.find(upload.id).orElseThrow(Refusals::unknown).value();
       if (!link.target().equals(upload.target) || !upload.links.permitted(link)) {
-        throw new MillraceException(ErrorCode.LINK_ENDED, "link: it was changed during the upload: send the file again");
+        throw new MillraceException(
+            ErrorCode.LINK_ENDED, "link: it was changed during the upload: send the file again");
       }
       passed = true;
       return -1;

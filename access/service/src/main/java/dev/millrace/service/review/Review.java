@@ -146,7 +146,9 @@ final class Review {
 
   private Finding of(Link link) {
     String detail =
-        (link.recipient().isPresent() ? "shared by " : link.uploads().isPresent() ? "for uploads, made by " : "made by ")
+        (link.recipient().isPresent()
+                ? "shared by "
+                : link.uploads().isPresent() ? "for uploads, made by " : "made by ")
             + link.user()
             + (link.hasPassword() ? ", with a password" : "")
             + link.expiresMillis()
@@ -158,7 +160,9 @@ final class Review {
     return new Finding(
         new AccessEntry(
             Optional.of(link.id()),
-            link.recipient().orElse("(whoever has the link)"), Basis.LINK, link.rights(),
+            link.recipient().orElse("(whoever has the link)"),
+            Basis.LINK,
+            link.rights(),
             link.bucket() + "/" + link.path(),
             detail,
             suspended),

@@ -1,16 +1,16 @@
 package dev.millrace.client.operation;
 
-import java.util.Collections;
-import dev.millrace.client.access.Right;
-import java.util.Set;
-import java.util.TreeSet;
 import static dev.millrace.client.access.Permission.SIGNED_IN;
 
+import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.Operation.None;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.VersionId;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// Share links, for those who make them. Making or changing one needs the rights to read and to
 /// share. NO_SUCH_RECORD for an unknown link, and for the link of another account.
@@ -36,9 +36,9 @@ public final class LinkOperations {
   /// @param version absent for the newest version, and for a folder
   /// @param deleted whether it is suspended because its file or folder is deleted
   /// @param rights what it gives
-/// @param recipient the one account that it is for. Such a link has no URL
-/// @param uploads present for a link that takes files, and gives none
-public record Link(
+  /// @param recipient the one account that it is for. Such a link has no URL
+  /// @param uploads present for a link that takes files, and gives none
+  public record Link(
       String id,
       Optional<String> url,
       String user,
@@ -52,10 +52,15 @@ public record Link(
       Optional<Long> limit,
       long downloads,
       boolean hasPassword,
-      boolean deleted, Set<Right> rights, Optional<String> recipient, Optional<Allowance> uploads) {
-public Link { rights = Collections.unmodifiableSet(new TreeSet<>(rights)); }
+      boolean deleted,
+      Set<Right> rights,
+      Optional<String> recipient,
+      Optional<Allowance> uploads) {
+    public Link {
+      rights = Collections.unmodifiableSet(new TreeSet<>(rights));
+    }
 
-/// A link for downloads, whose file exists.
+    /// A link for downloads, whose file exists.
     public Link(
         String id,
         Optional<String> url,
@@ -83,7 +88,11 @@ public Link { rights = Collections.unmodifiableSet(new TreeSet<>(rights)); }
           expiresMillis,
           limit,
           downloads,
-          hasPassword, false, Set.of(Right.READ), Optional.empty(), Optional.empty());
+          hasPassword,
+          false,
+          Set.of(Right.READ),
+          Optional.empty(),
+          Optional.empty());
     }
   }
 
@@ -106,21 +115,28 @@ public Link { rights = Collections.unmodifiableSet(new TreeSet<>(rights)); }
       String id, Optional<Long> lifeMillis, Optional<Long> limit, Optional<String> password) {}
 
   /// What an upload link takes in all, and has taken. An upload counts from its beginning.
-public record Allowance(long mostFiles, long mostBytes, long files, long bytes) {}
+  public record Allowance(long mostFiles, long mostBytes, long files, long bytes) {}
 
-/// A request for an upload link. Needs the rights to write and to share.
-///
-/// @param folder empty, or it ends with `/`
-/// @param lifeMillis as in [CreateLink], and so is `password`
-public record CreateUploadLink(BucketName bucket, String folder, long mostFiles, long mostBytes, Optional<Long> lifeMillis, Optional<String> password) {}
+  /// A request for an upload link. Needs the rights to write and to share.
+  ///
+  /// @param folder empty, or it ends with `/`
+  /// @param lifeMillis as in [CreateLink], and so is `password`
+  public record CreateUploadLink(
+      BucketName bucket,
+      String folder,
+      long mostFiles,
+      long mostBytes,
+      Optional<Long> lifeMillis,
+      Optional<String> password) {}
 
-/// Shares a folder, or the newest version of a file, with an account. Needs the right to share, and
-/// each right that it gives. It replaces the caller's earlier share of this path with that account.
-///
-/// @param rights given besides that to read: for a folder, those to write and to delete
-public record ShareWith(BucketName bucket, String path, String user, Set<Right> rights) {}
+  /// Shares a folder, or the newest version of a file, with an account. Needs the right to share,
+  /// and each right that it gives. It replaces the caller's earlier share of this path with that
+  /// account.
+  ///
+  /// @param rights given besides that to read: for a folder, those to write and to delete
+  public record ShareWith(BucketName bucket, String path, String user, Set<Right> rights) {}
 
-public record LinkId(String id) {}
+  public record LinkId(String id) {}
 
   /// Selects links.
   ///
@@ -165,13 +181,41 @@ public record LinkId(String id) {}
           "Revokes a share link; an administrator may revoke any");
 
   public static final Operation<CreateUploadLink, Link> CREATE_UPLOAD_LINK =
-Operation.of("create-upload-link", "POST /upload-links", SIGNED_IN, CreateUploadLink.class, Link.class, "Makes a link through which anyone can add files to a folder").withPassword();
-public static final Operation<ShareWith, Link> SHARE_WITH =
-Operation.of("share-with", "POST /shares", SIGNED_IN, ShareWith.class, Link.class, "Shares a file or a folder with another account");
-public static final Operation<None, Links> LIST_RECEIVED =
-Operation.of("list-received-shares", "GET /shares", SIGNED_IN, None.class, Links.class, "Lists the working shares that others have made for the caller");
+      Operation.of(
+              "create-upload-link",
+              "POST /upload-links",
+              SIGNED_IN,
+              CreateUploadLink.class,
+              Link.class,
+              "Makes a link through which anyone can add files to a folder")
+          .withPassword();
+  public static final Operation<ShareWith, Link> SHARE_WITH =
+      Operation.of(
+          "share-with",
+          "POST /shares",
+          SIGNED_IN,
+          ShareWith.class,
+          Link.class,
+          "Shares a file or a folder with another account");
+  public static final Operation<None, Links> LIST_RECEIVED =
+      Operation.of(
+          "list-received-shares",
+          "GET /shares",
+          SIGNED_IN,
+          None.class,
+          Links.class,
+          "Lists the working shares that others have made for the caller");
 
-static final List<Operation<?, ?>> ALL = List.of(CREATE_LINK, LIST_LINKS, GET_LINK, CHANGE_LINK, REVOKE_LINK, CREATE_UPLOAD_LINK, SHARE_WITH, LIST_RECEIVED);
+  static final List<Operation<?, ?>> ALL =
+      List.of(
+          CREATE_LINK,
+          LIST_LINKS,
+          GET_LINK,
+          CHANGE_LINK,
+          REVOKE_LINK,
+          CREATE_UPLOAD_LINK,
+          SHARE_WITH,
+          LIST_RECEIVED);
 
   private LinkOperations() {}
 }

@@ -21,6 +21,7 @@ public final class Operations {
     all.addAll(HealthOperations.ALL);
     all.addAll(ImportOperations.ALL);
     all.addAll(LinkOperations.ALL);
+    all.addAll(FirstDayOperations.ALL);
     all.addAll(MoveOperations.ALL);
     all.addAll(QuotaOperations.ALL);
     all.addAll(RetentionOperations.ALL);

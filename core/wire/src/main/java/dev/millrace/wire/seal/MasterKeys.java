@@ -58,6 +58,11 @@ public final class MasterKeys {
     this.keys = keys;
   }
 
+  /// Absent for a ring from the environment.
+  public Optional<Path> file() {
+    return file;
+  }
+
   /// Creates a ring with one new key in a new file. The file is durable on return.
   ///
   /// @throws MillraceException CONFIGURATION when the file exists already

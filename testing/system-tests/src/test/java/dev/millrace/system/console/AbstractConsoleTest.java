@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,10 @@ abstract class AbstractConsoleTest {
     Window window = stranger();
     window.firstRun(firstRunLink, ADMINISTRATOR, PASSWORD);
     return window;
+  }
+
+  final List<String> saidByUp() {
+    return node.said();
   }
 
   final void killNode() throws InterruptedException {

@@ -80,55 +80,57 @@ final class Story {
   }
 
   /// Makes an upload link with a password, for one file, and returns it.
-String askForFiles(Window user) {
-user.open("/files/" + USER);
-user.press("New folder");
-user.fill("Name", "Inbox");
-user.press("Make the folder");
-user.seePage("Inbox");
-user.open("/files/" + USER);
-user.select("Inbox");
-user.press("Share");
-user.press("Ask for files");
-user.fill("Most files", "1");
-user.fill("Password (optional)", PASSWORD);
-user.checkBothWidths("ask-for-files");
-user.press("Make the upload link");
-String link = user.page().locator("dialog .copy input").inputValue();
-user.press("Close");
-return link;
-}
+  String askForFiles(Window user) {
+    user.open("/files/" + USER);
+    user.press("New folder");
+    user.fill("Name", "Inbox");
+    user.press("Make the folder");
+    user.seePage("Inbox");
+    user.open("/files/" + USER);
+    user.select("Inbox");
+    user.press("Share");
+    user.press("Ask for files");
+    user.fill("Most files", "1");
+    user.fill("Password (optional)", PASSWORD);
+    user.checkBothWidths("ask-for-files");
+    user.press("Make the upload link");
+    String link = user.page().locator("dialog .copy input").inputValue();
+    user.press("Close");
+    return link;
+  }
 
-void sendFiles(Window stranger, String link) {
-stranger.open(link);
-stranger.fill("Password", PASSWORD);
-stranger.press("Open");
-stranger.see("asks you for files");
-stranger.page().waitForLoadState();
-stranger.drop(recordings.resolve("holter.edf"), recordings.resolve("notes.txt"));
-stranger.see("The link has no room for it");
-stranger.checkBothWidths("upload-link");
-}
+  void sendFiles(Window stranger, String link) {
+    stranger.open(link);
+    stranger.fill("Password", PASSWORD);
+    stranger.press("Open");
+    stranger.see("asks you for files");
+    stranger.page().waitForLoadState();
+    stranger.drop(recordings.resolve("holter.edf"), recordings.resolve("notes.txt"));
+    stranger.see("The link has no room for it");
+    stranger.checkBothWidths("upload-link");
+  }
 
-/// Shares the folder that [#askForFiles] has left selected, and a colleague gets the stranger's file.
-void shareInbox(Window user, Window colleague, String name) {
-user.press("Share");
-user.press("Colleague");
-user.fill("Account or e-mail address", name);
-user.checkBothWidths("colleague");
-user.press("Share");
-user.see("Shared with " + name);
-user.follow("Shared links");
-user.see("1 of 1 file");
-user.checkBothWidths("links");
-colleague.open("/files");
-colleague.checkBothWidths("received");
-colleague.follow("Inbox");
-colleague.follow("holter.edf");
-assertThat(colleague.download(colleague.find(AriaRole.LINK, "Download"))).hasSameBinaryContentAs(recordings.resolve("holter.edf"));
-}
+  /// Shares the folder that [#askForFiles] has left selected, and a colleague gets the stranger's
+  /// file.
+  void shareInbox(Window user, Window colleague, String name) {
+    user.press("Share");
+    user.press("Colleague");
+    user.fill("Account or e-mail address", name);
+    user.checkBothWidths("colleague");
+    user.press("Share");
+    user.see("Shared with " + name);
+    user.follow("Shared links");
+    user.see("1 of 1 file");
+    user.checkBothWidths("links");
+    colleague.open("/files");
+    colleague.checkBothWidths("received");
+    colleague.follow("Inbox");
+    colleague.follow("holter.edf");
+    assertThat(colleague.download(colleague.find(AriaRole.LINK, "Download")))
+        .hasSameBinaryContentAs(recordings.resolve("holter.edf"));
+  }
 
-void delete(Window user) {
+  void delete(Window user) {
     openFiles(user);
     user.select("Recordings");
     user.press("Delete");

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -76,6 +77,11 @@ public final class UpNode implements AutoCloseable {
       }
     } while (!process.waitFor(20, TimeUnit.MILLISECONDS) && Clock.system().nanoTime() < deadline);
     throw new IOException("up printed no link: " + said);
+  }
+
+  /// The lines of its standard error so far.
+  public List<String> said() {
+    return List.copyOf(said);
   }
 
   public Process process() {

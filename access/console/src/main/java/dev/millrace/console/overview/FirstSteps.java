@@ -1,0 +1,91 @@
+package dev.millrace.console.overview;
+
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Capability;
+import dev.millrace.client.operation.AccessOperations;
+import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.BackupOperations;
+import dev.millrace.client.operation.FirstDayOperations;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.console.frame.Routes;
+import dev.millrace.console.frame.Visit;
+import dev.millrace.http.Hosts;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The list that leads an administrator through the first day. Each step but the copy of the key is
+/// done when the store's state says so.
+///
+/// @param backedUp whether a backup has succeeded
+/// @param invited whether there is a second account
+/// @param closed whether public access through S3 is withheld
+public record FirstSteps(
+    FirstDayOperations.FirstDay state, boolean backedUp, boolean invited, boolean closed) {
+  public static final int COUNT = 5;
+
+  static void addTo(Routes admin) {
+    admin.get("/first-day", visit -> visit.page("overview/first-day", of(visit, readState(visit))));
+    admin.get("/first-day/key", visit -> visit.dialog("overview/key", readState(visit)));
+    admin.post(
+        "/first-day/key", visit -> confirm(visit, false, "Noted your copy of the master key"));
+    admin.post(
+        "/first-day/hide",
+        visit -> confirm(visit, true, "You find the first steps again under Settings"));
+    admin.post(
+        "/first-day/close",
+        visit -> {
+          visit.call(
+              AccessOperations.WITHHOLD,
+              new AccessOperations.Withhold(Optional.empty(), Set.of(Capability.PUBLIC), Set.of()));
+          visit.done("Turned public access off", "/");
+        });
+  }
+
+  /// The list for the Overview, while something is left to do. The Overview must also open while
+  /// the catalog can't answer.
+  static Optional<FirstSteps> pending(Visit visit) {
+    try {
+      return Optional.of(visit)
+          .filter(it -> it.caller().administrator())
+          .map(FirstSteps::readState)
+          .filter(state -> !state.hidden())
+          .map(state -> of(visit, state))
+          .filter(steps -> steps.done() < COUNT);
+    } catch (MillraceException _) {
+      return Optional.empty();
+    }
+  }
+
+  private static FirstDayOperations.FirstDay readState(Visit visit) {
+    return visit.call(FirstDayOperations.STATE, Operation.NONE);
+  }
+
+  private static FirstSteps of(Visit visit, FirstDayOperations.FirstDay state) {
+    return new FirstSteps(
+        state,
+        visit.call(BackupOperations.STATUS, Operation.NONE).lastGoodMillis().isPresent(),
+        visit.call(AccountOperations.LIST_USERS, Operation.NONE).users().size() > 1,
+        visit
+            .call(AccessOperations.WITHHELD, new AccountOperations.OfUser(Optional.empty()))
+            .fromAll()
+            .contains(Capability.PUBLIC));
+  }
+
+  private static void confirm(Visit visit, boolean hide, String message) {
+    int number = Math.clamp(visit.query().number("number").orElse(0L), 0, Integer.MAX_VALUE);
+    visit.call(FirstDayOperations.CONFIRM, new FirstDayOperations.KeySaved(number, hide));
+    visit.done(message, "/");
+  }
+
+  /// Whether links lead other machines here.
+  public boolean reachable() {
+    return !state.publicUrl().isEmpty() && !Hosts.isLoopbackUrl(state.publicUrl());
+  }
+
+  public long done() {
+    return Stream.of(state.keySaved(), backedUp, reachable(), invited, closed)
+        .filter(it -> it)
+        .count();
+  }
+}

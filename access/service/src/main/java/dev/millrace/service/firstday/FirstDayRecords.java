@@ -1,0 +1,57 @@
+package dev.millrace.service.firstday;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.FirstDayOperations;
+import dev.millrace.service.audit.Audit;
+import dev.millrace.service.records.Handlers;
+import dev.millrace.service.records.Kind;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
+import dev.millrace.wire.seal.MasterKeys;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Remembers of which master key an administrator has confirmed a copy. Thread-safe.
+public record FirstDayRecords(
+    Records records, MasterKeys keys, Audit audit, Supplier<Optional<String>> publicUrl) {
+  record Confirmed(int keyNumber, boolean hidden) {}
+
+  static final Kind<Confirmed> KIND = new Kind<>("first-day", Confirmed.class, Kind.Access.NONE);
+  private static final String KEY = "master-key";
+
+  public static List<Kind<?>> kinds() {
+    return List.of(KIND);
+  }
+
+  public void addTo(Handlers handlers) {
+    handlers.add(FirstDayOperations.STATE, (_, _) -> state());
+    handlers.addAction(FirstDayOperations.CONFIRM, this::confirm);
+  }
+
+  private FirstDayOperations.FirstDay state() {
+    int number = keys.current();
+    Optional<Confirmed> confirmed =
+        records.get(KIND, KEY).map(Row::value).filter(it -> it.keyNumber() == number);
+    return new FirstDayOperations.FirstDay(
+        keys.file().map(file -> file.toAbsolutePath().toString()),
+        number,
+        confirmed.isPresent(),
+        publicUrl.get().orElse(""),
+        confirmed.map(Confirmed::hidden).orElse(false));
+  }
+
+  private void confirm(Caller caller, FirstDayOperations.KeySaved request) {
+    if (request.keyNumber() != keys.current()) {
+      throw new MillraceException(
+          ErrorCode.PRECONDITION_FAILED,
+          "master key: it was rotated meanwhile: load the page again, and make a new copy");
+    }
+    records.requireUpgraded();
+    records.change(
+        KIND.put(KEY, new Confirmed(request.keyNumber(), request.hideList())),
+        audit.entry(caller, "confirm-key-copy", "master key " + request.keyNumber()));
+  }
+}

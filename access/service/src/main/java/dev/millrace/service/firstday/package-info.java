@@ -1,0 +1,5 @@
+/// The record behind an administrator's first steps.
+@NullMarked
+package dev.millrace.service.firstday;
+
+import org.jspecify.annotations.NullMarked;
