@@ -131,10 +131,11 @@ final class ConsoleSharingTest {
         .doesNotContain("a.txt");
     assertThat(access("jane/in/")).contains("(whoever has the link) [WRITE]");
 
-    assertThat(stranger.put(link + "/..%2Fout", "x").status()).isEqualTo(400);
+    assertThat(stranger.put(link + "?name=..%2Fout", "x").status()).isEqualTo(400);
     assertThat(stranger.put(link + "/large", "x".repeat(11)).body()).contains("room for only 10 B");
     assertThat(stranger.put(link + "/a.txt", "new").status()).isEqualTo(201);
-    assertThat(stranger.put(link + "/" + Url.encode("5% ü;+#"), "odd").status()).isEqualTo(201);
+    assertThat(stranger.put(link + "?name=" + Url.encode("5% ü;+#"), "odd").status())
+        .isEqualTo(201);
     assertThat(stranger.put(link + "/third", "x").status()).isEqualTo(410);
     assertThat(keys("in/")).containsExactly("in/5% ü;+#", "in/a (2).txt", "in/a.txt");
     assertThat(download(jane, "in/a.txt").body()).isEqualTo("secret");

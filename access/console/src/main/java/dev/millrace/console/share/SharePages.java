@@ -60,7 +60,13 @@ public final class SharePages {
     routes.open(
         "PUT",
         template + "/{name}",
-        visit -> new SharePages(access, visit).answer(SharePages::upload));
+        visit -> new SharePages(access, visit).answer(it -> it.upload(visit.path("name"))));
+    // The server refuses a path with an encoded '%'.
+    routes.open(
+        "PUT",
+        template,
+        visit ->
+            new SharePages(access, visit).answer(it -> it.upload(visit.query().required("name"))));
   }
 
   private void answer(Consumer<SharePages> action) {
@@ -84,7 +90,7 @@ public final class SharePages {
     String path = visit.query().text("path");
     boolean folder = link.about().folder() && (path.isEmpty() || path.endsWith("/"));
     Optional<Long> planFrom = visit.query().number("plan");
-    if (link.inbox().isPresent() && acceptsHtml()) {
+    if (link.inbox().isPresent() && (acceptsHtml() || LinkPreviews.sent(exchange))) {
       visit.page(
           "share/upload", new Shared.Upload(url(), link.about(), link.inbox().get().allowance()));
     } else if (planFrom.isPresent()) {
@@ -116,7 +122,7 @@ public final class SharePages {
     }
   }
 
-  private void upload() {
+  private void upload(String name) {
     PublicLinks.Inbox inbox =
         open(basicPassword())
             .inbox()
@@ -128,7 +134,7 @@ public final class SharePages {
         exchange
             .bodyBytes()
             .orElseThrow(() -> Form.invalid("file: its size is not given: send Content-Length"));
-    inbox.add(visit.path("name"), sizeBytes, exchange.body());
+    inbox.add(name, sizeBytes, exchange.body());
     exchange.respond(new Response(201, BYTES_HEADERS, new byte[0]));
   }
 

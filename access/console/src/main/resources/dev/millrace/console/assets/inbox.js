@@ -41,7 +41,7 @@ async function send(file, onSent) {
   await file.slice(0, 1).arrayBuffer().catch(() => {
     throw new Error("It can’t be read. If it is a folder, choose the files in it.");
   });
-  const url = `${dataset.url}/${encodeURIComponent(file.name)}`;
+  const url = `${dataset.url}?name=${encodeURIComponent(file.name)}`;
   await request({ method: "PUT", url, body: file, onSent }, new AbortController().signal);
   Object.assign(dataset, { files, bytes });
   find(document, "#files-left", HTMLElement).textContent = files.toLocaleString("en");

@@ -18,7 +18,7 @@ final class FirstDayInBrowserTest extends AbstractConsoleTest {
       window.see("There is no backup");
       assertThat(saidByUp()).anyMatch(line -> line.contains("Keep a copy of the master key"));
       window.press("Save the master key");
-      assertThat(Path.of(window.page().locator("dialog .copy input").inputValue()))
+      assertThat(Path.of(window.page().locator("dialog code").innerText()))
           .isEqualTo(cli.home().resolve("keys/master"));
       window.checkBothWidths("master-key");
       window.press("I have saved a copy");
