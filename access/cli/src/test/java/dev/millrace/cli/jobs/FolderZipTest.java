@@ -53,6 +53,7 @@ final class FolderZipTest {
                 "C__x", "C:\\x",
                 "line_break", "line\nbreak",
                 "é/_/ü", "é/.. /ü",
+                "marker/", "",
                 "end/_", "end/"));
   }
 

@@ -1,7 +1,9 @@
 package dev.millrace.catalog.state;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.Text;
 import dev.millrace.catalog.state.CatalogTables.Applied;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobState;
@@ -46,6 +48,8 @@ final class HistoryRowsTest extends AbstractResultsTest {
 
     run(new CatalogCommand.ForgetJob(id));
 
-    assertThat(rows()).isEqualTo(before);
+    // The job's sources were a general record, which took a revision.
+    String revision = "META " + Text.hex("counter.revision".getBytes(UTF_8)) + " ";
+    assertThat(rows()).filteredOn(row -> !row.startsWith(revision)).isEqualTo(before);
   }
 }
