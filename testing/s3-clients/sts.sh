@@ -1,10 +1,16 @@
 #!/usr/bin/env bash
 # Temporary keys from STS, with the AWS CLI and boto3. One gateway makes a key, and the others take it.
+# WEB_TOKEN is a token of the OpenID provider for the person "web".
 
 # shellcheck source=testing/s3-clients/story.sh
 . "$STORIES/story.sh"
 
 python "$STORIES/sts_story.py"
+
+equal "$(aws --endpoint-url "$ENDPOINT_3" --output text sts assume-role-with-web-identity \
+  --role-arn arn:aws:iam::000000000000:role/any --role-session-name story \
+  --web-identity-token "$WEB_TOKEN" --query AssumedRoleUser.Arn)" \
+  arn:aws:sts::000000000000:assumed-role/web/story
 
 assume=(aws --endpoint-url "$ENDPOINT_1" --output text sts assume-role
   --role-arn arn:aws:iam::000000000000:role/any --role-session-name story

@@ -3,6 +3,7 @@
 import json
 import os
 import subprocess
+from typing import Any
 
 import boto3
 
@@ -13,21 +14,26 @@ def status(*arguments: str) -> str:
     return subprocess.check_output(command, text=True)
 
 
-def main() -> None:
-    boto3.client("s3", endpoint_url=os.environ["ENDPOINT_1"]).create_bucket(Bucket="sts")
-    allowed = {"Effect": "Allow", "Action": "s3:*", "Resource": "arn:aws:s3:::sts/in box/*"}
-    key = boto3.client("sts", endpoint_url=os.environ["ENDPOINT_1"]).assume_role(
-        RoleArn="arn:aws:iam::000000000000:role/any",
-        RoleSessionName="story",
-        Policy=json.dumps({"Version": "2012-10-17", "Statement": [allowed]}),
-    )["Credentials"]
-    s3 = boto3.client(
+def client(answer: dict[str, Any]) -> Any:
+    """An S3 client with the key in an answer of STS."""
+    key = answer["Credentials"]
+    return boto3.client(
         "s3",
         endpoint_url=os.environ["ENDPOINT_2"],
         aws_access_key_id=key["AccessKeyId"],
         aws_secret_access_key=key["SecretAccessKey"],
         aws_session_token=key["SessionToken"],
     )
+
+
+def main() -> None:
+    boto3.client("s3", endpoint_url=os.environ["ENDPOINT_1"]).create_bucket(Bucket="sts")
+    allowed = {"Effect": "Allow", "Action": "s3:*", "Resource": "arn:aws:s3:::sts/in box/*"}
+    sts = boto3.client("sts", endpoint_url=os.environ["ENDPOINT_1"])
+    role = {"RoleArn": "arn:aws:iam::000000000000:role/any", "RoleSessionName": "story"}
+    web = client(sts.assume_role_with_web_identity(**role, WebIdentityToken=os.environ["WEB_TOKEN"]))
+    assert [bucket["Name"] for bucket in web.list_buckets()["Buckets"]] == ["web"]
+    s3 = client(sts.assume_role(**role, Policy=json.dumps({"Statement": [allowed]})))
     s3.put_object(Bucket="sts", Key="in box/a", Body=b"text")
     for name, expected in (("in box/a", ("204", "200")), ("other", ("403", "403"))):
         form = s3.generate_presigned_post("sts", name)

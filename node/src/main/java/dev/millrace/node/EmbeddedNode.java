@@ -1,5 +1,6 @@
 package dev.millrace.node;
 
+import dev.millrace.client.api.BearerToken;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.balancer.Balancer;
 import dev.millrace.balancer.ResumeRule;
@@ -58,6 +59,7 @@ public final class EmbeddedNode implements Millrace {
   private static final StoragePolicy SYSTEM_POLICY = new StoragePolicy.Replicated(1);
 
   private final Home home;
+private final HomeToken token;
   private final NodeConfig config;
   private final Closing closing;
   private final ServiceAssembly assembly;
@@ -85,6 +87,7 @@ public final class EmbeddedNode implements Millrace {
       Home home, Map<String, String> settings, Resume resume, Clock clock, Closing closing) {
     home.requireAlone();
     this.home = home;
+this.token = new HomeToken(home.folder());
     this.closing = closing;
     LogSetup.toFile(home.folder());
     SecureRandom random = new SecureRandom();
@@ -222,7 +225,11 @@ public final class EmbeddedNode implements Millrace {
     return home;
   }
 
-  NodeConfig config() {
+  BearerToken token() {
+return token.current();
+}
+
+NodeConfig config() {
     return config;
   }
 
@@ -233,6 +240,7 @@ public final class EmbeddedNode implements Millrace {
           closing.add(
               assembly.newService(this, this::publicUrl, files()::openChosen, backups.master()));
       service.s3IsAt(config.s3Url());
+service.homeTokenIsReplacedBy(token::replace);
     }
     return service;
   }

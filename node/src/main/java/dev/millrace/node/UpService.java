@@ -29,7 +29,7 @@ final class UpService {
   static void run(EmbeddedNode node, Terminal terminal) {
     LogSetup.toTerminal(terminal.surroundings()::variable);
     NodeConfig config = node.config();
-    BearerToken token = BearerToken.readOrCreate(RunningNode.tokenFile(node.home().folder()));
+    var _ = node.token(); // Commands need its file as soon as the node listens.
     var place =
         new ApiListener.Place(
             config.apiHost(),
@@ -44,7 +44,7 @@ final class UpService {
         var _ = node.startAlerts();
         ApiListener api =
             new ApiListener(
-                node.home(), place, () -> token, node.service(), volunteers, Optional::empty)) {
+                node.home(), place, node::token, node.service(), volunteers, Optional::empty)) {
       node.listensAt(api.address(), api.publicUrl());
       sayRunning(terminal, node.home(), Optional.of(api.address()));
       say(terminal, api.describeHttps());

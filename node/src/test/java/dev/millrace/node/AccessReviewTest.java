@@ -1,5 +1,6 @@
 package dev.millrace.node;
 
+import dev.millrace.client.api.BearerToken;
 import static dev.millrace.node.Lab.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,6 +25,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Every way to a file is listed, and can be ended or withheld.
@@ -222,14 +226,30 @@ final class AccessReviewTest extends AbstractS3LabTest {
     IssuedAccessKey ines = user("ines");
     setPolicy(ines, OPEN);
     share("ines", "in/a");
+BearerToken stolen = lab.node().token();
     assertThat(
             lab.asHome().call(AccessOperations.END_CREDENTIALS, Operation.NONE).masterKeyNumber())
         .isEqualTo(2);
-    assertThat(outcome(ines, "GET /ines/out/a")).isEqualTo(UNKNOWN);
+    assertThat(lab.node().token().shownBy(stolen.authorization())).isFalse();
+assertThat(outcome(ines, "GET /ines/out/a")).isEqualTo(UNKNOWN);
     assertFails(ErrorCode.UNAUTHENTICATED, () -> lab.as("ines").files().buckets());
     assertThat(entries("ines"))
         .extracting(AccessEntry::by)
         .contains(Basis.PUBLIC)
         .doesNotContain(Basis.LINK);
+  }
+
+  @Test
+  @Tag("full")
+  void aclsAreFoundAmongMoreVersionsThanOnePageLooksAt() {
+    IssuedAccessKey jana = user("jana");
+    try (var threads = Executors.newFixedThreadPool(100, Thread.ofVirtual().factory())) {
+      IntStream.range(0, 60_000)
+          .forEach(i -> threads.execute(() -> Lab.put(lab.node(), "jana/many/" + i, "")));
+    }
+    IntStream.range(0, 1_100).forEach(i -> publish(jana, "PUT /jana/public/" + i));
+    publish(jana, "PUT /jana/in/a?acl");
+    assertThat(entries("jana").getFirst().detail())
+        .isEqualTo("the ACLs of 1101 versions, first of in/a");
   }
 }

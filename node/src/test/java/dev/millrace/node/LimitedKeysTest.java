@@ -1,5 +1,12 @@
 package dev.millrace.node;
 
+import dev.millrace.testkit.FakeOpenIdProvider;
+import java.util.stream.Stream;
+import java.io.IOException;
+import dev.millrace.client.operation.SignInAdminOperations;
+import dev.millrace.base.Clock;
+import dev.millrace.client.operation.SignInAdminOperations.ChangeSignIn;
+import java.util.Map;
 import static dev.millrace.node.Lab.assertFails;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -217,4 +224,14 @@ final class LimitedKeysTest extends AbstractS3LabTest {
         .isEqualTo("400 ValidationError");
     assertThat(sts(key, "Action=GetSessionToken").outcome()).isEqualTo("400 InvalidAction");
   }
+
+@Test
+void aWebTokenMustBeMeantForMillrace() throws IOException {
+try (var provider = new FakeOpenIdProvider(Clock.system())) {
+lab.node().call(SignInAdminOperations.CHANGE, new ChangeSignIn(Map.of("oidc.issuer", provider.issuer(), "oidc.audiences", "notebook")));
+UnaryOperator<String> outcomeFor = audience -> request("POST /").send("Action=AssumeRoleWithWebIdentity&WebIdentityToken=" + provider.token(Map.of("preferred_username", "web", "aud", audience))).outcome();
+assertThat(Stream.of("millrace", "notebook", "other").map(outcomeFor)).containsExactly("200", "200", "400 InvalidIdentityToken");
+assertThat(request("POST /").send("Action=AssumeRoleWithWebIdentity").outcome()).isEqualTo("400 InvalidIdentityToken");
+}
+}
 }

@@ -1,5 +1,6 @@
 package dev.millrace.service.accounts;
 
+import dev.millrace.service.records.SealedSecret;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.Bytes;
@@ -23,7 +24,6 @@ import java.util.Optional;
 /// 160 bits of that data key in hexadecimal digits, unless it was chosen.
 ///
 /// @param wrapped in hexadecimal digits
-/// @param chosen the secret, sealed under the data key as inline content is, in hexadecimal digits
 /// @param parent of a temporary key: the access key that asked for it
 record StoredKey(
     String account,
@@ -35,7 +35,7 @@ record StoredKey(
     Optional<Long> expiresMillis,
     Optional<KeyLimit> limit,
     Optional<String> policy,
-    Optional<String> chosen,
+    Optional<SealedSecret> chosen,
     Optional<Parent> parent) {
   static final Kind<StoredKey> LASTING =
       new Kind<>("access-key", StoredKey.class, Kind.Access.GRANTS);
@@ -44,7 +44,7 @@ record StoredKey(
 
   private static final int SECRET_BYTES = 20;
   private static final int LABEL_CHARS = 200;
-  private static final int TAG_BYTES = SealedChunk.SEALED_FRAME_BYTES - Limits.FRAME_BYTES;
+  
 
   /// Names a key, and no later one with its id.
   record Parent(String id, long createdMillis) {}
@@ -70,26 +70,12 @@ record StoredKey(
         terms.lifeMillis().map(life -> now + life),
         terms.limit(),
         terms.policy(),
-        secret.map(it -> seal(it, parts.keys().unwrap(key))),
+        secret.map(it -> SealedSecret.of(it.getBytes(UTF_8), parts.keys())),
         parent);
   }
 
-  private static String seal(String secret, DataKey key) {
-    byte[] plain = secret.getBytes(UTF_8);
-    byte[] sealed = Arrays.copyOf(plain, plain.length + TAG_BYTES);
-    new ChunkCipher(key, ChunkCipher.inlineId(0), plain.length).sealInPlace(sealed);
-    return Text.hex(sealed);
-  }
-
   String secret(MasterKeys keys) {
-    DataKey key = dataKey(keys);
-    if (chosen.isEmpty()) {
-      return HexFormat.of().formatHex(key.reveal().toArray(), 0, SECRET_BYTES);
-    }
-    byte[] sealed = HexFormat.of().parseHex(chosen.get());
-    int length = sealed.length - TAG_BYTES;
-    new ChunkCipher(key, ChunkCipher.inlineId(0), length).openInPlace(sealed);
-    return new String(sealed, 0, length, UTF_8);
+return chosen.map(it -> new String(it.open(keys), UTF_8)).orElseGet(() -> HexFormat.of().formatHex(dataKey(keys).reveal().toArray(), 0, SECRET_BYTES));
   }
 
   /// What the requests of a temporary key must show. It tells nothing of the secret.

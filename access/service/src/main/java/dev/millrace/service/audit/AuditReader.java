@@ -86,7 +86,7 @@ public final class AuditReader {
   }
 
   private FileTrace trace(String asked, boolean continued) {
-    String file = asked.replaceFirst("^(mr|s3)://", "");
+    String file = asked.replaceFirst("^(mr|s3)://", "").replaceFirst("^[^/]*$", "$0/");
     var _ = new BucketName(file.split("/", 2)[0]);
     FileTrace trace =
         lastTrace

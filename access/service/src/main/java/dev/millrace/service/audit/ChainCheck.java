@@ -70,7 +70,7 @@ final class ChainCheck {
     unproven.add(
         notedNumber > deleted
             ? "that the chain was not rewritten or cut off after the given head"
-            : "that no one who can write to the catalog has rewritten the chain or cut off its end: that needs the head of an earlier verification, from a block that is still kept");
+            : "that the whole chain was not rewritten, or its end cut off: that needs the head of an earlier verification, from a block that is still kept");
     unproven.add(
         "that everything was logged: a process that is killed loses its last second, and whoever has the disks and the master key reads without a trace");
     return new Verification(

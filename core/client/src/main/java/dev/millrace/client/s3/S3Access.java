@@ -90,7 +90,7 @@ public interface S3Access {
   default TemporaryKey temporaryKeyForWebToken(String token, String address, Session session) {
     throw new MillraceException(
         ErrorCode.UNSUPPORTED,
-        "web identity: no identity provider is set up: ask an administrator");
+        "STS: not served here: ask a gateway");
   }
 
   /// Fails with ACCESS_DENIED when an ACL grants what is withheld from the caller.

@@ -1,5 +1,7 @@
 package dev.millrace.system.s3;
 
+import dev.millrace.testkit.FakeOpenIdProvider;
+import dev.millrace.base.Clock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.client.Millrace;
@@ -120,7 +122,7 @@ final class S3ClientsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"boto3", "mc", "sts"})
+  @ValueSource(strings = {"boto3", "mc"})
   @Tag("full")
   void aCurrentToolGetsBackWhatItStored(String tool) throws Exception {
     assertRoundTrip(tool, Map.of("PATH", pathWith(OutsideTools.conda())));
@@ -128,7 +130,18 @@ final class S3ClientsTest {
 
   @Test
   @Tag("full")
-  void theSdkForJavaGetsBackWhatItStored() throws Exception {
+  void temporaryKeysWorkAtAllGateways() throws Exception {
+String path = pathWith(OutsideTools.conda());
+try (var provider = new FakeOpenIdProvider(Clock.system())) {
+Cli.Result set = Cli.of(work.resolve("home"), work).run("sign-in", "set", "oidc.issuer=" + provider.issuer());
+assertThat(set.status()).as(set.err()).isZero();
+assertRoundTrip("sts", Map.of("PATH", path, "WEB_TOKEN", provider.token(Map.of("preferred_username", "web"))));
+}
+}
+
+@Test
+@Tag("full")
+void theSdkForJavaGetsBackWhatItStored() throws Exception {
     assertRoundTrip("java", withLibraries("java"));
   }
 
