@@ -1,6 +1,5 @@
 package dev.millrace.node;
 
-import dev.millrace.client.api.BearerToken;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.balancer.Balancer;
 import dev.millrace.balancer.ResumeRule;
@@ -17,6 +16,7 @@ import dev.millrace.client.Files;
 import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
+import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.cluster.alert.AlertDuty;
 import dev.millrace.content.SealedContentStore;
@@ -59,7 +59,7 @@ public final class EmbeddedNode implements Millrace {
   private static final StoragePolicy SYSTEM_POLICY = new StoragePolicy.Replicated(1);
 
   private final Home home;
-private final HomeToken token;
+  private final HomeToken token;
   private final NodeConfig config;
   private final Closing closing;
   private final ServiceAssembly assembly;
@@ -87,7 +87,7 @@ private final HomeToken token;
       Home home, Map<String, String> settings, Resume resume, Clock clock, Closing closing) {
     home.requireAlone();
     this.home = home;
-this.token = new HomeToken(home.folder());
+    this.token = new HomeToken(home.folder());
     this.closing = closing;
     LogSetup.toFile(home.folder());
     SecureRandom random = new SecureRandom();
@@ -226,10 +226,10 @@ this.token = new HomeToken(home.folder());
   }
 
   BearerToken token() {
-return token.current();
-}
+    return token.current();
+  }
 
-NodeConfig config() {
+  NodeConfig config() {
     return config;
   }
 
@@ -240,7 +240,7 @@ NodeConfig config() {
           closing.add(
               assembly.newService(this, this::publicUrl, files()::openChosen, backups.master()));
       service.s3IsAt(config.s3Url());
-service.homeTokenIsReplacedBy(token::replace);
+      service.homeTokenIsReplacedBy(token::replace);
     }
     return service;
   }

@@ -1,40 +1,42 @@
 package dev.millrace.node;
 
-import dev.millrace.home.RunningNode;
-import java.nio.file.Path;
-import dev.millrace.client.api.BearerToken;
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
-import dev.millrace.base.MillraceException;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.api.BearerToken;
+import dev.millrace.home.RunningNode;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
 /// The token of a machine without a cluster, which lies in a file of its home. Thread-safe.
 final class HomeToken {
-private final Path file;
-private volatile @Nullable BearerToken token;
+  private final Path file;
+  private volatile @Nullable BearerToken token;
 
-HomeToken(Path home) {
-this.file = RunningNode.tokenFile(home);
-}
+  HomeToken(Path home) {
+    this.file = RunningNode.tokenFile(home);
+  }
 
-/// The first call makes the file, if it is missing.
-BearerToken current() {
-BearerToken known = token;
-return known == null ? load() : known;
-}
+  /// The first call makes the file, if it is missing.
+  BearerToken current() {
+    BearerToken known = token;
+    return known == null ? load() : known;
+  }
 
-private synchronized BearerToken load() {
-BearerToken loaded = BearerToken.readOrCreate(file);
-token = loaded;
-return loaded;
-}
+  private synchronized BearerToken load() {
+    BearerToken loaded = BearerToken.readOrCreate(file);
+    token = loaded;
+    return loaded;
+  }
 
-synchronized void replace() {
-try {
-Files.deleteIfExists(file);
-} catch (IOException e) {
-throw new MillraceException(ErrorCode.IO_ERROR, "file " + file + ": it can't be replaced: check the disk", e);
-}
-var _ = load();
-}
+  synchronized void replace() {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.IO_ERROR, "file " + file + ": it can't be replaced: check the disk", e);
+    }
+    var _ = load();
+  }
 }

@@ -3,10 +3,8 @@ package dev.millrace.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.cli.command.Terminal;
-import dev.millrace.client.api.BearerToken;
 import dev.millrace.foreign.volunteer.VolunteerDesk;
 import dev.millrace.home.Home;
-import dev.millrace.home.RunningNode;
 import dev.millrace.home.config.NodeConfig;
 import dev.millrace.home.log.LogSetup;
 import dev.millrace.monitor.Detached;

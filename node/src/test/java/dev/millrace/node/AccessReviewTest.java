@@ -1,12 +1,12 @@
 package dev.millrace.node;
 
-import dev.millrace.client.api.BearerToken;
 import static dev.millrace.node.Lab.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.client.access.Capability;
 import dev.millrace.client.access.Right;
+import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.operation.AccessKeyOperations.IssuedAccessKey;
 import dev.millrace.client.operation.AccessOperations;
 import dev.millrace.client.operation.AccessOperations.AccessEntry;
@@ -226,12 +226,12 @@ final class AccessReviewTest extends AbstractS3LabTest {
     IssuedAccessKey ines = user("ines");
     setPolicy(ines, OPEN);
     share("ines", "in/a");
-BearerToken stolen = lab.node().token();
+    BearerToken stolen = lab.node().token();
     assertThat(
             lab.asHome().call(AccessOperations.END_CREDENTIALS, Operation.NONE).masterKeyNumber())
         .isEqualTo(2);
     assertThat(lab.node().token().shownBy(stolen.authorization())).isFalse();
-assertThat(outcome(ines, "GET /ines/out/a")).isEqualTo(UNKNOWN);
+    assertThat(outcome(ines, "GET /ines/out/a")).isEqualTo(UNKNOWN);
     assertFails(ErrorCode.UNAUTHENTICATED, () -> lab.as("ines").files().buckets());
     assertThat(entries("ines"))
         .extracting(AccessEntry::by)

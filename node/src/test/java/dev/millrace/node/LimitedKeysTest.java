@@ -1,16 +1,10 @@
 package dev.millrace.node;
 
-import dev.millrace.testkit.FakeOpenIdProvider;
-import java.util.stream.Stream;
-import java.io.IOException;
-import dev.millrace.client.operation.SignInAdminOperations;
-import dev.millrace.base.Clock;
-import dev.millrace.client.operation.SignInAdminOperations.ChangeSignIn;
-import java.util.Map;
 import static dev.millrace.node.Lab.assertFails;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Millrace;
@@ -27,15 +21,21 @@ import dev.millrace.client.operation.AccountOperations.CreateToken;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.LinkOperations.CreateLink;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.SignInAdminOperations;
+import dev.millrace.client.operation.SignInAdminOperations.ChangeSignIn;
 import dev.millrace.client.operation.UseOperations;
 import dev.millrace.model.JobId;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.model.Program;
+import dev.millrace.testkit.FakeOpenIdProvider;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
@@ -225,13 +225,25 @@ final class LimitedKeysTest extends AbstractS3LabTest {
     assertThat(sts(key, "Action=GetSessionToken").outcome()).isEqualTo("400 InvalidAction");
   }
 
-@Test
-void aWebTokenMustBeMeantForMillrace() throws IOException {
-try (var provider = new FakeOpenIdProvider(Clock.system())) {
-lab.node().call(SignInAdminOperations.CHANGE, new ChangeSignIn(Map.of("oidc.issuer", provider.issuer(), "oidc.audiences", "notebook")));
-UnaryOperator<String> outcomeFor = audience -> request("POST /").send("Action=AssumeRoleWithWebIdentity&WebIdentityToken=" + provider.token(Map.of("preferred_username", "web", "aud", audience))).outcome();
-assertThat(Stream.of("millrace", "notebook", "other").map(outcomeFor)).containsExactly("200", "200", "400 InvalidIdentityToken");
-assertThat(request("POST /").send("Action=AssumeRoleWithWebIdentity").outcome()).isEqualTo("400 InvalidIdentityToken");
-}
-}
+  @Test
+  void aWebTokenMustBeMeantForMillrace() throws IOException {
+    try (var provider = new FakeOpenIdProvider(Clock.system())) {
+      lab.node()
+          .call(
+              SignInAdminOperations.CHANGE,
+              new ChangeSignIn(
+                  Map.of("oidc.issuer", provider.issuer(), "oidc.audiences", "notebook")));
+      UnaryOperator<String> outcomeFor =
+          audience ->
+              request("POST /")
+                  .send(
+                      "Action=AssumeRoleWithWebIdentity&WebIdentityToken="
+                          + provider.token(Map.of("preferred_username", "web", "aud", audience)))
+                  .outcome();
+      assertThat(Stream.of("millrace", "notebook", "other").map(outcomeFor))
+          .containsExactly("200", "200", "400 InvalidIdentityToken");
+      assertThat(request("POST /").send("Action=AssumeRoleWithWebIdentity").outcome())
+          .isEqualTo("400 InvalidIdentityToken");
+    }
+  }
 }

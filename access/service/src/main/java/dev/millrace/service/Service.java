@@ -115,7 +115,7 @@ public final class Service implements Access, AutoCloseable {
   private final VolunteerAdmin volunteers;
   private final S3Access s3;
   private volatile String s3Endpoint = "";
-private volatile Runnable replaceHomeToken = () -> {};
+  private volatile Runnable replaceHomeToken = () -> {};
 
   /// For a machine without a cluster.
   public Service(Parts parts) {
@@ -205,26 +205,28 @@ private volatile Runnable replaceHomeToken = () -> {};
     volunteers.addTo(handlers);
   }
 
-private void addAccessReviews(Parts parts, Records records, AccessRules accessRules) {
-new AccessReviews(
+  private void addAccessReviews(Parts parts, Records records, AccessRules accessRules) {
+    new AccessReviews(
             this,
             new BucketFindings(this, parts.catalog(), accessRules, accounts.withheld(), audit),
             parts.clock())
         .addTo(handlers);
-    new CredentialReset(records, StoredKinds.credentials(), guard::admin, () -> replaceHomeToken.run(), audit).addTo(handlers);
-}
+    new CredentialReset(
+            records, StoredKinds.credentials(), guard::admin, () -> replaceHomeToken.run(), audit)
+        .addTo(handlers);
+  }
 
-private void addFileOperations(Parts parts, Records records, Links links) {
-Millrace engine = parts.engine();
-RightCheck rights = guard::may;
-new KeepRules(parts.catalog(), rights, audit, parts.requests(), parts.clock()).addTo(handlers);
+  private void addFileOperations(Parts parts, Records records, Links links) {
+    Millrace engine = parts.engine();
+    RightCheck rights = guard::may;
+    new KeepRules(parts.catalog(), rights, audit, parts.requests(), parts.clock()).addTo(handlers);
     var analyses = new AnalysisRecords(records, new FileAnalyses(parts.catalog()), guard, engine);
     analyses.addTo(handlers);
     new FileUses(parts.catalog(), rights, links, analyses).addTo(handlers);
     new FileMoves(parts.catalog(), guard, links, audit).addTo(handlers);
     new Trash(parts.catalog(), rights, links, audit).addTo(handlers);
     new NotedCopies(parts.catalog(), parts.content(), rights).addTo(handlers);
-}
+  }
 
   @Override
   public PublicLinks links() {
@@ -276,12 +278,12 @@ new KeepRules(parts.catalog(), rights, audit, parts.requests(), parts.clock()).a
   }
 
   /// Sets what replaces the home's token when all credentials end. A cluster needs nothing, because
-/// its token follows the master key.
-public void homeTokenIsReplacedBy(Runnable replace) {
-replaceHomeToken = replace;
-}
+  /// its token follows the master key.
+  public void homeTokenIsReplacedBy(Runnable replace) {
+    replaceHomeToken = replace;
+  }
 
-/// Sets the URL that is shown with access keys.
+  /// Sets the URL that is shown with access keys.
   public void s3IsAt(URI endpoint) {
     s3Endpoint = endpoint.toString();
   }

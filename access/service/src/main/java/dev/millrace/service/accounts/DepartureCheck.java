@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +30,7 @@ public final class DepartureCheck {
   private static final int MOST_PROBLEMS = 10;
   private static final int PROBLEM_CHARS = 600;
 
-  /// When a directory knows none of so many people, it is more likely the wrong directory.
+  /// When a directory admits none of so many people, a wrong setting is the more likely cause.
   private static final int IMPLAUSIBLE_DEPARTURES = 3;
 
   /// A check also tests the client's secret, which a provider logs as a failed sign-in.
@@ -147,22 +148,24 @@ public final class DepartureCheck {
       GroupRules rules = present.ldapGroups();
       List<ExternalLink> missing = new ArrayList<>();
       for (ExternalLink link : links) {
-        // One entry that can't be read must not hide the departures of the others.
-        if (!attempt(
-            problems,
+        Runnable follow =
             () ->
                 ldap.bySubject(link.subject())
+                    .map(LdapDirectory.Found::person)
+                    // Being in no group is an empty answer too, unlike being disabled.
+                    .filter(person -> rules.admits(person) || !person.enabled())
                     .ifPresentOrElse(
-                        found -> accounts.follow(link, found.person(), rules),
-                        () -> missing.add(link)))) {
+                        person -> accounts.follow(link, person, rules), () -> missing.add(link));
+        // One entry that can't be read must not hide the departures of the others.
+        if (!attempt(problems, follow)) {
           ldap.requirePeople();
         }
       }
       ldap.requirePeople();
-      if (active.size() >= IMPLAUSIBLE_DEPARTURES && missing.size() == links.size()) {
+      if (active.size() >= IMPLAUSIBLE_DEPARTURES && Set.copyOf(missing).containsAll(active)) {
         throw new MillraceException(
             ErrorCode.CONFIGURATION,
-            "directory: it knows no one who has signed in here: check ldap.url and ldap.base-dn, or disable their accounts");
+            "directory: it admits no one who has an account here: check ldap.url, ldap.base-dn and ldap.users, or disable their accounts");
       }
       missing.forEach(accounts::suspend);
     }

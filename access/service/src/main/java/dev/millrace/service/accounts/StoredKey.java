@@ -1,21 +1,17 @@
 package dev.millrace.service.accounts;
 
-import dev.millrace.service.records.SealedSecret;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.Bytes;
-import dev.millrace.base.Limits;
 import dev.millrace.base.Text;
 import dev.millrace.client.access.KeyLimit;
 import dev.millrace.client.operation.AccessKeyOperations.CreateKey;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.WrappedKey;
 import dev.millrace.service.records.Kind;
-import dev.millrace.wire.SealedChunk;
-import dev.millrace.wire.seal.ChunkCipher;
+import dev.millrace.service.records.SealedSecret;
 import dev.millrace.wire.seal.DataKey;
 import dev.millrace.wire.seal.MasterKeys;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -44,7 +40,6 @@ record StoredKey(
 
   private static final int SECRET_BYTES = 20;
   private static final int LABEL_CHARS = 200;
-  
 
   /// Names a key, and no later one with its id.
   record Parent(String id, long createdMillis) {}
@@ -75,7 +70,10 @@ record StoredKey(
   }
 
   String secret(MasterKeys keys) {
-return chosen.map(it -> new String(it.open(keys), UTF_8)).orElseGet(() -> HexFormat.of().formatHex(dataKey(keys).reveal().toArray(), 0, SECRET_BYTES));
+    return chosen
+        .map(it -> new String(it.open(keys), UTF_8))
+        .orElseGet(
+            () -> HexFormat.of().formatHex(dataKey(keys).reveal().toArray(), 0, SECRET_BYTES));
   }
 
   /// What the requests of a temporary key must show. It tells nothing of the secret.

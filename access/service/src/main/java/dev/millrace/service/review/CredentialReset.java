@@ -24,7 +24,11 @@ import java.util.stream.Gatherers;
 ///
 /// @param kinds whose records are credentials, or belong to one
 public record CredentialReset(
-    Records records, List<Kind<?>> kinds, Function<Caller, Admin> admin, Runnable replaceHomeToken, Audit audit) {
+    Records records,
+    List<Kind<?>> kinds,
+    Function<Caller, Admin> admin,
+    Runnable replaceHomeToken,
+    Audit audit) {
   /// For so long a gateway may still believe a credential, and let it make another.
   private static final Duration BELIEVED = Duration.ofMillis(1500);
 
@@ -39,7 +43,7 @@ public record CredentialReset(
   private EndedCredentials run(Caller caller) {
     Map<String, Long> ended = new TreeMap<>();
     replaceHomeToken.run();
-var _ = deleteAll(ended);
+    var _ = deleteAll(ended);
     records.change(audit.entry(caller, "end-credentials", ended.toString()));
     KeyRotation rotation = admin.apply(caller).rotateKey();
     for (int round = 0; round < MOST_ROUNDS; round++) {

@@ -89,8 +89,17 @@ final class Review {
   private Stream<Finding> ofAccounts() {
     List<Finding> found = new ArrayList<>();
     found.add(other(Caller.HOME.name(), Basis.ROLE, ALL, "", "whoever has the home or its token"));
-    place.filter(it -> it.bucket().system()).ifPresent(it -> found.add(other("(each account)", Basis.RIGHT, ALL, it.bucket() + "/", "at most the files of its own jobs")));
-List<Group> groups = millrace.call(AccountOperations.LIST_GROUPS, Operation.NONE).groups();
+    place
+        .filter(it -> it.bucket().system())
+        .ifPresent(it ->
+            found.add(
+                other(
+                    "(each account)",
+                    Basis.RIGHT,
+                    ALL,
+                    it.bucket() + "/",
+                    "at most the files of its own jobs")));
+    List<Group> groups = millrace.call(AccountOperations.LIST_GROUPS, Operation.NONE).groups();
     for (User user : users) {
       if (user.role() == Role.ADMINISTRATOR) {
         found.add(of(user, Basis.ROLE, ALL, "", "administrator"));

@@ -75,11 +75,11 @@ public final class S3Guard implements S3Access {
   }
 
   @Override
-public TemporaryKey temporaryKeyForWebToken(String token, String address, Session session) {
-return accounts.temporaryKey(accounts.withWebToken(token, address), Optional.empty(), session);
-}
+  public TemporaryKey temporaryKeyForWebToken(String token, String address, Session session) {
+    return accounts.temporaryKey(accounts.withWebToken(token, address), Optional.empty(), session);
+  }
 
-@Override
+  @Override
   public void checkAcl(Caller caller, Acl acl) {
     withheld.ofAcl(caller, acl);
   }

@@ -174,13 +174,16 @@ final class LdapSignInTest extends AbstractSignInTest {
     List<String> sessions = names.stream().map(name -> signIn(name, PASSWORD)).toList();
     set("ldap.users", "Renamed");
     assertThat(check()).singleElement().asString().contains("no group of this name");
+    server.add("dn: cn=Renamed,dc=lab", "objectClass: groupOfNames");
+    set("ldap.administrators", "");
+    assertThat(check()).singleElement().asString().contains("admits no one");
     set("ldap.users", "");
     for (String name : names) {
       server.delete(dn(name));
     }
     assertThat(check()).singleElement().asString().contains("shows no person");
     addPerson("stranger");
-    assertThat(check()).singleElement().asString().contains("knows no one");
+    assertThat(check()).singleElement().asString().contains("admits no one");
     server.shutDown(true);
     assertThat(check()).singleElement().asString().contains("no connection");
     assertRefused(() -> signIn("anna", PASSWORD), "does not work at the moment");

@@ -88,9 +88,7 @@ public interface S3Access {
   /// @throws MillraceException UNAUTHENTICATED for a wrong token, INVALID_ARGUMENT for a wrong
   ///   policy
   default TemporaryKey temporaryKeyForWebToken(String token, String address, Session session) {
-    throw new MillraceException(
-        ErrorCode.UNSUPPORTED,
-        "STS: not served here: ask a gateway");
+    throw new MillraceException(ErrorCode.UNSUPPORTED, "STS: not served here: ask a gateway");
   }
 
   /// Fails with ACCESS_DENIED when an ACL grants what is withheld from the caller.

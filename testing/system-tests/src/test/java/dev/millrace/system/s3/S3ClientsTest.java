@@ -1,9 +1,8 @@
 package dev.millrace.system.s3;
 
-import dev.millrace.testkit.FakeOpenIdProvider;
-import dev.millrace.base.Clock;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.Clock;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.api.BearerToken;
 import dev.millrace.client.operation.AccessKeyOperations;
@@ -16,6 +15,7 @@ import dev.millrace.system.cluster.Await;
 import dev.millrace.system.cluster.Server;
 import dev.millrace.system.process.Cli;
 import dev.millrace.system.process.Digests;
+import dev.millrace.testkit.FakeOpenIdProvider;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -131,17 +131,21 @@ final class S3ClientsTest {
   @Test
   @Tag("full")
   void temporaryKeysWorkAtAllGateways() throws Exception {
-String path = pathWith(OutsideTools.conda());
-try (var provider = new FakeOpenIdProvider(Clock.system())) {
-Cli.Result set = Cli.of(work.resolve("home"), work).run("sign-in", "set", "oidc.issuer=" + provider.issuer());
-assertThat(set.status()).as(set.err()).isZero();
-assertRoundTrip("sts", Map.of("PATH", path, "WEB_TOKEN", provider.token(Map.of("preferred_username", "web"))));
-}
-}
+    String path = pathWith(OutsideTools.conda());
+    try (var provider = new FakeOpenIdProvider(Clock.system())) {
+      Cli.Result set =
+          Cli.of(work.resolve("home"), work)
+              .run("sign-in", "set", "oidc.issuer=" + provider.issuer());
+      assertThat(set.status()).as(set.err()).isZero();
+      assertRoundTrip(
+          "sts",
+          Map.of("PATH", path, "WEB_TOKEN", provider.token(Map.of("preferred_username", "web"))));
+    }
+  }
 
-@Test
-@Tag("full")
-void theSdkForJavaGetsBackWhatItStored() throws Exception {
+  @Test
+  @Tag("full")
+  void theSdkForJavaGetsBackWhatItStored() throws Exception {
     assertRoundTrip("java", withLibraries("java"));
   }
 

@@ -22,9 +22,9 @@ final class ActiveDirectoryTest {
       samba-tool domain provision --configfile="$PWD/smb.conf" --targetdir="$PWD/dc" \
         --realm=LAB.TEST --domain=LAB --host-name=dc --host-ip="$HOST" --dns-backend=NONE \
         --option="interfaces=$HOST/8" --option='bind interfaces only=yes' \
-        --option='vfs objects=acl_xattr xattr_tdb' --option="xattr_tdb:file=$PWD/xattr.tdb" \
+        --option='vfs objects=dfs_samba4 acl_xattr xattr_tdb' --option="xattr_tdb:file=$PWD/xattr.tdb" \
         --option="pid directory=$PWD" --option="ncalrpc dir=$PWD/rpc" --option="log file=$PWD/log"
-      exec samba --interactive --model=single --configfile=smb.conf --option='server services=ldap' \
+      exec samba --interactive --model=single -s dc/etc/smb.conf --option='server services=ldap' \
         --option="tls keyfile=$PWD/server.key" --option="tls certfile=$PWD/server.pem" \
         --option="tls cafile=$PWD/ca.pem"
       """;
@@ -97,7 +97,7 @@ final class ActiveDirectoryTest {
       run(
           Cli.of(folder, folder),
           0,
-          "samba-tool " + command + " --configfile=smb.conf -H dc/private/sam.ldb");
+          "samba-tool " + command + " -s dc/etc/smb.conf -H dc/private/sam.ldb");
     }
   }
 
