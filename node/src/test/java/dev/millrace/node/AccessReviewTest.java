@@ -16,19 +16,25 @@ import dev.millrace.client.operation.AccessOperations.ListAccess;
 import dev.millrace.client.operation.AccessOperations.Withhold;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.Membership;
+import dev.millrace.client.operation.AuditOperations;
+import dev.millrace.client.operation.BackupOperations;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.LinkOperations.CreateLink;
 import dev.millrace.client.operation.LinkOperations.Link;
 import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.SignInOperations;
 import dev.millrace.model.BucketName;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Every way to a file is listed, and can be ended or withheld.
 final class AccessReviewTest extends AbstractS3LabTest {
@@ -227,10 +233,19 @@ final class AccessReviewTest extends AbstractS3LabTest {
     setPolicy(ines, OPEN);
     share("ines", "in/a");
     BearerToken stolen = lab.node().token();
+    String invitation =
+        lab.node().call(SignInOperations.INVITE, new AccountOperations.Named("ines")).url();
     assertThat(
             lab.asHome().call(AccessOperations.END_CREDENTIALS, Operation.NONE).masterKeyNumber())
         .isEqualTo(2);
     assertThat(lab.node().token().shownBy(stolen.authorization())).isFalse();
+    assertFails(
+        ErrorCode.LINK_ENDED,
+        () ->
+            lab.node()
+                .call(
+                    SignInOperations.READ_INVITATION,
+                    new SignInOperations.InvitationCode(invitation.replaceFirst(".*code=", ""))));
     assertThat(outcome(ines, "GET /ines/out/a")).isEqualTo(UNKNOWN);
     assertFails(ErrorCode.UNAUTHENTICATED, () -> lab.as("ines").files().buckets());
     assertThat(entries("ines"))
@@ -251,5 +266,34 @@ final class AccessReviewTest extends AbstractS3LabTest {
     publish(jana, "PUT /jana/in/a?acl");
     assertThat(entries("jana").getFirst().detail())
         .isEqualTo("the ACLs of 1101 versions, first of in/a");
+  }
+
+  @Test
+  void aBackupIsListedAndItsReadsAreFound(@TempDir Path folder) {
+    user("kira");
+    var target = new BackupOperations.OfTarget(folder.toString());
+    lab.node()
+        .call(
+            BackupOperations.ADD_TARGET,
+            new BackupOperations.AddTarget(target.target(), Map.of(), Optional.empty()));
+    List<AccessEntry> entries = entries("kira/in/a");
+    lab.node().call(BackupOperations.SEALED_TARGET, target);
+    lab.node().call(BackupOperations.REMOVE_TARGET, target);
+    assertThat(entries)
+        .filteredOn(it -> it.by() == Basis.BACKUP)
+        .extracting(AccessEntry::detail)
+        .containsExactly("the snapshots at " + folder);
+    var search =
+        new AuditOperations.ReadAudit(
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            10,
+            Optional.of("kira/in/a"),
+            Optional.empty());
+    assertThat(
+            AuditOperations.entries(search, it -> lab.node().call(AuditOperations.READ_AUDIT, it))
+                .map(it -> it.action()))
+        .containsExactly("read-backup");
   }
 }

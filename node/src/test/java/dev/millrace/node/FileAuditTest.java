@@ -12,6 +12,8 @@ import dev.millrace.client.operation.AuditOperations;
 import dev.millrace.client.operation.AuditOperations.ReadAudit;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.LinkOperations.CreateLink;
+import dev.millrace.client.operation.MoveOperations;
+import dev.millrace.model.BucketName;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectInfo;
 import dev.millrace.model.ObjectKey;
@@ -127,5 +129,33 @@ final class FileAuditTest extends AbstractS3LabTest {
     files.destroy(files.delete(file.bucket(), file.key()).ref());
     files.destroy(file.ref());
     assertThat(history("emil/a")).containsExactly("emil delete", "emil restore", "emil destroy");
+  }
+
+  @Test
+  void aRefusedMoveAndARefusedLinkAreFound() {
+    user("finn");
+    Millrace gina = lab.user("gina");
+    var bucket = new BucketName("finn");
+    assertFails(
+        ErrorCode.ACCESS_DENIED,
+        () ->
+            gina.call(
+                MoveOperations.MOVE,
+                new MoveOperations.Move(
+                    bucket, "in/", new BucketName("gina"), "in/", false, Optional.empty())));
+    assertFails(
+        ErrorCode.ACCESS_DENIED,
+        () ->
+            gina.call(
+                LinkOperations.CREATE_LINK,
+                new CreateLink(
+                    bucket,
+                    "in/a",
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty())));
+    assertThat(history("finn/in/a"))
+        .containsExactlyInAnyOrder("gina refused-read: a folder above it", "gina refused-share");
   }
 }

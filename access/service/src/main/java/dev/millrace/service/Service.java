@@ -162,7 +162,7 @@ public final class Service implements Access, AutoCloseable {
             accessRules);
     this.s3 = new S3Guard(this, accounts, accessRules, audit, parts.clock());
     addAccessReviews(parts, records, accessRules);
-    RightCheck rights = guard::may;
+    RightCheck rights = guard;
     var links =
         new Links(
             new Links.Parts(
@@ -218,7 +218,7 @@ public final class Service implements Access, AutoCloseable {
 
   private void addFileOperations(Parts parts, Records records, Links links) {
     Millrace engine = parts.engine();
-    RightCheck rights = guard::may;
+    RightCheck rights = guard;
     new KeepRules(parts.catalog(), rights, audit, parts.requests(), parts.clock()).addTo(handlers);
     var analyses = new AnalysisRecords(records, new FileAnalyses(parts.catalog()), guard, engine);
     analyses.addTo(handlers);

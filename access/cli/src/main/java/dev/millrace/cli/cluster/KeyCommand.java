@@ -37,7 +37,7 @@ public final class KeyCommand implements Command {
       rotation = new KeyRotation(done.masterKeyNumber(), done.rewrapped());
       fields.put("ended", done.ended());
       session.remark(
-          "the home has a new token, and all sessions, tokens, access keys, links and volunteers have ended. Passwords, policies and ACLs stay: give the accounts new passwords, and read 'millrace access'");
+          "the home has a new token, and all sessions, tokens, access keys, links, invitations and volunteers have ended. Passwords, policies, ACLs and backup targets stay: give the accounts new passwords, and read 'millrace access'");
     } else {
       rotation = session.millrace().admin().rotateKey();
       if (session.terminal().surroundings().errIsTerminal() || inCluster) {

@@ -3,6 +3,7 @@ package dev.millrace.service.accounts;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
+import dev.millrace.net.StorePause;
 import dev.millrace.service.records.Kind;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.records.Row;
@@ -82,6 +83,7 @@ public final class DepartureCheck {
             ? Duration.ofSeconds(loaded.settings().number(SignInKey.LDAP_CHECK_SECONDS))
             : PROVIDER_PAUSE;
     if (loaded.revision() > 0
+        && !StorePause.isOn(parts.catalog())
         && last(parts.records())
             .filter(it ->
                 it.revision() == loaded.revision()

@@ -5,6 +5,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Role;
 import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.StorePause;
 import dev.millrace.service.records.Records;
 import dev.millrace.signin.ExternalPerson;
 import dev.millrace.signin.GroupRules;
@@ -50,6 +51,12 @@ record ExternalAccounts(Accounts.Parts parts, Directory directory, Users users, 
 
   private void createUnlessLinked(ExternalPerson person, ExternalLink link) {
     for (int number = 1; directory.byAlias(link.alias()).isEmpty(); number++) {
+      // The settings of a snapshot may admit a group that has lost its access since.
+      if (StorePause.isOn(parts.catalog())) {
+        throw new MillraceException(
+            ErrorCode.UNAUTHENTICATED,
+            "sign-in: this store was restored, and makes no accounts yet: ask an administrator to run 'millrace backup resume'");
+      }
       String name = person.accountName() + (number == 1 ? "" : "-" + number);
       Account account = users.blank(name).withExternal(Optional.of(link));
       try {

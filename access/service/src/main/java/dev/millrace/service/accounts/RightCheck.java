@@ -13,9 +13,13 @@ import java.util.Locale;
 public interface RightCheck {
   boolean may(Caller caller, Right right, BucketName bucket, String key);
 
+  /// Is told of each refusal by [#require].
+  default void refused(Caller caller, Right right, BucketName bucket, String key) {}
+
   /// Fails with ACCESS_DENIED without the right, whether or not the bucket and the key exist.
   default void require(Caller caller, Right right, BucketName bucket, String key) {
     if (!may(caller, right, bucket, key)) {
+      refused(caller, right, bucket, key);
       throw new MillraceException(
           ErrorCode.ACCESS_DENIED,
           Text.printable(bucket + "/" + key)

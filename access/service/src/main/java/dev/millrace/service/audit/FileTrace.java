@@ -174,6 +174,9 @@ final class FileTrace {
 
   /// What an entry has to do with the file: the empty text when it names the file itself.
   private Optional<String> via(AuditEntry entry) {
+    if (entry.action().equals("read-backup")) {
+      return Optional.of("a backup, which may hold it");
+    }
     if (entry.target().isPresent()) {
       return entry
           .target()

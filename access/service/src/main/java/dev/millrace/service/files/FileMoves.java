@@ -20,7 +20,6 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
 import dev.millrace.net.Catalog;
-import dev.millrace.service.accounts.RightCheck;
 import dev.millrace.service.analyses.FileAnalyses;
 import dev.millrace.service.audit.Audit;
 import dev.millrace.service.guard.Guard;
@@ -53,7 +52,6 @@ public final class FileMoves {
   private final FileLinks fileLinks;
   private final FileAnalyses analyses;
   private final Guard guard;
-  private final RightCheck rights;
   private final Links links;
   private final Audit audit;
 
@@ -62,7 +60,6 @@ public final class FileMoves {
     this.fileLinks = new FileLinks(catalog);
     this.analyses = new FileAnalyses(catalog);
     this.guard = guard;
-    this.rights = guard::may;
     this.links = links;
     this.audit = audit;
   }
@@ -147,9 +144,9 @@ public final class FileMoves {
     }
 
     void check() {
-      rights.require(caller, Right.READ, from.bucket(), from.path());
-      rights.require(caller, Right.DELETE, from.bucket(), from.path());
-      rights.require(caller, Right.WRITE, to.bucket(), to.path());
+      guard.require(caller, Right.READ, from.bucket(), from.path());
+      guard.require(caller, Right.DELETE, from.bucket(), from.path());
+      guard.require(caller, Right.WRITE, to.bucket(), to.path());
       if (from.folder() != to.folder()) {
         throw invalid(to, "only one of the two names is a folder's: end both with '/', or neither");
       }
@@ -160,7 +157,7 @@ public final class FileMoves {
     }
 
     private boolean may(Right right, KeyScope scope) {
-      return rights.may(caller, right, scope.bucket(), scope.path());
+      return guard.may(caller, right, scope.bucket(), scope.path());
     }
 
     Moved run(Optional<String> after) {

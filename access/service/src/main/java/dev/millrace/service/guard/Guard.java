@@ -14,6 +14,7 @@ import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.HealthOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.net.Catalog;
+import dev.millrace.service.accounts.RightCheck;
 import dev.millrace.service.audit.Audit;
 import dev.millrace.service.quotas.StoredQuotas;
 import dev.millrace.service.records.Handlers;
@@ -24,7 +25,7 @@ import java.util.function.Supplier;
 /// A user's calls pass [UserFiles] and [UserJobs]. These implement each method themselves and
 /// forward none unchecked: a new abstract method does not compile until it has a check, and a new
 /// default method can only call the checked ones. Users get no [Admin] and no [Plans] at all.
-public final class Guard {
+public final class Guard implements RightCheck {
   private final Millrace backend;
   private final Audit audit;
   private final IdSource ids;
@@ -44,9 +45,15 @@ public final class Guard {
 
   /// Whether a caller has a right on a key: as an administrator, by a grant, or because it is the
   /// result of one of the caller's jobs.
+  @Override
   public boolean may(Caller caller, Right right, BucketName bucket, String key) {
     return caller.administrator()
         || (caller.signedIn() && new Rights(trail(caller), owners).may(right, bucket, key));
+  }
+
+  @Override
+  public void refused(Caller caller, Right right, BucketName bucket, String key) {
+    trail(caller).refused(right, bucket, key);
   }
 
   /// Fails with UNAUTHENTICATED for a caller that is not signed in.

@@ -14,6 +14,7 @@ import dev.millrace.client.operation.AccessOperations.Basis;
 import dev.millrace.client.operation.AccountOperations;
 import dev.millrace.client.operation.AccountOperations.Group;
 import dev.millrace.client.operation.AccountOperations.User;
+import dev.millrace.client.operation.BackupOperations;
 import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.LinkOperations.Link;
 import dev.millrace.client.operation.LinkOperations.ListLinks;
@@ -71,7 +72,8 @@ final class Review {
   }
 
   Stream<Finding> all() {
-    return Stream.of(ofS3(), ofLinks(), ofAccounts(), ofMachines()).flatMap(Function.identity());
+    return Stream.of(ofS3(), ofLinks(), ofAccounts(), ofMachines(), ofBackups())
+        .flatMap(Function.identity());
   }
 
   Stream<Finding> ofS3() {
@@ -179,6 +181,17 @@ final class Review {
         name -> name.equals(link.user()) || link.recipient().equals(Optional.of(name)),
         Optional.of(
             () -> millrace.call(LinkOperations.REVOKE_LINK, new LinkOperations.LinkId(link.id()))));
+  }
+
+  private Stream<Finding> ofBackups() {
+    return millrace.call(BackupOperations.STATUS, Operation.NONE).targets().stream()
+        .map(it ->
+            other(
+                "(whoever has the recovery key)",
+                Basis.BACKUP,
+                Set.of(Right.READ),
+                "",
+                "the snapshots at " + it.target()));
   }
 
   private Stream<Finding> ofMachines() {

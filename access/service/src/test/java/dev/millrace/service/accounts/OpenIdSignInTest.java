@@ -3,6 +3,7 @@ package dev.millrace.service.accounts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.base.Bytes;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.SignInAdminOperations;
@@ -13,6 +14,10 @@ import dev.millrace.client.operation.SignInOperations.DeviceState;
 import dev.millrace.client.operation.SignInOperations.FinishOpenId;
 import dev.millrace.client.operation.SignInOperations.OpenIdRedirect;
 import dev.millrace.client.operation.SignInOperations.PollDevice;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.net.StorePause;
+import dev.millrace.service.backup.BackupRecords;
+import dev.millrace.service.records.Records;
 import dev.millrace.service.retention.MemoryStore;
 import dev.millrace.testkit.FakeOpenIdProvider;
 import java.io.IOException;
@@ -57,6 +62,16 @@ final class OpenIdSignInTest extends AbstractSignInTest {
     store.call(SignInAdminOperations.MOVE_ISSUER, new MoveIssuer(provider.issuer()));
     assertThat(nameAfter(Map.of("iss", moved))).isEqualTo("anna-2");
     assertThat(wrong()).isEmpty();
+  }
+
+  @Test
+  void aRestoredStoreMakesNoAccountUntilItIsResumed() {
+    var records = new Records(store.catalog);
+    records.change(RecordChange.put(StorePause.KIND, StorePause.KEY, Bytes.EMPTY));
+    assertRefused(() -> withClaims(Map.of()), "backup resume");
+    assertThat(stored("user")).isEmpty();
+    records.change(BackupRecords.RESTORED.delete(StorePause.KEY));
+    assertThat(nameAfter(Map.of())).isEqualTo("anna");
   }
 
   @Test

@@ -28,7 +28,8 @@ public final class AccessOperations {
     /// Being an administrator.
     ROLE,
     CLIENT_KEY,
-    VOLUNTEERS;
+    VOLUNTEERS,
+    BACKUP;
 
     /// The name in lower case.
     public String word() {
@@ -38,8 +39,8 @@ public final class AccessOperations {
 
   /// One way in which someone can reach files.
   ///
-  /// @param id for [#END]; absent when it is ended with the commands for accounts, clients or
-  ///   volunteers
+  /// @param id for [#END]; absent when it is ended with the commands for accounts, clients,
+  ///   volunteers or backups
   /// @param who the name of an account, or a description in parentheses
   /// @param place `BUCKET/KEY` or `BUCKET/PREFIX/`; empty for all buckets
   /// @param suspended why it lets no one in at present, although it may again
