@@ -20,9 +20,14 @@ public final class Await {
   /// means "not yet".
   public static <T> T until(String what, Callable<T> question, Predicate<T> wanted)
       throws Exception {
+return until(what, LIMIT, question, wanted);
+}
+
+/// The same, for what is known to take long.
+public static <T> T until(String what, Duration limit, Callable<T> question, Predicate<T> wanted) throws Exception {
     long startNanos = Clock.system().nanoTime();
     Object last = "nothing";
-    while (millisSince(startNanos) < LIMIT.toMillis()) {
+    while (millisSince(startNanos) < limit.toMillis()) {
       try {
         T answer = question.call();
         if (wanted.test(answer)) {
@@ -35,7 +40,7 @@ public final class Await {
       }
       Waits.pause(what, PAUSE);
     }
-    throw new AssertionError(what + ": not within " + LIMIT.toSeconds() + " s; last seen: " + last);
+    throw new AssertionError(what + ": not within " + limit.toSeconds() + " s; last seen: " + last);
   }
 
   static long millisSince(long startNanos) {

@@ -74,7 +74,7 @@ final class KeycloakInBrowserTest extends AbstractConsoleTest {
             .waitForPopup(() -> anna.follow("Sign in with your company account"))
             .getByText("My account")
             .waitFor();
-        anna.follow("My account");
+        anna.page().getByText("My account").click();
         anna.see("Company account");
         logIn(pc, callback.resolve("/"), anna);
       }
