@@ -10,6 +10,7 @@ import dev.millrace.client.Millrace;
 import dev.millrace.client.Uploads;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.client.operation.QuotaOperations;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.ObjectInfo;
@@ -115,6 +116,20 @@ final class QuotasTest {
     assertThat(
             Lab.run(carl, Lab.job(new Program.Instruction("count", List.of()), input)).toString())
         .contains("FAILED", "quota of account 'carl'");
+  }
+
+  @Test
+  void aMoveThatDoesNotFitLeavesNoCopies() {
+    console.add("dora", Role.USER);
+    admin.post("/people/users/dora/quota", "size", "10 B");
+    Millrace dora = as("dora");
+    BucketName bucket = put(dora, "dora/old/a", "abc").bucket();
+    put(dora, "dora/old/b", "def");
+    var move = new MoveOperations.Move(bucket, "old/", bucket, "new/", false, Optional.empty());
+    assertFails(QUOTA_EXCEEDED, () -> dora.call(MoveOperations.MOVE, move));
+    assertThat(used("dora")).isEqualTo(6);
+    admin.post("/people/users/dora/quota", "size", "12 B");
+    assertThat(dora.call(MoveOperations.MOVE, move).files()).isEqualTo(2);
   }
 
   @Test

@@ -16,6 +16,7 @@ import dev.millrace.wire.catalog.QuotaRecords;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Refuses a large write before its bytes travel, when a quota has no room for it. It only saves
 /// time: the catalog decides at the commit.
@@ -30,15 +31,25 @@ public final class QuotaCheck {
     if (lengthBytes.orElse(0L) <= Limits.CHUNK_BYTES) {
       return;
     }
+    requireRoom(
+        catalog,
+        bucket,
+        () ->
+            StorageUse.ofVersions(lengthBytes.orElseThrow(), 1)
+                .plus(present(catalog, ObjectRef.current(bucket, key)).negated()));
+  }
+
+  /// The same for several writes that should all be made, or none.
+  ///
+  /// @param growth is asked only when a quota applies
+  public static void requireRoom(Catalog catalog, BucketName bucket, Supplier<StorageUse> growth) {
     var records = new QuotaRecords(catalog::query);
     QuotaScope scope = QuotaScope.of(bucket);
     Quota own = records.quota(scope);
     Map<QuotaScope, Quota> quotas = new LinkedHashMap<>(Map.of(scope, own));
     own.maker().ifPresent(maker -> quotas.put(maker, records.quota(maker)));
     if (quotas.values().stream().anyMatch(Quota::limits)) {
-      StorageUse least =
-          StorageUse.ofVersions(lengthBytes.orElseThrow(), 1)
-              .plus(present(catalog, ObjectRef.current(bucket, key)).negated());
+      StorageUse least = growth.get();
       quotas.forEach((limited, quota) -> quota.require(limited, records.use(limited), least));
     }
   }

@@ -12,6 +12,7 @@ import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.client.operation.MoveOperations.Move;
 import dev.millrace.client.operation.MoveOperations.Moved;
 import dev.millrace.client.operation.MoveOperations.Renamed;
+import dev.millrace.content.QuotaCheck;
 import dev.millrace.model.KeyScope;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectKey;
@@ -19,6 +20,7 @@ import dev.millrace.model.ObjectRef;
 import dev.millrace.model.VersionId;
 import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.model.catalog.Page;
+import dev.millrace.model.quota.StorageUse;
 import dev.millrace.net.Catalog;
 import dev.millrace.service.analyses.FileAnalyses;
 import dev.millrace.service.audit.Audit;
@@ -162,6 +164,7 @@ public final class FileMoves {
 
     Moved run(Optional<String> after) {
       Page<Listed> page = Page.first(versions.list(from, false, after), BATCH_FILES);
+      requireRoom(page.entries());
       List<FileLink> affected = linksOf(page.entries(), after.isEmpty());
       long workedBefore = links.working(caller, affected).size();
       // A link to a folder that joins another would give that one's files, too.
@@ -197,6 +200,16 @@ public final class FileMoves {
           working,
           Math.max(0, workedBefore - working),
           page.last() ? Optional.empty() : Optional.of(page.entries().getLast().key().value()));
+    }
+
+    /// The copies of half a batch would fill the quota, and take the new name, with nothing moved.
+    private void requireRoom(List<Listed> batch) {
+      QuotaCheck.requireRoom(
+          versions.catalog(),
+          to.bucket(),
+          () ->
+              StorageUse.ofVersions(
+                  batch.stream().mapToLong(Listed::sizeBytes).sum(), batch.size()));
     }
 
     void takeAnalysesAlong() {

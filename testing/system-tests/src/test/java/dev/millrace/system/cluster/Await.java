@@ -20,11 +20,12 @@ public final class Await {
   /// means "not yet".
   public static <T> T until(String what, Callable<T> question, Predicate<T> wanted)
       throws Exception {
-return until(what, LIMIT, question, wanted);
-}
+    return until(what, LIMIT, question, wanted);
+  }
 
-/// The same, for what is known to take long.
-public static <T> T until(String what, Duration limit, Callable<T> question, Predicate<T> wanted) throws Exception {
+  /// The same, for what is known to take long.
+  public static <T> T until(String what, Duration limit, Callable<T> question, Predicate<T> wanted)
+      throws Exception {
     long startNanos = Clock.system().nanoTime();
     Object last = "nothing";
     while (millisSince(startNanos) < limit.toMillis()) {

@@ -1,6 +1,5 @@
 package dev.millrace.system.signin;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.system.cluster.Await;
@@ -10,14 +9,15 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /// A server of others that a test has started.
 public record OutsideServer(Process process) implements AutoCloseable {
   /// Keycloak is downloaded and builds itself before it listens.
-private static final Duration START_LIMIT = Duration.ofMinutes(7);
+  private static final Duration START_LIMIT = Duration.ofMinutes(7);
 
-/// Writes `ca.pem`, and `server.pem` with `server.key` for the name in `$NAME`.
+  /// Writes `ca.pem`, and `server.pem` with `server.key` for the name in `$NAME`.
   static final String CERTIFICATES =
       """
       new='openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2'
@@ -35,7 +35,10 @@ private static final Duration START_LIMIT = Duration.ofMinutes(7);
         new OutsideServer(builder.redirectErrorStream(true).redirectOutput(log.toFile()).start());
     try {
       Await.until(
-          "the server listens", START_LIMIT, () -> !server.process.isAlive() || listens(host, port), it -> it);
+          "the server listens",
+          START_LIMIT,
+          () -> !server.process.isAlive() || listens(host, port),
+          it -> it);
       assertThat(server.process.isAlive()).as(Files.readString(log)).isTrue();
       return server;
     } catch (Exception | AssertionError e) {
