@@ -25,9 +25,9 @@
           </thead>
           <tbody>
             @for(var link : view.page().links())
-              !{var place = formats.name(link.bucket() + "/" + link.path());}
+              !{var place = formats.name(link.resultName().orElse(link.bucket() + "/" + link.path()));}
               <tr>
-                <th scope="row">${place}<br><span class="muted small">${link.uploads().isPresent() ? "For uploads" : link.recipient().isPresent() ? "For " + link.recipient().get() + ", who may " + dev.millrace.client.access.Right.words(link.rights()).replace(",", ", ") : link.folder() ? "The folder" : link.version().isPresent() ? "One version" : "The newest version"}${link.hasPassword() ? ", with a password" : ""}${view.all() ? ", by " + link.user() : ""}</span>@template.share.fileEnd(visit, link)</th>
+                <th scope="row">${place}<br><span class="muted small">${link.uploads().isPresent() ? "For uploads" : link.recipient().isPresent() ? "For " + link.recipient().get() + ", who may " + dev.millrace.client.access.Right.words(link.rights()).replace(",", ", ") : link.folder() ? "The folder" : link.resultName().isPresent() ? "The result of a job" : link.version().isPresent() ? "One version" : "The newest version"}${link.hasPassword() ? ", with a password" : ""}${view.all() ? ", by " + link.user() : ""}</span>@template.share.fileEnd(visit, link)</th>
                 <td><span class="badge ${link.state() == State.ACTIVE ? "badge--ok" : "badge--warn"}">${switch (link.state()) { case ACTIVE -> "Works"; case EXPIRED -> "Expired"; case USED_UP -> "Used up"; case SUSPENDED -> !link.deleted() ? "No right to share" : link.folder() ? "Folder deleted" : "File deleted"; }}</span></td>
                 <td data-label="Ends">${link.expiresMillis().map(formats::time).orElse("Never")}</td>
                 @if(link.uploads().isPresent())

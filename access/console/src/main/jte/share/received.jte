@@ -10,7 +10,7 @@
       <thead><tr><th scope="col">Name</th><th scope="col">From</th><th scope="col">You may</th><th scope="col"><span class="sr-only">Actions</span></th></tr></thead>
       <tbody>
         @for(var share : shares)
-          !{var name = share.bucket().system() ? "The result of a job" : visit.formats().name(KeyPaths.name(share.bucket() + "/" + share.path()));}
+          !{var name = visit.formats().name(share.resultName().orElse(KeyPaths.name(share.bucket() + "/" + share.path())));}
           <tr>
             <th scope="row">
               @if(share.folder())

@@ -9,9 +9,11 @@ import dev.millrace.client.access.Right;
 import dev.millrace.client.access.Role;
 import dev.millrace.client.operation.AccessOperations;
 import dev.millrace.client.operation.AccountOperations;
+import dev.millrace.client.operation.UseOperations;
 import dev.millrace.console.frame.Url;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.ListRequest;
 import dev.millrace.node.ConsoleUser.Answer;
 import java.io.ByteArrayInputStream;
@@ -80,6 +82,17 @@ final class ConsoleSharingTest {
     jane.post("/files/jane/rename", "subfolder", "ward/", "name", "old-ward");
     console.put("jane", "ward/bed/ecg", "next");
     assertThat(download(mark, "ward/bed/ecg").status()).isIn(403, 404);
+  }
+
+  /// `rm` and `mv` name the links that are among the uses before, and not afterwards.
+  @Test
+  void aShareLeavesTheUsesOfAFolderWithItsLastFile() {
+    var key = console.put("jane", "bed-2/ecg", "first").key();
+    jane.post("/files/jane/colleague", "subfolder", "bed-2/", "user", "mark");
+    var folder = new KeyScope(JANE, "bed-2/");
+    assertThat(console.node().call(UseOperations.USES, folder).links()).hasSize(1);
+    console.node().files().delete(JANE, key, Optional.empty());
+    assertThat(console.node().call(UseOperations.USES, folder).links()).isEmpty();
   }
 
   @Test

@@ -73,9 +73,12 @@ final class AffectedUses {
         + link.bucket()
         + "/"
         + link.path()
+        + link.recipient().map(name -> " for " + name).orElse("")
         + (link.version().isPresent()
             ? ": it gives nothing while that name is deleted"
-            : ": it stays with that name, and gives what is stored there next")
+            : link.uploads().isPresent()
+                ? ": it stays with that name, and still takes files"
+                : ": it stays with that name, and gives what is stored there next")
         + ": 'millrace share revoke "
         + link.id()
         + "' ends it";

@@ -61,13 +61,23 @@ public final class FileUses {
       rights.require(caller, Right.READ, scope.bucket(), scope.path());
     }
     List<FileLink> all = fileLinks.within(List.of(scope));
-    List<Link> working = links.working(caller, all);
+    List<Link> working =
+        links.working(caller, all.stream().filter(link -> !fileLinks.isDeleted(link)).toList());
     List<Link> shown =
-        working.stream().filter(link -> caller.administrator() || link.url().isPresent()).toList();
+        working.stream()
+            .filter(link ->
+                caller.administrator() || link.url().isPresent() || isOwnShare(caller, link))
+            .toList();
     return new UseOperations.Uses(
         shown,
         working.size() - shown.size(),
         !all.isEmpty() || !fileAnalyses.within(scope).isEmpty());
+  }
+
+  private static boolean isOwnShare(Caller caller, Link link) {
+    return link.recipient().isPresent()
+        && link.user().equals(caller.name())
+        && caller.limit().isEmpty();
   }
 
   private Paths shared(Caller caller, Paths request) {

@@ -365,7 +365,8 @@ public final class Links {
         deleted,
         link.rights(),
         link.recipient().map(StoredLink.Recipient::name),
-        link.uploads());
+        link.uploads(),
+        target.name());
   }
 
   /// Absent when the master key of that time was taken out of the ring. The link still works.

@@ -38,6 +38,7 @@ public final class LinkOperations {
   /// @param rights what it gives
   /// @param recipient the one account that it is for. Such a link has no URL
   /// @param uploads present for a link that takes files, and gives none
+  /// @param resultName the name under which the result of a job is downloaded
   public record Link(
       String id,
       Optional<String> url,
@@ -55,7 +56,8 @@ public final class LinkOperations {
       boolean deleted,
       Set<Right> rights,
       Optional<String> recipient,
-      Optional<Allowance> uploads) {
+      Optional<Allowance> uploads,
+      Optional<String> resultName) {
     public Link {
       rights = Collections.unmodifiableSet(new TreeSet<>(rights));
     }
@@ -91,6 +93,7 @@ public final class LinkOperations {
           hasPassword,
           false,
           Set.of(Right.READ),
+          Optional.empty(),
           Optional.empty(),
           Optional.empty());
     }

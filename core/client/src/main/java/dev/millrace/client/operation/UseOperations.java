@@ -12,7 +12,8 @@ import java.util.Map;
 
 /// The way from files to their links and analyses.
 public final class UseOperations {
-  /// What hangs on a file, or on a folder and all in it.
+  /// What hangs on a file, or on a folder and all in it. Links to a folder without files are left
+  /// out.
   ///
   /// @param links those that work and that the caller has made; for an administrator, all that work
   /// @param otherLinks how many further links work

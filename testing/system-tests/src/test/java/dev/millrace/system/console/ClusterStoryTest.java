@@ -61,6 +61,7 @@ final class ClusterStoryTest {
         story.compress(user);
         story.download(stranger, story.share(user));
         story.delete(user);
+        story.sendFiles(stranger, story.askForFiles(user));
       }
     }
   }

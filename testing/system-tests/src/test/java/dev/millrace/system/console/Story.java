@@ -69,6 +69,8 @@ final class Story {
     String link = user.page().locator("dialog .copy input").inputValue();
     user.check("shared");
     user.press("Close");
+    user.follow("Shared links");
+    user.find(AriaRole.BUTTON, "Revoke the link to Recordings.zip").waitFor();
     return link;
   }
 
