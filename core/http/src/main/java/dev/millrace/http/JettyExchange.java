@@ -273,6 +273,10 @@ final class JettyExchange implements Exchange {
   @Override
   public void respond(Response answer) {
     begin(answer.status(), answer.headers());
+    if (announcesBody() && !request.consumeAvailable()) {
+      // Jetty closes a connection whose body is still on its way. The client must not reuse it.
+      response.getHeaders().put(HttpFields.CONNECTION_CLOSE);
+    }
     boolean head = isHead();
     if (answer.status() != 204 && answer.status() != 304) {
       response.getHeaders().put(HttpHeader.CONTENT_LENGTH, answer.body().length);

@@ -90,6 +90,24 @@ class HttpServerTest {
   }
 
   @Test
+  void anAnswerBeforeTheEndOfTheBodySaysThatTheConnectionCloses() throws IOException {
+    try (HttpServer _ = start(() -> {})) {
+      assertThat(answerToFourBytes("ab")).contains("Connection: close");
+      assertThat(answerToFourBytes("abcd")).startsWith("HTTP/1.1 200").doesNotContain("close");
+    }
+  }
+
+  private String answerToFourBytes(String sent) throws IOException {
+    try (var channel = SocketChannel.open(UnixDomainSocketAddress.of(temp.resolve("socket")))) {
+      channel.write(
+          ISO_8859_1.encode("PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n\r\n" + sent));
+      ByteBuffer answer = ByteBuffer.allocate(1000);
+      channel.read(answer);
+      return ISO_8859_1.decode(answer.flip()).toString();
+    }
+  }
+
+  @Test
   void theLocalSocketIsForThisUserAndGoesWithTheServer() throws IOException {
     Path socket = temp.resolve("socket");
     Files.writeString(socket, "left by a killed process");
