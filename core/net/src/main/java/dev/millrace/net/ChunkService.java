@@ -1,10 +1,14 @@
 package dev.millrace.net;
 
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.NodeId;
 import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /// The chunks of one storage node. Thread-safe; calls block.
@@ -56,6 +60,37 @@ public interface ChunkService {
     byte[] sealed = new byte[SealedChunk.sealedLength(info.plainBytes())];
     int length = read(context, info.id(), 0, SealedChunk.frameCount(info.plainBytes()), sealed);
     return new SealedChunk(info.id(), info.plainBytes(), info.recovery(), sealed, length);
+  }
+
+  /// Reads as many of these chunks as one batch takes. It leaves out those that are large, missing
+  /// or unreadable, so the caller asks for each of the others to learn why.
+  ///
+  /// @param ids of one volume, from 1 to [ChunkBatch#MOST_CHUNKS]
+  default Optional<ChunkBatch> readBatch(ChunkContext context, List<ChunkId> ids) {
+    List<SealedChunk> chunks = new ArrayList<>();
+    int sizeBytes = 0;
+    for (ChunkId id : ids) {
+      Optional<SealedChunk> chunk = readSmall(context, id);
+      sizeBytes += chunk.map(ChunkBatch::sizeBytes).orElse(0);
+      if (sizeBytes > ChunkBatch.MOST_BYTES) {
+        break;
+      }
+      chunk.ifPresent(chunks::add);
+    }
+    return chunks.isEmpty() ? Optional.empty() : Optional.of(new ChunkBatch(chunks));
+  }
+
+  private Optional<SealedChunk> readSmall(ChunkContext context, ChunkId id) {
+    try {
+      return stat(context, id)
+          .filter(info -> info.plainBytes() <= Limits.FRAME_BYTES)
+          .map(info -> readWhole(context, info));
+    } catch (MillraceException e) {
+      return switch (e.code()) {
+        case CORRUPT_DATA, IO_ERROR, NO_SUCH_KEY -> Optional.empty();
+        default -> throw e;
+      };
+    }
   }
 
   /// Frees a chunk. Deleting one that isn't there does nothing.

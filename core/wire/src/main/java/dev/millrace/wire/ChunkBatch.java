@@ -15,8 +15,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Small chunks of one volume that are stored by one call. In a request, the table comes first. The
-/// sealed frames of the chunks follow in the same order. Numbers are big-endian.
+/// Small chunks of one volume that are stored or read by one call. In a body, the table comes
+/// first. The sealed frames of the chunks follow in the same order. Numbers are big-endian.
 ///
 /// ```
 /// an entry of the table:

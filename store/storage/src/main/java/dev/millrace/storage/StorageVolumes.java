@@ -17,6 +17,7 @@ import dev.millrace.net.stripe.ChunkAssembly;
 import dev.millrace.volumes.DiskStore;
 import dev.millrace.volumes.Disks;
 import dev.millrace.volumes.VolumeUsage;
+import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
 import dev.millrace.wire.volume.ChunkSet;
@@ -47,6 +48,9 @@ public final class StorageVolumes implements VolumeService {
 
   /// Chunks that one order works on at a time: they share the disk's flushes.
   private static final int AT_A_TIME = 8;
+
+  /// One batch travels while another is written.
+  private static final int BATCHES_AT_A_TIME = 2;
 
   /// The bytes of all chunks that are being pulled: two of the largest.
   private static final int PULL_BYTES = 2 * Limits.CHUNK_BYTES;
@@ -146,8 +150,13 @@ public final class StorageVolumes implements VolumeService {
     ChunkService own = DiskThreads.around(new StorageNode(node, store));
     ChunkService source = others.chunks(from);
     Set<ChunkId> missing = ConcurrentHashMap.newKeySet();
+    Set<ChunkId> copied = ConcurrentHashMap.newKeySet();
     forEach(
-        chunks.ids(volume),
+        chunks.parts(ChunkBatch.MOST_CHUNKS),
+        BATCHES_AT_A_TIME,
+        part -> copied.addAll(pullBatch(source, part.ids(volume), epoch)));
+    forEach(
+        chunks.minus(ChunkSet.of(copied)).ids(volume),
         id -> {
           if (!read(own, id, epoch, _ -> {})
               && !read(
@@ -156,6 +165,29 @@ public final class StorageVolumes implements VolumeService {
           }
         });
     return ChunkSet.of(missing);
+  }
+
+  /// Copies small chunks that are not here by one request and one sync, and returns their ids.
+  private List<ChunkId> pullBatch(ChunkService source, List<ChunkId> ids, long epoch) {
+    int bytes = 2 * ChunkBatch.MOST_BYTES; // the answer, and its chunks
+    List<ChunkId> absent =
+        DiskThreads.call(() -> ids.stream().filter(id -> !store.contains(id)).toList());
+    if (absent.size() < 2) {
+      return List.of();
+    }
+    pullBytes.acquireUninterruptibly(bytes);
+    try {
+      Optional<ChunkBatch> batch = source.readBatch(ChunkContext.of(epoch), absent);
+      batch.ifPresent(copies -> DiskThreads.run(() -> store.restoreAll(copies, epoch)));
+      return batch.stream().flatMap(it -> it.chunks().stream()).map(SealedChunk::id).toList();
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.TIMEOUT) {
+        throw e;
+      }
+      return List.of(); // A slow disk may still give single chunks in time.
+    } finally {
+      pullBytes.release(bytes);
+    }
   }
 
   @Override
@@ -265,15 +297,19 @@ public final class StorageVolumes implements VolumeService {
     LOG.info("event=volume-dropped volume={} epoch={}", volume, epoch);
   }
 
-  /// Works on a few chunks at a time. Stops at the first failure, and throws it.
   private static void forEach(List<ChunkId> chunks, Consumer<ChunkId> action) {
-    Queue<ChunkId> left = new ConcurrentLinkedQueue<>(chunks);
+    forEach(chunks, AT_A_TIME, action);
+  }
+
+  /// Works on a few items at a time. Stops at the first failure, and throws it.
+  private static <T> void forEach(List<T> items, int atATime, Consumer<T> action) {
+    Queue<T> left = new ConcurrentLinkedQueue<>(items);
     Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
     Runnable work =
         () -> {
           try {
-            for (ChunkId chunk = left.poll(); chunk != null; chunk = left.poll()) {
-              action.accept(chunk);
+            for (T item = left.poll(); item != null; item = left.poll()) {
+              action.accept(item);
             }
           } catch (RuntimeException e) {
             failures.add(e);
@@ -281,7 +317,7 @@ public final class StorageVolumes implements VolumeService {
           }
         };
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (int i = 0; i < AT_A_TIME; i++) {
+      for (int i = 0; i < atATime; i++) {
         threads.execute(work);
       }
     }

@@ -253,17 +253,19 @@ public final class DiskStore implements ChunkStore {
     write(batch.volume(), volume -> volume.append(batch.chunks(), epoch, volumeBytes()));
   }
 
-  void restore(SealedChunk copy, long epoch) {
+  void restore(List<SealedChunk> copies, long epoch) {
     write(
-        volumeOf(copy.id()),
+        volumeOf(copies.getFirst().id()),
         volume -> {
           volume.admission().check(epoch);
-          if (volume.contains(copy.id()) && !volume.damaged.isIntact(copy.id())) {
-            volume.delete(copy.id());
+          for (SealedChunk copy : copies) {
+            if (volume.contains(copy.id()) && !volume.damaged.isIntact(copy.id())) {
+              volume.delete(copy.id());
+            }
           }
           // The members of a full volume differ in their orphans, so a copy of all may be larger.
-          volume.append(List.of(copy), epoch, Long.MAX_VALUE);
-          volume.reader().checkSame(copy);
+          volume.append(copies, epoch, Long.MAX_VALUE);
+          copies.forEach(volume.reader()::checkSame);
         });
   }
 

@@ -268,7 +268,12 @@ public final class Disks implements ChunkStore {
   /// Stores another member's copy of a chunk that is missing or damaged here, and reads it back.
   /// Fails as [#append] does, but never with VOLUME_FULL.
   public void restore(SealedChunk copy, long epoch) {
-    receiver(copy.id().volume()).restore(copy, epoch);
+    receiver(copy.id().volume()).restore(List.of(copy), epoch);
+  }
+
+  /// As [#restore], with one sync for all chunks.
+  public void restoreAll(ChunkBatch copies, long epoch) {
+    receiver(copies.volume()).restore(copies.chunks(), epoch);
   }
 
   /// The number of chunks in a volume; 0 when it is not here.

@@ -243,7 +243,7 @@ final class IndexFileTest {
         SegmentHeader.BLOCK_BYTES + new RecordShape(10, second.recovery().length()).extentBytes());
     assertThat(store.isIntact(second.id())).isFalse();
     assertThat(store.isIntact(stored.getLast().id())).isTrue();
-    store.restore(second, Chunks.EPOCH.number());
+    store.restore(List.of(second), Chunks.EPOCH.number());
     store.scrub(ID, ScrubPace.UNBOUNDED, ChunkRepair.NONE);
     assertThat(store.usage().damagedChunks()).isZero();
     assertHoldsAll(store);

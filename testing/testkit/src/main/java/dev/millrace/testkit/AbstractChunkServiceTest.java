@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.LongStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +83,25 @@ public abstract class AbstractChunkServiceTest {
     service().put(context, SampleChunks.of(ID, 200));
     assertFails(ErrorCode.CHUNK_DIFFERS, () -> service().putAll(context, batch));
     assertStored(SampleChunks.of(ID, 200));
+  }
+
+  @Test
+  void aBatchIsReadWithoutChunksThatAreMissingOrLargeOrDoNotFit() {
+    List<ChunkId> ids = LongStream.range(-2, 62).mapToObj(local -> new ChunkId(1, local)).toList();
+    assertThat(service().readBatch(context, ids)).isEmpty();
+    service().put(context, SampleChunks.of(ids.getFirst(), Limits.FRAME_BYTES + 1));
+    List<SealedChunk> small =
+        ids.subList(3, 15).stream().map(id -> SampleChunks.of(id, 100_000)).toList();
+    small.forEach(chunk -> service().put(context, chunk));
+
+    assertThat(service().readBatch(context, ids).orElseThrow().chunks())
+        .zipSatisfy(
+            small.subList(0, 10),
+            (read, put) -> {
+              assertThat(read.id()).isEqualTo(put.id());
+              assertThat(read.recovery()).isEqualTo(put.recovery());
+              assertThat(SampleChunks.sealed(read)).isEqualTo(SampleChunks.sealed(put));
+            });
   }
 
   @Test

@@ -26,15 +26,18 @@ import dev.millrace.wire.message.Failure;
 import dev.millrace.wire.volume.RecordShape;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Serves the chunks of this node under `/chunks/`, to those who have a token. Thread-safe.
 ///
@@ -49,6 +52,9 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
 
   private static final Pattern PLAIN = Pattern.compile(ChunkHttp.PLAIN + "([1-9]\\d{0,6})");
   private static final Pattern BATCH = Pattern.compile(ChunkHttp.BATCH + "(\\d{1,2})");
+  private static final Pattern BATCH_IDS =
+      Pattern.compile(
+          ChunkHttp.BATCH + "[0-9a-f]{16}(,[0-9a-f]{16}){0," + (ChunkBatch.MOST_CHUNKS - 1) + "}");
   private static final Pattern FRAMES = Pattern.compile(ChunkHttp.FRAMES + "(\\d{1,2}),(\\d{1,2})");
   private static final byte[] NOTHING = {};
 
@@ -200,6 +206,8 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
         case READ -> {
           if (asked.detail().equals(ChunkHttp.NO_DETAIL)) {
             stat();
+          } else if (BATCH_IDS.matcher(asked.detail()).matches()) {
+            readBatch();
           } else {
             read();
           }
@@ -266,12 +274,33 @@ public final class ChunkRoutes implements HttpHandler, AutoCloseable {
         byte[] buffer = loan.buffer;
         int length =
             chunks.read(context, asked.chunk(), Integer.parseInt(detail.group(1)), count, buffer);
-        exchange.respond(
-            ChunkHttp.OK,
-            prove(ChunkHttp.OK, ChunkHttp.NO_DETAIL, buffer, length),
-            OptionalLong.of(length),
-            out -> out.write(buffer, 0, length));
+        send(ChunkHttp.NO_DETAIL, buffer, length);
       }
+    }
+
+    private void readBatch() {
+      long volume = asked.chunk().volumeNumber();
+      List<ChunkId> ids =
+          Stream.of(asked.detail().substring(ChunkHttp.BATCH.length()).split(","))
+              .map(local -> new ChunkId(volume, HexFormat.fromHexDigitsToLong(local)))
+              .toList();
+      try (DiskShares.Loan loan =
+          borrow(false, ChunkBatch.MOST_BYTES / SealedChunk.SEALED_FRAME_BYTES)) {
+        Optional<ChunkBatch> batch = chunks.readBatch(context, ids);
+        List<SealedChunk> found = batch.map(ChunkBatch::chunks).orElse(List.of());
+        ByteBuffer body =
+            ByteBuffer.wrap(loan.buffer).put(batch.map(ChunkBatch::table).orElse(NOTHING));
+        found.forEach(chunk -> body.put(chunk.buffer(), 0, chunk.sealedBytes()));
+        send(ChunkHttp.BATCH + found.size(), loan.buffer, body.position());
+      }
+    }
+
+    private void send(String detail, byte[] buffer, int length) {
+      exchange.respond(
+          ChunkHttp.OK,
+          prove(ChunkHttp.OK, detail, buffer, length),
+          OptionalLong.of(length),
+          out -> out.write(buffer, 0, length));
     }
 
     private void stat() {

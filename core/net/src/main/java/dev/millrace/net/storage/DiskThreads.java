@@ -7,6 +7,7 @@ import dev.millrace.net.ChunkService;
 import dev.millrace.wire.ChunkBatch;
 import dev.millrace.wire.ChunkInfo;
 import dev.millrace.wire.SealedChunk;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -91,6 +92,11 @@ public final class DiskThreads {
     @Override
     public Optional<ChunkInfo> stat(ChunkContext context, ChunkId id) {
       return call(() -> disks.stat(context, id));
+    }
+
+    @Override
+    public Optional<ChunkBatch> readBatch(ChunkContext context, List<ChunkId> ids) {
+      return call(() -> disks.readBatch(context, ids));
     }
 
     @Override

@@ -25,6 +25,7 @@ import dev.millrace.wire.access.Access.Operation;
 import dev.millrace.wire.access.Grant;
 import dev.millrace.wire.message.Failure;
 import dev.millrace.wire.volume.RecordShape;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -38,6 +39,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -149,6 +151,29 @@ public final class RemoteChunks implements ChunkService, AutoCloseable {
     int plainBytes = Integer.parseInt(told.detail().substring(ChunkHttp.PLAIN.length()));
     return Optional.of(
         new ChunkInfo(id, plainBytes, Bytes.copyOf(recovery, 0, (int) told.bodyBytes())));
+  }
+
+  @Override
+  public Optional<ChunkBatch> readBatch(ChunkContext context, List<ChunkId> ids) {
+    String detail =
+        ids.stream()
+            .map(id -> Text.hex(id.local()))
+            .collect(Collectors.joining(",", ChunkHttp.BATCH, ""));
+    byte[] body = new byte[ChunkBatch.MOST_BYTES];
+    ChunkId first = ids.getFirst();
+    try {
+      Statement.Told told = new Request(context, Operation.READ, first, detail, null).make(body);
+      int count = Integer.parseInt(told.detail().substring(ChunkHttp.BATCH.length()));
+      return ChunkBatch.read(
+          new ByteArrayInputStream(body), first.volume(), count, told.bodyBytes());
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.INVALID_RANGE) {
+        throw e;
+      }
+      return Optional.empty(); // A node of an earlier version gives only single chunks.
+    } catch (IOException e) {
+      throw new IllegalStateException("bug: a batch is larger than its limit", e);
+    }
   }
 
   @Override
