@@ -154,6 +154,19 @@ final class AnalysesTest {
   }
 
   @Test
+  void anOfferedAnswerAndAnUnknownColumnLeaveAHealthyRecordingAlone() {
+    Lab.put(anna, "anna/in/stay.csv", "offset,Flow\n0,60\n5,61\n");
+    Lab.put(anna, "anna/in/ring.csv", "Time [s],SpO2,Motion\n0,97,1\n1,96,2\n");
+    String command = "analyse mr://anna/in/ -o mr://anna/out/";
+    String answer = " --answer stay.csv:clock.format=minutes";
+
+    assertThat(run(1, command)).contains(answer);
+    assertThat(run(0, command + answer))
+        .contains("stay needs a look")
+        .doesNotContain("ring needs a look");
+  }
+
+  @Test
   void aDoubtStopsTheCommandAndATemplateSettlesIt() throws IOException {
     Files.writeString(folder.resolve("bed.csv"), "Time,HR\n02/03/2027 10:00,60\n");
     assertThat(run(1, "analyse bed.csv -o out"))

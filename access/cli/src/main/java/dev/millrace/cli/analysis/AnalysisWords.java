@@ -133,7 +133,7 @@ final class AnalysisWords {
       throw new MillraceException(
           ErrorCode.NO_SUCH_FILE,
           Text.printable(String.join(" ", words))
-              + ": no recordings: give files of the types csv, tsv, txt, xlsx, hea or edf");
+              + ": no recordings: give files of the types csv, tsv, txt, xlsx, hea, edf or bdf");
     }
     return recordings;
   }
@@ -190,13 +190,7 @@ final class AnalysisWords {
       session.report(
           new MillraceException(
               ErrorCode.BAD_INPUT,
-              file
-                  + ": "
-                  + doubt.message()
-                  + (alone
-                      ? ""
-                      : ". For this file alone, write "
-                          + Doubt.quoted(file + ":" + doubt.id() + "=VALUE"))));
+              file + ": " + (alone ? doubt.message() : doubt.messageAmongOthers(file))));
     }
   }
 

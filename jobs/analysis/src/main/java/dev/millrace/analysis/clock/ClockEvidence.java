@@ -104,7 +104,30 @@ public final class ClockEvidence {
     return order.settled();
   }
 
-  public boolean hasDates() {
+  /// Whether a stated format can be meant for these times. An order of dates says nothing about a
+  /// file without dates, and a unit nothing about one without numbers.
+  public boolean concerns(String format) {
+    if (format.matches("(?:day|month|year)-first")) {
+      return hasDates();
+    }
+    return numbers.count() > 0
+        || TimeFormat.of(format).filter(named -> named.unitMicros() > 0).isEmpty();
+  }
+
+  /// Warns of a stated unit that contradicts the header, as an answer for another file may.
+  public void check(TimeFormat stated, String unit, Consumer<String> warnings) {
+    Units.ofTime(unit)
+        .filter(written -> stated.unitMicros() > 0 && written.unitMicros() != stated.unitMicros())
+        .ifPresent(written ->
+            warnings.accept(
+                "the time is read as "
+                    + stated.word()
+                    + ", although the header says "
+                    + written.word()
+                    + ": --answer FILE:clock.format=VALUE answers for one file alone"));
+  }
+
+  private boolean hasDates() {
     return dates >= Math.max(numbers.count(), timesOfDay + stopwatch);
   }
 
@@ -196,7 +219,8 @@ public final class ClockEvidence {
                   : (hints.waves() || step < 0.021) && rate >= 48 && rate <= 20_000;
             })
             .findFirst();
-    if (byRate.isEmpty() && (!hints.plainName() || (step > 200 && step % 60 != 0))) {
+    boolean oddForSeconds = step > 200 && (step % 60 != 0 || step % 1000 == 0);
+    if (byRate.isEmpty() && (!hints.plainName() || oddForSeconds)) {
       throw ask(
           numbers.place() + ", and the time has no unit",
           UNITS.stream()

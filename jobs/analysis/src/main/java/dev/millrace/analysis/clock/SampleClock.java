@@ -75,7 +75,10 @@ public record SampleClock(double perSecond, long stepMicros, double shared, long
     List<Step> delayed = all.stream().filter(step -> step.micros() < LONGEST_DELAY_MICROS).toList();
     boolean bursts =
         delayed.size() - usual.size() >= LEAST_DELAYS && rate(delayed) * 2 < rate(usual);
-    if (delayed.size() < LEAST_DELAYS || !(bursts || drift(usual) > MOST_DRIFT)) {
+    // A few close rows in a slow table are not a wave with long gaps.
+    if (median >= LONGEST_DELAY_MICROS
+        || delayed.size() < LEAST_DELAYS
+        || !(bursts || drift(usual) > MOST_DRIFT)) {
       return new SampleClock(nearWhole(rate(usual)), median, shared, 0);
     }
     long jitter =

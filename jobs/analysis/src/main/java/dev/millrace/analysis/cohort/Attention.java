@@ -13,6 +13,7 @@ import java.util.Optional;
 final class Attention {
   // The priority of a reason is its rank, plus up to 1 for how much of the recording it concerns.
   private static final double FAILURE = 7;
+  private static final double HIGH_SCORE = 6.5;
   private static final double FINDING = 5;
   private static final double POOR_DATA = 3;
   private static final double WARNING = 1;
@@ -32,6 +33,9 @@ final class Attention {
   /// Marks a warning that counts single values or rows. They are judged by their share.
   private static final String COUNTED = " in all, first in line ";
 
+  /// Most devices write some column without rules. That matters only when nothing else is checked.
+  private static final String UNCHECKED = "the template has no rules for ";
+
   private record Reason(double priority, String text) {}
 
   private final List<Reason> reasons = new ArrayList<>();
@@ -46,7 +50,8 @@ final class Attention {
     } else {
       person.ifPresent(attention::judge);
       report.ecg().ifPresent(attention::judge);
-      attention.judge(report);
+      attention.judge(
+          report, report.ecg().isPresent() || person.filter(Attention::hasLimits).isPresent());
     }
     attention.reasons.sort(Comparator.comparingDouble(Reason::priority).reversed());
     return attention;
@@ -60,13 +65,20 @@ final class Attention {
     return reasons.stream().map(Reason::text).distinct().limit(MOST_REASONS).toList();
   }
 
-  private void judge(Report report) {
+  private static boolean hasLimits(Report.Person person) {
+    return person.signs().values().stream()
+        .filter(sign -> sign.values().count() > 0)
+        .flatMap(sign -> sign.burden().stream())
+        .anyMatch(burden -> burden.low().isPresent() || burden.high().isPresent());
+  }
+
+  private void judge(Report report, boolean checked) {
     double rejected = (double) report.rejected() / report.rowsIn();
     if (rejected >= NOTABLE_SHARE) {
       add(POOR_DATA + rejected, percent(rejected) + " of the rows were rejected");
     }
     for (String warning : report.warnings()) {
-      if (!warning.contains(COUNTED)) {
+      if (!warning.contains(COUNTED) && !(checked && warning.startsWith(UNCHECKED))) {
         add(report.ecg().isPresent() ? POOR_DATA : WARNING, withoutRemedy(warning));
       }
     }
@@ -84,7 +96,7 @@ final class Attention {
         .news2()
         .flatMap(scores -> scores.highestAtLeast().or(scores::highest))
         .filter(score -> score >= NOTABLE_NEWS2)
-        .ifPresent(score -> add(FINDING + 1, "NEWS2 reaches " + score));
+        .ifPresent(score -> add(HIGH_SCORE, "NEWS2 reaches " + score));
   }
 
   private void judge(Report.Person person, String name, Report.Sign sign) {

@@ -13,12 +13,32 @@ public record Doubt(String id, String question, List<Choice> choices) {
 
   /// The question, and how to answer it on the command line.
   public String message() {
+    return message("");
+  }
+
+  private String message(String scope) {
     return question
         + ": add "
         + choices.stream()
             .map(choice ->
-                "--answer " + quoted(id + "=" + choice.value()) + " (" + choice.meaning() + ")")
+                "--answer "
+                    + quoted(scope + id + "=" + choice.value())
+                    + " ("
+                    + choice.meaning()
+                    + ")")
             .collect(Collectors.joining(" or "));
+  }
+
+  /// The same for one of several files. An answer that could change how the others are read names
+  /// the file.
+  public String messageAmongOthers(String file) {
+    boolean harmless =
+        id.equals("clock.zone")
+            || choices.stream()
+                .anyMatch(choice -> choice.value().equals(TimeFormat.DAY_FIRST.word()));
+    return harmless
+        ? message() + ". For this file alone, write " + quoted(file + ":" + id + "=VALUE")
+        : message(file + ":") + ". A name with * answers for several files";
   }
 
   /// A word as a shell takes it.

@@ -22,7 +22,7 @@ public final class TableFile {
   private static final int HEAD_BYTES = 1 << 18;
 
   private static final Pattern NAME =
-      Pattern.compile("(?i).+\\.(?:(?:csv|tsv|tab|txt)(?:\\.gz|\\.zst)?|xlsx?|ods)");
+      Pattern.compile("(?i).+\\.(?:(?:csv|tsv|psv|tab|txt)(?:\\.gz|\\.zst)?|xlsx?|ods)");
 
   private TableFile() {}
 

@@ -31,6 +31,9 @@ public record TableStart(
 
   private static final Pattern DATA_SECTION = Pattern.compile("(?i)\\[\\w*data]");
 
+  /// The first cell of a line of settings, such as `Range=`, unless it announces the names.
+  private static final Pattern SETTING = Pattern.compile("(?i)(?!channel|column|label).+=");
+
   /// Reads the first rows.
   ///
   /// @param check throws when the work is cancelled
@@ -190,6 +193,9 @@ public record TableStart(
     private int score(int row, boolean afterData) {
       List<String> cells = names(rows.get(row));
       List<String> names = cells.stream().filter(cell -> !cell.isEmpty()).toList();
+      if (SETTING.matcher(cells.getFirst()).matches()) {
+        return 0;
+      }
       if (filled == 1 && cells.size() <= size) {
         boolean plain =
             names.size() == 1 && !names.getFirst().matches("(?i).*[:=,\t].*|nan?|null|\\W*");

@@ -47,6 +47,7 @@ record Evidence(
         free.stream()
             .filter(i ->
                 header.wide()
+                    && !TimeColumns.countsItsUnit(sample, i)
                     && (free.size() == 1
                         || template
                             .listed(header.names().get(i))

@@ -177,7 +177,7 @@ public final class Layout {
           Field field = fields.all().get(own.getFirst());
           if (field.use() == Field.Use.VALUES && !field.listed() && !field.hasRules()) {
             NameWords words = NameWords.of(field.source());
-            if (field.column().numeric() && profile.hasNumbers() && !fast()) {
+            if (field.column().numeric() && profile.hasNumbers() && timing.isPresent() && !fast()) {
               unchecked.add(field.column().name());
             } else if (!field.column().numeric()
                 && (profile.hasNumbers()

@@ -87,7 +87,7 @@ record Roles(Sample sample, Template template) {
   /// The column that names the most signs, or else one with a name such as `parameter`.
   private int channel(int value) {
     // An id that each row has for itself names no item.
-    List<Integer> named = sample.heading(value).matches(VALUE) ? sample.named(CHANNEL) : List.of();
+    List<Integer> named = sample.heading(value).matches(VALUE) ? filled(CHANNEL) : List.of();
     int best =
         Stream.concat(
                 named.stream().filter(i -> sample.distinct(i) < sample.rows().size()),

@@ -73,11 +73,13 @@ record Signs(Template template, Consumer<String> warnings) {
     if (field.isEmpty() || ((!sure || ambiguous) && !isTypical(field.get(), profile))) {
       return List.of(plain(heading, profile));
     }
-    if (!sure) {
+    boolean unusual = isStandard(found.get()) && isFarTooLow(field.get(), profile);
+    if (!sure || unusual) {
       warnings.accept(
           heading.written()
               + " is read as "
               + found.get().name()
+              + (unusual ? ", although most of its values are very low for a person" : "")
               + ": if that is wrong, add --answer "
               + Doubt.quoted("columns." + heading.name() + "=" + Template.NONE));
     }
@@ -215,6 +217,13 @@ record Signs(Template template, Consumer<String> warnings) {
   private static String example(Profile profile, Field.Scale scale) {
     double value = profile.values().findFirst().orElseThrow();
     return CsvWriter.plain(value) + " becomes " + CsvWriter.plain(scale.apply(value));
+  }
+
+  /// A watch calls the temperature of the air `temperature` too.
+  private static boolean isFarTooLow(Field field, Profile profile) {
+    return field.scale().equals(Field.Scale.NONE)
+        && field.column().news2().equals(Optional.of(Column.Parameter.TEMPERATURE))
+        && (profile.mostlyBetween(10, 34) || profile.mostlyBetween(50, 93));
   }
 
   private static boolean isTypical(Field field, Profile profile) {

@@ -5,6 +5,7 @@ import dev.millrace.analysis.dialect.Numbers;
 import dev.millrace.analysis.template.NameWords;
 import dev.millrace.analysis.template.Quantity;
 import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.template.Units;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
+import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 
 /// The columns that together have the time of a row: none, one, a date and a time, or one for each
@@ -35,6 +37,10 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
               "sec(?:onds?)?|sekunde")
           .map(Pattern::compile)
           .toList();
+  private static final Pattern ENDS_IN_TIME = Pattern.compile(".{4,}(?:offset|timestamp)");
+  private static final Pattern SHORT_UNIT = Pattern.compile("h|hrs?|mins?|s");
+  private static final Pattern WITHOUT_COLONS =
+      Pattern.compile("(?:[01]\\d|2[0-3])(?:[0-5]\\d){1,2}");
   private static final int HOUR = 3;
   private static final int LEAST_RISING_ROWS = 5;
 
@@ -88,12 +94,7 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
                 .findFirst()
                 .orElse(-1));
     IntFunction<TimeColumns> withDate =
-        i ->
-            of(
-                statedDate.isPresent() || sample.mostly(i, cell -> DateText.timeOfDay(cell) >= 0)
-                    ? date
-                    : -1,
-                i);
+        i -> of(statedDate.isPresent() || (i != date && hasTimesOfDay(sample, i)) ? date : -1, i);
     Optional<String> name = stated.flatMap(Template.Timing::column);
     if (name.isPresent()) {
       return name.get().equals(Template.NONE) ? NONE : withDate.apply(sample.stated(name.get()));
@@ -102,7 +103,12 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
     sample
         .columns()
         .filter(i -> score(sample, i) > 0)
-        .forEach(i -> scores.put(withDate.apply(i), score(sample, i)));
+        .forEach(i -> {
+          TimeColumns time = withDate.apply(i);
+          // Digits that make a time with the date go before the date alone.
+          boolean joined = time.columns().size() > 1 && sample.mostly(i, Numbers::isNumber);
+          scores.put(time, score(sample, i) + (joined ? 3 : 0));
+        });
     inParts(sample, date).ifPresent(parts -> scores.put(parts, 10));
     long most = scores.keySet().stream().mapToLong(time -> time.distinct(sample)).max().orElse(0);
     // A clock that tells the rows apart goes before a coarser one, unless that has the date.
@@ -112,6 +118,34 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
         .max(Map.Entry.comparingByValue())
         .map(Map.Entry::getKey)
         .orElse(NONE);
+  }
+
+  /// A chart writes 8 o'clock as `0800`. A count of seconds soon has a number that is no such time.
+  private static boolean hasTimesOfDay(Sample sample, int column) {
+    return sample.mostly(column, cell -> DateText.timeOfDay(cell) >= 0)
+        || (sample.heading(column).withUnitFromName().unit().flatMap(Units::ofTime).isEmpty()
+            && sample
+                .cells(column)
+                .filter(Numbers::isNumber)
+                .allMatch(WITHOUT_COLONS.asMatchPredicate())
+            && sample.mostly(column, Numbers::isNumber));
+  }
+
+  /// Whether a column such as `hr` or `min` counts up from the start, as no heart rate or minimum
+  /// does.
+  static boolean countsItsUnit(Sample sample, int column) {
+    return sample.heading(column).matches(SHORT_UNIT)
+        && sample.steps(column, step -> step > 0) > 0.8
+        && sample.rows().size() >= LEAST_RISING_ROWS
+        && DoubleStream.of(sample.numbers(column)).anyMatch(number -> number <= 1)
+        && DoubleStream.of(sample.numbers(column)).filter(number -> number < 10).count() > 2;
+  }
+
+  /// Whether a column without a name has rising seconds or milliseconds since 1970.
+  private static boolean countsFromEpoch(Sample sample, int column) {
+    return sample.heading(column).saysNothing()
+        && sample.mostly(column, cell -> cell.matches("1\\d{9}(?:\\d{3})?(?:\\.\\d+)?"))
+        && sample.steps(column, step -> step > 0) > 0.9;
   }
 
   long distinct(Sample sample) {
@@ -126,15 +160,25 @@ public record TimeColumns(List<Integer> columns, List<String> suffixes) {
         NameWords.of(heading.withUnitFromName().name()).has(NameWords.Term.OTHER)
             || words.namesIntervals();
     int named =
-        hasPlainName(heading)
+        hasPlainName(heading) || countsItsUnit(sample, column) || countsFromEpoch(sample, column)
             ? 4
-            : !other && words.has(NameWords.Term.TIME, NameWords.Term.DATE) ? 3 : 0;
+            : other
+                ? 0
+                : words.has(NameWords.Term.TIME, NameWords.Term.DATE)
+                    ? 3
+                    : heading.matches(ENDS_IN_TIME) ? 2 : 0;
     if (sample.mostly(column, DateText::isTime)) {
       boolean timed =
           sample.mostly(
               column, cell -> Stream.ofNullable(DateText.parse(cell)).anyMatch(DateText::timed));
       boolean dateOnly = !timed && sample.mostly(column, cell -> DateText.parse(cell) != null);
       return other ? (dateOnly ? 0 : 1) : named + (timed ? 8 : dateOnly ? 3 : 7);
+    }
+    if (!hasPlainName(heading)
+        && sample.rows().size() >= LEAST_RISING_ROWS
+        && sample.distinct(column) == 1) {
+      // The same number in all rows is about the stay, as the time of admission is.
+      return 0;
     }
     if (named > 0) {
       boolean falls =

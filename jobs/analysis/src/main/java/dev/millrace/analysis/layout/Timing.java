@@ -90,17 +90,16 @@ public record Timing(RowClock clock, TimeColumns columns, SampleClock sampling, 
             .orElse(
                 Column.fold(heading.name())
                     .replaceFirst("^(?:elapsed)?(?:time(?:stamps?|s$)?)?", ""));
-    // An answer about the order of dates says nothing about a file without dates.
-    return evidence
-        .template()
-        .clock()
-        .flatMap(Template.Timing::format)
-        .filter(word -> times.hasDates() || !word.matches("(?:day|month|year)-first"))
-        .orElseGet(() ->
-            times.format(
-                new ClockEvidence.Hints(
-                    unit, TimeColumns.hasPlainName(heading), hasWaves(evidence), rate),
-                warnings));
+    // Only the values show that `hr` is not a heart rate, so it is no unit elsewhere.
+    String timeUnit = unit.equals("hr") ? "h" : unit;
+    Optional<String> stated =
+        evidence.template().clock().flatMap(Template.Timing::format).filter(times::concerns);
+    stated.flatMap(TimeFormat::of).ifPresent(format -> times.check(format, timeUnit, warnings));
+    return stated.orElseGet(() ->
+        times.format(
+            new ClockEvidence.Hints(
+                timeUnit, TimeColumns.hasPlainName(heading), hasWaves(evidence), rate),
+            warnings));
   }
 
   private static boolean hasWaves(Evidence evidence) {
