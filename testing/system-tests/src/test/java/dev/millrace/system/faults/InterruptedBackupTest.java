@@ -61,7 +61,11 @@ final class InterruptedBackupTest {
       }
       assertThat(work.resolve("usb/snapshots")).doesNotExist();
       try (var _ = UpNode.start(cli, port)) {
-        Await.until("the backup", () -> ok(cli, metrics), text -> !text.contains("Inf"));
+        // The killed node has left its address, so the new one may not listen yet.
+        Await.until(
+            "the backup",
+            () -> cli.shell(metrics),
+            result -> result.status() == 0 && !result.out().contains("Inf"));
         assertThat(ok(cli, "$MILLRACE backup verify --progress 2>&1"))
             .contains("backup verify", "no damage");
         assertThat(Long.parseLong(ok(cli, "du -sb usb | cut -f1").strip()))

@@ -31,7 +31,7 @@ final class BackupTargetsTest {
         $MILLRACE backup prune --keep 1y | grep 'removed 1 snapshot'
         $MILLRACE backup verify
         $MILLRACE backup restore "$1" --recovery-key-stdin --home new < key
-        $MILLRACE get lab/ out/ --home new; diff -r in out
+        $MILLRACE get lab/ -o out/ --home new; diff -r in out
         head -c 60000000 /dev/urandom | $MILLRACE put - lab/more
       }
       refused() { why=$1; shift; if "$@" 2> said; then return 1; fi; cat said; grep -q "$why" said; }
