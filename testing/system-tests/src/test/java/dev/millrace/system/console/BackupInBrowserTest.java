@@ -30,7 +30,7 @@ final class BackupInBrowserTest extends AbstractConsoleTest {
       window.press("Back up to a folder");
       window.fill("Folder", disk.resolve("millrace").toString());
       window.press("Add the target");
-      window.find(AriaRole.CHECKBOX, "I have saved the key away from this machine").check();
+      window.find(AriaRole.CHECKBOX, "I have saved the key elsewhere").check();
       key = window.page().locator("#copy").inputValue();
       window.checkBothWidths("backup-key");
       window.press("Make the first backup");
