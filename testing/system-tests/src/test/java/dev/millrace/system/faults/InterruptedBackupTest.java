@@ -89,7 +89,7 @@ final class InterruptedBackupTest {
         $MILLRACE backup restore away --recovery-key-stdin < key &
         until find new/disk -path '*volumes*' -size +20M | grep -q .; do sleep 0.01; done 2> /dev/null
         kill -9 $!; wait
-        $MILLRACE ls 2>&1 | grep 'has not finished'
+        (! $MILLRACE ls 2>&1) | grep 'has not finished'
         $MILLRACE backup restore away --recovery-key-stdin < key
         $MILLRACE cat lab/large | cmp - large
         """);
