@@ -74,8 +74,8 @@ final class KeycloakInBrowserTest extends AbstractConsoleTest {
             .waitForPopup(() -> anna.follow("Sign in with your company account"))
             .getByText("My account")
             .waitFor();
-        anna.page().getByText("My account").click();
-        anna.see("Company account");
+        anna.follow("Overview");
+        anna.seePage("Overview");
         logIn(pc, callback.resolve("/"), anna);
       }
       restartNode();

@@ -44,8 +44,10 @@ final class SignInInBrowserTest extends AbstractConsoleTest {
 
       // The overview keeps its event stream open, and the session ends all the same.
       anna.page()
-          .locator("#session[open]")
+          .getByText("Your session has ended: reload")
           .waitFor(new Locator.WaitForOptions().setTimeout(150_000));
+      anna.follow("Files");
+      anna.see("Sign in again to go on");
       anna.fill("Password", PASSWORD);
       anna.press("Sign in");
       anna.fill("Code", "12345");
