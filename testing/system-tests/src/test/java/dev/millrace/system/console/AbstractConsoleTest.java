@@ -66,6 +66,8 @@ abstract class AbstractConsoleTest {
   /// Kills the node, and starts it again on the same port.
   final void restartNode() throws IOException, InterruptedException {
     killNode();
+    // The address of the killed node would pass for that of the new one.
+    Files.deleteIfExists(cli.home().resolve("node"));
     node = UpNode.start(cli, firstRunLink.getPort());
   }
 }
