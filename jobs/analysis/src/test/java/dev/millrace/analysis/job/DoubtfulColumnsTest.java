@@ -45,7 +45,7 @@ final class DoubtfulColumnsTest {
                     "2027-03-15 08:00:0"
                         + i / 50
                         + ","
-                        + (1_805_097_600_000L + 20 * i)
+                        + (1_805_097_600_000L + 20L * i)
                         + ","
                         + i % 7));
     assertThat(result.rows("cleaned.csv").get(1)).startsWith("2027-03-15T08:00:00.02");
