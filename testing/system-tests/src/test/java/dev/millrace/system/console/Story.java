@@ -83,12 +83,12 @@ final class Story {
 
   /// Makes an upload link with a password, for one file, and returns it.
   String askForFiles(Window user) {
-    user.open("/files/" + USER);
+    openFiles(user);
     user.press("New folder");
     user.fill("Name", "Inbox");
     user.press("Make the folder");
     user.seePage("Inbox");
-    user.open("/files/" + USER);
+    openFiles(user);
     user.select("Inbox");
     user.press("Share");
     user.press("Ask for files");
