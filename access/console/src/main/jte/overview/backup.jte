@@ -1,3 +1,15 @@
+@import dev.millrace.console.backup.BackupPages
 @param dev.millrace.console.frame.Visit visit
-@param String view
-<p class="last-backup"><a href="/backup">${view}</a></p>
+@param dev.millrace.client.operation.BackupOperations.BackupStatus view
+<p class="last-backup"><a href="/backup">${BackupPages.summary(view, visit)}</a></p>
+@if(view.paused().isPresent())
+  <div class="page__body page__body--lead" id="pause" hx-swap-oob="true">
+    <div class="notice notice--warn">
+      <span class="notice__mark">@template.frame.icon("warning")</span>
+      <div class="notice__text">
+        <p><b>This store is paused.</b> Nothing expires, runs or alerts by itself until you confirm its restore.</p>
+        <p><a href="/backup">Review the restore</a></p>
+      </div>
+    </div>
+  </div>
+@endif

@@ -2,6 +2,7 @@
 @param dev.millrace.console.overview.OverviewPage.Whole view
 @template.frame.layout(visit = visit, title = "Overview", actions = @`@template.live.state()`, content = @`
   @if(visit.caller().administrator())
+    <div hidden id="pause"></div>
     <div hidden hx-get="/access/public" hx-trigger="load" hx-target="this" hx-swap="outerHTML"></div>
   @endif
   <div hidden hx-get="/quota-warnings" hx-trigger="load" hx-target="this" hx-swap="outerHTML"></div>

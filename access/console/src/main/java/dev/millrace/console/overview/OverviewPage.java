@@ -62,11 +62,7 @@ public final class OverviewPage {
         });
     routes
         .forAdministrators()
-        .get(
-            "/last-backup",
-            visit ->
-                visit.fragment(
-                    "overview/backup", BackupPages.summary(BackupPages.status(visit), visit)));
+        .get("/last-backup", visit -> visit.fragment("overview/backup", BackupPages.status(visit)));
     routes.get("/network", visit -> visit.page("overview/network", ""));
     routes.get("/live/overview", visit -> visit.fragment("overview/state", view(visit, live)));
   }

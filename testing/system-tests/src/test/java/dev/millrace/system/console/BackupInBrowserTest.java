@@ -58,9 +58,11 @@ final class BackupInBrowserTest extends AbstractConsoleTest {
     assertThat(restored.status()).as(restored.err()).isZero();
     restartNode();
     try (Window window = stranger()) {
-      window.open("/backup");
       window.signIn(ADMINISTRATOR, PASSWORD);
       window.see("This store is paused");
+      window.checkBothWidths("overview-paused");
+      window.follow("Review the restore");
+      window.seePage("Backup");
       window.checkBothWidths("backup-paused");
       window.press("Confirm the restore");
       window.see("The pause has ended.");
