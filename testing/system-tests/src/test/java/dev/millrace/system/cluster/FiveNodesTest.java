@@ -123,7 +123,7 @@ final class FiveNodesTest {
     assertThat(cluster.awaitHealth().nodes()).hasSize(5);
   }
 
-  /// Each node loses another chunk of one file that they all have.
+  /// Each node loses a chunk of one file that they all have.
   private void flippedBitsAreRepaired(Cluster cluster) throws Exception {
     List<Integer> nodes = List.of(1, 2, 4, 5, 6);
     Set<Path> old = segments(6);
@@ -142,8 +142,14 @@ final class FiveNodesTest {
           home(nodes.get(i)).resolve(segment),
           (long) i * Limits.CHUNK_BYTES + Limits.CHUNK_BYTES / 2);
     }
-    assertThat(cluster.ok("scrub").lines().filter(line -> line.endsWith("1 damaged, 1 repaired")))
-        .hasSize(5);
+    assertThat(cluster.ok("scrub")).contains("1 damaged, 1 repaired");
+    // Two nodes may lose the same chunk. One then learns of it by the other's read, before its
+    // scrub.
+    for (int number : nodes) {
+      Path log = home(number).resolve("logs/millrace.log");
+      Await.until(
+          "a repair", () -> Files.readString(log), it -> it.contains("event=chunk-repaired"));
+    }
     assertThat(cluster.ok("scrub").lines())
         .hasSize(5)
         .allMatch(line -> line.endsWith(" 0 damaged"));
