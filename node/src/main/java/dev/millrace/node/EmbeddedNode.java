@@ -140,11 +140,7 @@ public final class EmbeddedNode implements Millrace {
         new ServiceAssembly(
             new ServiceAssembly.Store(catalog, content, leases, keys), config, ids, clock);
     this.newDesk = () -> assembly.newVolunteerDesk(service(), local.host());
-    if (resume == Resume.AT_ONCE) {
-      balancer.resumeAll(underWay);
-    } else {
-      balancer.resumeWhenAsked(underWay);
-    }
+    resumeJobs(balancer, resume, underWay);
     closing.add(upkeep.start());
     this.jobs = balancer;
     this.records = catalog;
@@ -163,6 +159,14 @@ public final class EmbeddedNode implements Millrace {
                 compute::checkup,
                 health::report),
             compute.slots());
+  }
+
+  private static void resumeJobs(Balancer balancer, Resume resume, ResumeRule underWay) {
+    if (resume == Resume.AT_ONCE) {
+      balancer.resumeAll(underWay);
+    } else {
+      balancer.resumeWhenAsked(underWay);
+    }
   }
 
   /// Before the node listens, the address at which `up` will.

@@ -178,9 +178,7 @@ public final class Service implements Access, AutoCloseable {
                 parts.clock()),
             random);
     links.addTo(handlers, exports);
-    var shares = new AccountShares(links, accounts::bySignInName);
-    shares.addTo(handlers);
-    accounts.includeShares(shares::grants);
+    addShares(links);
     new FirstDayRecords(records, parts.keys(), audit, parts.publicUrl()).addTo(handlers);
     this.publicLinks = new LinkVisits(links, throttle, parts.requests()::count, shared);
     addFileOperations(parts, records, links);
@@ -203,6 +201,12 @@ public final class Service implements Access, AutoCloseable {
             parts.clock(),
             random);
     volunteers.addTo(handlers);
+  }
+
+  private void addShares(Links links) {
+    var shares = new AccountShares(links, accounts::bySignInName);
+    shares.addTo(handlers);
+    accounts.includeShares(shares::grants);
   }
 
   private void addAccessReviews(Parts parts, Records records, AccessRules accessRules) {

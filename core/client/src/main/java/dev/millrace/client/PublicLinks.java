@@ -35,7 +35,7 @@ public interface PublicLinks {
     throw new MillraceException(ErrorCode.UNSUPPORTED, "share: not served here: ask a gateway");
   }
 
-  /// The folder behind an upload link.
+  /// The folder of an upload link.
   interface Inbox {
     LinkOperations.Allowance allowance();
 

@@ -1,4 +1,4 @@
-/// The record behind an administrator's first steps.
+/// The record of an administrator's first steps.
 @NullMarked
 package dev.millrace.service.firstday;
 
