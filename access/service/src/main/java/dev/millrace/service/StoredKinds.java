@@ -6,6 +6,7 @@ import dev.millrace.service.analyses.TemplateRecords;
 import dev.millrace.service.audit.Audit;
 import dev.millrace.service.backup.BackupRecords;
 import dev.millrace.service.erase.Erasures;
+import dev.millrace.service.feed.Feed;
 import dev.millrace.service.files.FolderDeletions;
 import dev.millrace.service.firstday.FirstDayRecords;
 import dev.millrace.service.links.Links;
@@ -31,6 +32,7 @@ public final class StoredKinds {
             TemplateRecords.kinds(),
             Audit.kinds(),
             Erasures.kinds(),
+            Feed.kinds(),
             BackupRecords.kinds(),
             Links.kinds(),
             FirstDayRecords.kinds(),

@@ -9,6 +9,7 @@ import dev.millrace.client.operation.EraseOperations.Item;
 import dev.millrace.content.erased.ErasedList;
 import dev.millrace.content.erased.Marks;
 import dev.millrace.model.JobId;
+import dev.millrace.model.KeyScope;
 import dev.millrace.model.catalog.RecordChange;
 import dev.millrace.service.files.FolderDeletions;
 import dev.millrace.service.records.Records;
@@ -16,6 +17,7 @@ import dev.millrace.service.records.Row;
 import dev.millrace.service.records.Versions;
 import dev.millrace.service.uploads.UnfinishedUpload;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -183,6 +185,9 @@ final class Eraser {
   private void end(String id, Round last) {
     store(last);
     new FolderDeletions(parts.catalog()).forget(order.target());
+    Set<KeyScope> names = new HashSet<>(Set.of(order.target()));
+    records.stream(TracedVersion.KIND, keyPrefix).forEach(row -> names.add(row.value().name()));
+    new NameRemoval(parts.catalog()).run(names);
     change(
         records.stream(TracedVersion.KIND, keyPrefix)
             .filter(row -> versions.find(row.value().ref()).isEmpty())

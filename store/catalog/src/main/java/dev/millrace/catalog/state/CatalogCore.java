@@ -127,6 +127,9 @@ public final class CatalogCore {
         });
     if (outcome instanceof Outcome.Executed) {
       records.forEach(replay::replay);
+      if (format >= FeatureFormat.INDEXES) {
+        FeedRows.append(overlay, records, timeMillis);
+      }
     }
     return outcome;
   }

@@ -55,6 +55,8 @@ final class GoldenRecordsTest {
           "Suspensions",
           // It writes the kind `changed-key`.
           "ChangeFeed",
+          // Its value is not JSON. FeedTest pins it.
+          "FeedEntry",
           // Their values are not JSON. ErasedListTest pins them.
           "SourceRecords",
           "ErasedList",

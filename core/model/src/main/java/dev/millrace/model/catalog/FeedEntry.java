@@ -1,0 +1,135 @@
+package dev.millrace.model.catalog;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Id128;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.VersionId;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+
+/// One change in the feed of a bucket. While a bucket has a general record of kind [#ENABLED], the
+/// catalog writes an entry in the commit of each change. Numbers in a stored value are big-endian.
+///
+/// ```
+/// | type 1 | time 8 | length 2 | key | version 16 | null version 1 | size 8 | length 2 | ETag |
+/// ```
+///
+/// @param position from 1, without gaps, in the order of the commits
+/// @param sizeBytes 0 unless a version was created
+/// @param etag empty unless a version was created
+public record FeedEntry(
+    long position,
+    Type type,
+    long timeMillis,
+    ObjectKey key,
+    VersionId version,
+    boolean nullVersion,
+    long sizeBytes,
+    String etag) {
+
+  /// Its key is the name of a bucket.
+  public static final String ENABLED = "feed";
+
+  /// Its key is the name of a bucket, and its value is the last position, in 8 bytes.
+  public static final String HEAD = "feed-head";
+
+  /// Its key is [#recordKey]. The value of an entry that was erased is empty.
+  public static final String KIND = "feed-entry";
+
+  /// The catalog drops an entry when so many later ones were written.
+  public static final int CAPACITY = 250_000;
+
+  /// What has happened. The ordinals are stored, so a new constant goes last.
+  public enum Type {
+    CREATED,
+    CREATED_FROM_PARTS,
+    DELETE_MARKER_CREATED,
+    /// A version or a delete marker is gone for good, and the same commit has not replaced it.
+    REMOVED
+  }
+
+  public static FeedEntry of(long position, long timeMillis, ObjectVersion version, boolean added) {
+    if (added && version instanceof StoredVersion file) {
+      Type type =
+          file.stored().details().parts().isEmpty() ? Type.CREATED : Type.CREATED_FROM_PARTS;
+      return new FeedEntry(
+          position,
+          type,
+          timeMillis,
+          file.key(),
+          file.id(),
+          file.nullVersion(),
+          file.sizeBytes(),
+          file.etag());
+    }
+    Type type = added ? Type.DELETE_MARKER_CREATED : Type.REMOVED;
+    return new FeedEntry(
+        position, type, timeMillis, version.key(), version.id(), version.nullVersion(), 0, "");
+  }
+
+  public static String recordKey(BucketName bucket, long position) {
+    return bucket + "/" + Text.hex(position);
+  }
+
+  public static long positionOf(StoredRecord record) {
+    return Long.parseLong(record.key().substring(record.key().indexOf('/') + 1), 16);
+  }
+
+  /// Empties a stored entry. Its position stays taken, so that readers see no gap.
+  public static RecordChange erase(StoredRecord record) {
+    return RecordChange.put(KIND, record.key(), Bytes.EMPTY);
+  }
+
+  public byte[] encode() {
+    var bytes = new ByteArrayOutputStream();
+    try (var out = new DataOutputStream(bytes)) {
+      out.writeByte(List.of(Type.values()).indexOf(type));
+      out.writeLong(timeMillis);
+      out.writeUTF(key.value());
+      out.writeLong(version.value().high());
+      out.writeLong(version.value().low());
+      out.writeBoolean(nullVersion);
+      out.writeLong(sizeBytes);
+      out.writeUTF(etag);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteArray();
+  }
+
+  /// Absent for an entry that was erased. CORRUPT_CATALOG when the value is cut short.
+  public static Optional<FeedEntry> decode(StoredRecord record) {
+    if (record.value().length() == 0) {
+      return Optional.empty();
+    }
+    try (var in = new DataInputStream(new ByteArrayInputStream(record.value().toArray()))) {
+      return Optional.of(
+          new FeedEntry(
+              positionOf(record),
+              Type.values()[in.readByte()],
+              in.readLong(),
+              new ObjectKey(in.readUTF()),
+              new VersionId(new Id128(in.readLong(), in.readLong())),
+              in.readBoolean(),
+              in.readLong(),
+              in.readUTF()));
+    } catch (IOException e) {
+      throw new MillraceException(
+          ErrorCode.CORRUPT_CATALOG,
+          "feed of changes: an entry is damaged: run 'millrace catalog restore'",
+          e);
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package dev.millrace.catalog.state;
+
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.ObjectVersion;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.catalog.FeedEntry;
+import dev.millrace.model.catalog.StoredRecord;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Appends the changes of one command to the feeds of their buckets ([FeedEntry]).
+final class FeedRows {
+  private FeedRows() {}
+
+  static void append(Overlay tables, List<CatalogRecord> facts, long timeMillis) {
+    Set<ObjectRef> written = new HashSet<>();
+    for (CatalogRecord fact : facts) {
+      if (fact instanceof CatalogRecord.VersionAdded(_, ObjectVersion version)
+          && enabled(tables, version.bucket())) {
+        written.add(ObjectRef.current(version.bucket(), version.key()));
+        append(tables, version, true, timeMillis);
+      } else if (fact instanceof CatalogRecord.VersionRemoved(_, ObjectVersion version)
+          && enabled(tables, version.bucket())
+          && !written.contains(ObjectRef.current(version.bucket(), version.key()))) {
+        append(tables, version, false, timeMillis);
+      }
+    }
+  }
+
+  private static void append(
+      Overlay tables, ObjectVersion version, boolean added, long timeMillis) {
+    BucketName bucket = version.bucket();
+    long position =
+        1
+            + get(tables, FeedEntry.HEAD, bucket)
+                .map(head -> Keys.number(head.value().toArray()))
+                .orElse(0L);
+    byte[] entry = FeedEntry.of(position, timeMillis, version, added).encode();
+    RecordRows.writeOwn(tables, FeedEntry.HEAD, bucket.value(), Optional.of(Keys.number(position)));
+    RecordRows.writeOwn(
+        tables, FeedEntry.KIND, FeedEntry.recordKey(bucket, position), Optional.of(entry));
+    if (position > FeedEntry.CAPACITY) {
+      String oldest = FeedEntry.recordKey(bucket, position - FeedEntry.CAPACITY);
+      RecordRows.writeOwn(tables, FeedEntry.KIND, oldest, Optional.empty());
+    }
+  }
+
+  private static boolean enabled(Overlay tables, BucketName bucket) {
+    return get(tables, FeedEntry.ENABLED, bucket).isPresent();
+  }
+
+  private static Optional<StoredRecord> get(Overlay tables, String kind, BucketName bucket) {
+    return RecordRows.get(tables, new CatalogQuery.GetRecord(kind, bucket.value()));
+  }
+}
