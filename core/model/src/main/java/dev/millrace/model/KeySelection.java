@@ -114,7 +114,8 @@ public final class KeySelection {
 
   private boolean names(String key) {
     if (pattern.isPresent()) {
-      return (!under() && pattern.get().matches(key))
+      // `d/*` means what is in the folder, and not the marker `d/`.
+      return (!under() && (!key.endsWith("/") || name.endsWith("**")) && pattern.get().matches(key))
           || ((under() || reach == Reach.TREE) && folder(key).isPresent());
     }
     if (under()) {
@@ -182,7 +183,7 @@ public final class KeySelection {
       return target + path(key);
     }
     String below = below(key);
-    return below.isEmpty() ? target : target + "/" + below;
+    return below.isEmpty() && !key.endsWith("/") ? target : target + "/" + below;
   }
 
   /// The path of a selected key below the thing that was named. Empty for this thing itself. It

@@ -73,6 +73,13 @@ final class Copies implements AutoCloseable {
       while (listing.hasNext()) {
         Listed listed = listing.next();
         String key = selection.at(target.path(), listed.key().value());
+        if (key.isEmpty() && listed.folderMarker()) {
+          // The folder becomes the top of a bucket, which needs no marker.
+          if (move) {
+            var _ = files.delete(source.bucket(), listed.key());
+          }
+          continue;
+        }
         if (target.bucket().equals(source.bucket()) && selection.selects(key)) {
           session.report(
               invalid(
@@ -82,7 +89,7 @@ final class Copies implements AutoCloseable {
         }
         try {
           ObjectRef place = ObjectRef.current(target.bucket(), new ObjectKey(key));
-          if (several && !made.add(place)) {
+          if (several && !listed.folderMarker() && !made.add(place)) {
             throw invalid(
                 selected.ref(listed) + ": another source was stored as " + place,
                 "copy it to another place");

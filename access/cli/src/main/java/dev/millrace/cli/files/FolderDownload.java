@@ -65,8 +65,7 @@ public final class FolderDownload {
   public void start(
       BucketName bucket, Listed listed, String below, Parallel parallel, TransferReport report) {
     try {
-      if (listed.sizeBytes() == 0 && listed.key().value().endsWith("/")) {
-        // Other tools create such an object to show an empty folder.
+      if (listed.folderMarker()) {
         folder.make(below);
         return;
       }

@@ -22,12 +22,14 @@ import org.jspecify.annotations.Nullable;
 /// listing does not descend. Not thread-safe.
 final class FolderView implements Iterator<Item> {
   private final KeySelection selection;
+  private final boolean allVersions;
   private final Deque<Iterator<Item>> parts;
   private String lastName = "";
   private @Nullable Item next;
 
-  private FolderView(KeySelection selection, List<Iterator<Item>> parts) {
-    this.selection = selection;
+  private FolderView(Selected selected, List<Iterator<Item>> parts) {
+    this.selection = selected.selection();
+    this.allVersions = selected.allVersions();
     this.parts = new ArrayDeque<>(parts);
   }
 
@@ -40,15 +42,14 @@ final class FolderView implements Iterator<Item> {
         throw new UsageException("wildcards always use '/': leave --delimiter out");
       }
       return new FolderView(
-          selection,
+          selected,
           List.of(
               selection.withinFolder()
                   ? level(files, selected, selection.prefix(), delimiter)
                   : shown(selection, selected.list(files))));
     }
     if (selection.under()) {
-      return new FolderView(
-          selection, List.of(level(files, selected, selection.name(), delimiter)));
+      return new FolderView(selected, List.of(level(files, selected, selection.name(), delimiter)));
     }
     Selected object =
         new Selected(
@@ -56,7 +57,7 @@ final class FolderView implements Iterator<Item> {
             KeySelection.literal(selection.name(), Reach.OBJECT, selection.filter()),
             selected.allVersions());
     return new FolderView(
-        selection,
+        selected,
         List.of(
             shown(selection, object.list(files)),
             level(files, selected, selection.name() + "/", delimiter)));
@@ -101,6 +102,9 @@ final class FolderView implements Iterator<Item> {
         continue;
       }
       Item item = parts.getFirst().next();
+      if (item.listed().filter(Listed::folderMarker).isPresent() && isOwnMarker(item.name())) {
+        continue;
+      }
       boolean folder = item.listed().isEmpty();
       if (folder
           ? !item.name().equals(lastName) && selection.selectsFolder(item.name())
@@ -112,6 +116,12 @@ final class FolderView implements Iterator<Item> {
       }
     }
     return next != null;
+  }
+
+  /// A folder is not one of its own entries. A list of versions has it, because they can be
+  /// destroyed.
+  private boolean isOwnMarker(String key) {
+    return !allVersions && (key.equals(selection.name()) || key.equals(selection.name() + "/"));
   }
 
   @Override

@@ -251,7 +251,7 @@ public final class GetCommand implements Command {
               String below = selected.selection().path(listed.key().value());
               String source = new ObjectName(selected.bucket(), listed.key().value()).toString();
               String other = taken.putIfAbsent(below, source);
-              if (other == null) {
+              if (other == null || listed.folderMarker()) {
                 download.start(selected.bucket(), listed, below, parallel, report);
               } else {
                 report.failed(

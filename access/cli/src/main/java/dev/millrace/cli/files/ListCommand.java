@@ -62,9 +62,9 @@ public final class ListCommand implements Command {
         options.recursive()
             ? items(selected.list(files))
             : FolderView.of(files, selected, arguments.value("--delimiter").orElse("/"));
-    // An empty bucket is not a failure.
+    // An empty bucket or folder is not a failure.
     boolean whole = name.path().isEmpty() && !options.filtered();
-    if (!whole && !listing.hasNext()) {
+    if (!whole && !listing.hasNext() && !selected.list(files).hasNext()) {
       session.report(selected.nothing(files));
     }
     if (session.json()) {

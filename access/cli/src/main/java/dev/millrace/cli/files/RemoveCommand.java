@@ -105,6 +105,11 @@ public final class RemoveCommand implements Command {
       options.refuseFilter();
       try {
         delete(ObjectRef.current(name.bucket(), name.key()));
+        if (name.folder()
+            && !report.dryRun()
+            && Selected.literal(name, options).list(files()).hasNext()) {
+          session.remark(name + ": what is in the folder stays: add --recursive to remove it");
+        }
       } catch (MillraceException e) {
         if (e.code() != ErrorCode.NO_SUCH_KEY) {
           throw e;

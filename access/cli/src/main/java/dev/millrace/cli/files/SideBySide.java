@@ -2,6 +2,7 @@ package dev.millrace.cli.files;
 
 import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.StoredListing;
+import dev.millrace.cli.local.KeyFolder;
 import dev.millrace.cli.local.KeyOrder;
 import dev.millrace.cli.local.LocalFile;
 import dev.millrace.cli.local.LocalTree;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Compares a local folder with the objects under a prefix. It reads both in the order of keys, in
@@ -37,6 +39,7 @@ final class SideBySide implements Iterator<SideBySide.Step> {
   private final StoredListing listing;
   private final int prefixLength;
   private final KeyFilter filter;
+  private BiConsumer<String, Listed> folders = (_, _) -> {};
   private LocalTree.@Nullable Found local;
   private @Nullable Listed stored;
   private @Nullable Step next;
@@ -53,6 +56,12 @@ final class SideBySide implements Iterator<SideBySide.Step> {
     this.filter = filter;
   }
 
+  /// Tells `each` the path and the marker of the stored folders that the steps pass.
+  SideBySide onFolder(BiConsumer<String, Listed> each) {
+    folders = each;
+    return this;
+  }
+
   @Override
   public boolean hasNext() {
     while (next == null) {
@@ -62,6 +71,7 @@ final class SideBySide implements Iterator<SideBySide.Step> {
       if (stored == null && listing.hasNext()) {
         stored = listing.next().listed().orElseThrow();
         if (marksFolder(stored) || isReserved(stored)) {
+          noteFolder(stored);
           stored = null;
           continue;
         }
@@ -77,10 +87,18 @@ final class SideBySide implements Iterator<SideBySide.Step> {
     return true;
   }
 
-  // Other tools create such an object to show a folder.
   private boolean marksFolder(Listed listed) {
-    String path = path(listed);
-    return path.isEmpty() || (listed.sizeBytes() == 0 && path.endsWith("/"));
+    return path(listed).isEmpty() || listed.folderMarker();
+  }
+
+  private void noteFolder(Listed marker) {
+    String path = path(marker);
+    if (!path.isEmpty()
+        && !isReserved(marker)
+        && filter.accepts(path)
+        && KeyFolder.isPath(path.substring(0, path.length() - 1))) {
+      folders.accept(path, marker);
+    }
   }
 
   private boolean isReserved(Listed listed) {

@@ -24,7 +24,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -75,7 +77,13 @@ final class Sync {
   }
 
   private void removeStored(LocalTree tree, ObjectName target, TransferReport report) {
-    SideBySide sides = sides(tree, target, how.filter());
+    SideBySide sides =
+        sides(tree, target, how.filter())
+            .onFolder((path, marker) -> {
+              if (!java.nio.file.Files.isDirectory(PathNames.parse(tree.root(), path))) {
+                remove(target, marker, report);
+              }
+            });
     try (Parallel parallel = new Parallel(session.stop())) {
       while (sides.hasNext()) {
         switch (sides.next()) {
@@ -128,7 +136,8 @@ final class Sync {
         Parallel parallel = new Parallel(session.stop())) {
       FolderDownload download = new FolderDownload(session, folder);
       List<SideBySide.Step.Pair> blocked = new ArrayList<>();
-      SideBySide sides = sides(local(target), source, how.filter());
+      Map<String, Listed> folders = new LinkedHashMap<>();
+      SideBySide sides = sides(local(target), source, how.filter()).onFolder(folders::put);
       while (sides.hasNext()) {
         switch (sides.next()) {
           case SideBySide.Step.Skipped _ -> {}
@@ -153,6 +162,10 @@ final class Sync {
             .forEach(Sync::removeEmptyFolders);
       }
       download(blocked, source, target, report);
+      if (!how.dryRun()) {
+        folders.forEach(
+            (path, marker) -> download.start(source.bucket(), marker, path, parallel, report));
+      }
       report.summarise();
     }
   }

@@ -83,6 +83,7 @@ public final class LocalTree implements Iterator<LocalTree.Found> {
 
   private final Deque<Level> levels = new ArrayDeque<>();
   private final DataFolders data = new DataFolders();
+  private final Path root;
   private final Optional<Object> leftOut;
   private final Links links;
   private final KeyFilter filter;
@@ -94,6 +95,7 @@ public final class LocalTree implements Iterator<LocalTree.Found> {
   /// @param begin the beginning of the paths for `filter`; the path below `root` follows
   /// @throws MillraceException when `root` can't be listed, or belongs to a home or disk
   public LocalTree(Path root, Path home, Links links, KeyFilter filter, String begin) {
+    this.root = root;
     this.links = links;
     this.filter = filter;
     this.begin = begin;
@@ -105,6 +107,10 @@ public final class LocalTree implements Iterator<LocalTree.Found> {
     } catch (IOException e) {
       throw LocalErrors.reading(root, e);
     }
+  }
+
+  public Path root() {
+    return root;
   }
 
   @Override

@@ -33,6 +33,9 @@ public record StoredSource(Files files, ObjectRef ref, long sizeBytes) implement
     for (Optional<ListRequest> request = Optional.of(first); request.isPresent(); ) {
       ListPage page = files.list(request.get());
       for (Listed entry : page.entries()) {
+        if (entry.folderMarker()) {
+          continue;
+        }
         found.add(
             new StoredSource(
                 files,
