@@ -118,6 +118,10 @@ final class ObjectRoutes {
               .answers(FileSchemas.Versions.class)
               .handledBy(ObjectRoutes::versions),
           RouteSchema.of("copy-object", "POST /copy", "Copies a version to a key")
+              .query(
+                  "ifCurrent",
+                  Boolean.class,
+                  "Only sets `file`, if the source is its key's newest version")
               .takes(FileSchemas.Copy.class)
               .answers(FileSchemas.Version.class)
               .handledBy(ObjectRoutes::copy),
@@ -264,6 +268,17 @@ final class ObjectRoutes {
     ObjectKey key = new ObjectKey(body.text("key"));
     Optional<FileAttributes> file =
         body.has("file") ? Optional.of(FileJson.read(body.object("file"))) : Optional.empty();
-    Json.respond(exchange, VersionJson.of(files.copy(source, bucket, key, file)));
+    if (!exchange.query().flag("ifCurrent")) {
+      Json.respond(exchange, VersionJson.of(files.copy(source, bucket, key, file)));
+    } else if (file.isPresent()
+        && source.version().isPresent()
+        && source.bucket().equals(bucket)
+        && source.key().equals(key)) {
+      Json.respond(exchange, VersionJson.of(files.setAttributes(source, file.get())));
+    } else {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "ifCurrent: it only changes attributes: give a version, its own key, and 'file'");
+    }
   }
 }

@@ -310,6 +310,13 @@ public interface Files {
   ObjectInfo copy(
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file);
 
+  /// Makes a new version with the same bytes and other attributes. INPUT_CHANGED when `current`
+  /// does not name the newest version. The default, like a node of release 0.2, does not check
+  /// that.
+  default ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
+    return copy(current, current.bucket(), current.key(), Optional.of(file));
+  }
+
   /// Copies an earlier version onto its own key, without hiding a version that the caller has not
   /// seen. A node decides this in one step; the default looks first, and then copies.
   ///

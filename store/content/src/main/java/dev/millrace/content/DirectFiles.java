@@ -183,6 +183,11 @@ public final class DirectFiles implements Files {
   }
 
   @Override
+  public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
+    return gateway.setAttributes(current, file);
+  }
+
+  @Override
   public ObjectInfo restore(ObjectRef earlier, VersionId current) {
     return gateway.restore(earlier, current);
   }

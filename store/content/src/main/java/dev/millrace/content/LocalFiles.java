@@ -380,6 +380,13 @@ public final class LocalFiles implements Files {
   }
 
   @Override
+  public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
+    return ObjectInfo.of(
+        copies.copy(
+            find(current), current.bucket(), current.key(), Optional.of(file), current.version()));
+  }
+
+  @Override
   public ObjectInfo restore(ObjectRef earlier, VersionId current) {
     return ObjectInfo.of(
         copies.copy(

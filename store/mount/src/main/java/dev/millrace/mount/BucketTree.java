@@ -11,7 +11,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.Clock;
+import dev.millrace.base.IdSource;
 import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
 import dev.millrace.client.operation.MoveOperations;
 import dev.millrace.model.BucketName;
@@ -19,14 +21,16 @@ import dev.millrace.model.FileAttributes;
 import dev.millrace.mount.StoredFolder.Found;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -41,14 +45,15 @@ public final class BucketTree implements FileTree, AutoCloseable {
   /// A listing is in memory as a whole.
   private static final int MOST_NAMES = 500_000;
 
+  /// In a larger folder, only the changes of this mount move the time.
+  private static final int MOST_WATCHED_NAMES = 5000;
+
   private final Deadline deadline;
   private final StoredFolder store;
   private final OpenFile.Tools tools;
   private final Lookups lookups;
   private final LocalNames local = new LocalNames();
-
-  /// The store keeps no time and no mode for folders.
-  private final Entry folder;
+  private final FolderTimes times;
 
   /// Makes no call yet.
   ///
@@ -65,11 +70,11 @@ public final class BucketTree implements FileTree, AutoCloseable {
       Clock clock,
       Consumer<MoveOperations.Copied> copies) {
     this.deadline = new Deadline(silence, clock);
-    this.store = new StoredFolder(files, bucket, prefix, deadline, copies);
-    this.tools = new OpenFile.Tools(store, new BlockCache(CACHE_BYTES), scratch, clock);
+    IdSource ids = new IdSource(clock, new SecureRandom());
+    this.store = new StoredFolder(files, bucket, prefix, deadline, ids, copies);
     this.lookups = new Lookups(clock);
-    this.folder =
-        new Entry(Entry.Kind.FOLDER, 0, Instant.ofEpochMilli(clock.currentMillis()), FOLDER_MODE);
+    this.tools = new OpenFile.Tools(store, new BlockCache(CACHE_BYTES), lookups, scratch, clock);
+    this.times = new FolderTimes(clock);
   }
 
   /// Whether the store has no file here. Fails when the bucket can't be listed.
@@ -92,19 +97,33 @@ public final class BucketTree implements FileTree, AutoCloseable {
     if (open.isPresent()) {
       return open.get().entry();
     }
-    if (path.isEmpty() || local.isFolder(path)) {
-      return folder;
-    }
-    return entry(lookups.get(path).orElseGet(() -> find(path)));
+    return switch (lookUp(path)) {
+      case Found.Nothing _ -> throw ENOENT.refusal();
+      case Found.Folder _ -> new Entry(Entry.Kind.FOLDER, 0, folderTime(path), FOLDER_MODE);
+      case Found.File file -> entry(file);
+    };
   }
 
-  private Entry entry(Found found) {
-    return switch (found) {
-      case Found.Nothing _ -> throw ENOENT.refusal();
-      case Found.Folder _ -> folder;
-      case Found.File file ->
-          OpenFile.entry(file.sizeBytes(), file.createdMillis(), file.attributes());
-    };
+  private static Entry entry(Found.File file) {
+    return OpenFile.entry(file.sizeBytes(), file.createdMillis(), file.attributes());
+  }
+
+  private Instant folderTime(String path) {
+    try {
+      return times.current(
+          path, () -> names(path, MOST_WATCHED_NAMES, (_, _) -> {}).map(Map::keySet));
+    } catch (MillraceException e) {
+      if (!path.isEmpty()) {
+        throw e;
+      }
+      return times.lastKnown(path); // The mount point stays a folder while the node is gone.
+    }
+  }
+
+  private Found lookUp(String path) {
+    return path.isEmpty() || local.isFolder(path)
+        ? new Found.Folder()
+        : lookups.get(path).orElseGet(() -> find(path));
   }
 
   private Found find(String path) {
@@ -125,23 +144,36 @@ public final class BucketTree implements FileTree, AutoCloseable {
 
   @Override
   public Map<String, Entry.Kind> list(String path) {
-    Map<String, Entry.Kind> names = new LinkedHashMap<>();
-    String head = path.isEmpty() ? "" : path + "/";
     long stamp = lookups.stamp();
+    return names(
+            path, MOST_NAMES, (name, found) -> lookups.put(Names.inside(path, name), found, stamp))
+        .orElseThrow(EOVERFLOW::refusal);
+  }
+
+  /// Absent when the folder has more than `most` names.
+  ///
+  /// @param stored is told the names that the store has
+  private Optional<Map<String, Entry.Kind>> names(
+      String path, int most, BiConsumer<String, Found> stored) {
+    // Taken first, because a new file may be stored and closed during the listing.
+    Map<String, Entry.Kind> own = new LinkedHashMap<>();
+    local.addTo(own, path);
+    Map<String, Entry.Kind> names = new LinkedHashMap<>();
     // A folder comes after the key with its name, and so replaces it.
-    store.list(
-        path,
-        (name, found) -> {
-          if (isFileName(name)) {
-            names.put(name, entry(found).kind());
-            lookups.put(head + name, found, stamp);
-          }
-          if (names.size() > MOST_NAMES) {
-            throw EOVERFLOW.refusal();
-          }
-        });
-    local.addTo(names, path);
-    return names;
+    boolean whole =
+        store.list(
+            path,
+            most,
+            (name, found) -> {
+              if (isFileName(name)) {
+                names.put(
+                    name,
+                    found instanceof Found.File file ? entry(file).kind() : Entry.Kind.FOLDER);
+                stored.accept(name, found);
+              }
+            });
+    names.putAll(own);
+    return whole ? Optional.of(names) : Optional.empty();
   }
 
   /// Whether a part of a key can be the name of a file or a folder.
@@ -165,64 +197,63 @@ public final class BucketTree implements FileTree, AutoCloseable {
     return target.toByteArray();
   }
 
-  private OpenFile acquire(String path) {
-    return local
-        .acquire(path)
-        .orElseGet(() -> {
+  /// Begins a use of the file at a path.
+  ///
+  /// @param handle gets the file, and whether it was open already
+  private Handle open(String path, BiFunction<OpenFile, Boolean, Handle> handle) {
+    Optional<OpenFile> open = local.acquire(path);
+    OpenFile file =
+        open.orElseGet(() -> {
           Found.File current = file(path);
           store.opened(current);
           return local.acquire(path, () -> OpenFile.of(tools, path, current));
         });
-  }
-
-  @Override
-  public Handle openToRead(String path) {
-    return new Reading(acquire(path));
-  }
-
-  @Override
-  public Handle openToWrite(String path, boolean emptied) {
-    store.requireWritable(path);
-    return writing(acquire(path), emptied);
-  }
-
-  @Override
-  public Handle create(String path, int mode) {
-    store.requireWritable(path);
-    return writing(local.acquire(path, () -> OpenFile.created(tools, path, mode)), true);
-  }
-
-  private Handle writing(OpenFile file, boolean emptied) {
     try {
-      if (emptied) {
-        file.empty();
-      }
-      return new Writing(file);
+      return handle.apply(file, open.isPresent());
     } catch (RuntimeException e) {
       local.release(file);
       throw e;
     }
   }
 
-  /// Runs something that may store a file, and then forgets what was known of its name.
-  private void storing(OpenFile file, Consumer<OpenFile> action) {
+  @Override
+  public Handle openToRead(String path) {
+    return open(
+        path,
+        (file, wasOpen) -> {
+          if (wasOpen) {
+            file.addReader();
+          }
+          return new FileHandles.Reading(file, local);
+        });
+  }
+
+  @Override
+  public Handle openToWrite(String path, boolean emptied) {
+    store.requireWritable(path);
+    return open(
+        path,
+        (file, wasOpen) -> new FileHandles.Writing(file, local, file.addWriter(emptied, wasOpen)));
+  }
+
+  @Override
+  public Handle create(String path, int mode) {
+    store.requireWritable(path);
+    OpenFile file = local.acquire(path, () -> OpenFile.created(tools, path, mode));
     try {
-      action.accept(file);
-    } finally {
-      file.path().ifPresent(lookups::forget);
+      Handle handle = new FileHandles.Writing(file, local, file.addWriter(true, false));
+      times.added(path);
+      return handle;
+    } catch (RuntimeException e) {
+      local.release(file);
+      throw e;
     }
   }
 
   @Override
   public void truncate(String path, long sizeBytes) {
-    OpenFile file = acquire(path);
-    try {
+    try (Handle file = openToWrite(path, false)) {
       file.resize(sizeBytes);
-      if (!file.hasWriters()) {
-        storing(file, OpenFile::store);
-      }
-    } finally {
-      local.release(file);
     }
   }
 
@@ -235,6 +266,10 @@ public final class BucketTree implements FileTree, AutoCloseable {
 
   @Override
   public void setModified(String path, Instant time) {
+    if (stat(path).kind() == Entry.Kind.FOLDER) {
+      times.set(path, time);
+      return;
+    }
     change(
         path, old -> new FileAttributes(old.kind(), Optional.of(time), old.mode(), old.sparse()));
   }
@@ -249,7 +284,8 @@ public final class BucketTree implements FileTree, AutoCloseable {
           Found.File current = file(path);
           FileAttributes changed = change.apply(current.attributes());
           if (!changed.equals(current.attributes())) {
-            copy(current, path, changed);
+            Found.File copy = store.setAttributes(current, changed);
+            local.file(path).ifPresent(open -> open.copied(copy));
             lookups.forget(path);
           }
         };
@@ -265,25 +301,66 @@ public final class BucketTree implements FileTree, AutoCloseable {
     Instant now = Instant.ofEpochMilli(tools.clock().currentMillis());
     FileAttributes link =
         new FileAttributes(FileAttributes.Kind.LINK, Optional.of(now), Optional.empty(), false);
-    store.store(path, bytes.length, link, () -> new ByteArrayInputStream(bytes));
-    lookups.forget(path);
+    store.store(path, Optional.empty(), bytes.length, link, () -> new ByteArrayInputStream(bytes));
+    added(path);
+  }
+
+  @Override
+  public void duplicate(String from, String to) {
+    local.file(from).ifPresent(OpenFile::store);
+    Found.File source = file(from);
+    FileAttributes old = source.attributes();
+    Optional<Instant> modified = Optional.of(entry(source).modified());
+    store.copy(source, to, new FileAttributes(old.kind(), modified, old.mode(), old.sparse()));
+    added(to);
   }
 
   @Override
   public void makeFolder(String path) {
     store.key(path);
-    local.addFolder(path);
+    store.storeFolder(path);
+    added(path);
+    times.replaced(path);
+    if (find(path) instanceof Found.Nothing) {
+      local.addFolder(path); // The user may write here, but not read.
+    }
+  }
+
+  private void added(String path) {
+    lookups.forget(path);
+    times.added(path);
+  }
+
+  private void removed(String path) {
+    lookups.forget(path);
+    times.removed(path);
+  }
+
+  /// Stores the folder of a name that is about to go, if nothing else keeps it.
+  private void keepFolderOf(String path) {
+    String folder = Names.parent(path);
+    if (store.isLastInFolder(path)) {
+      try {
+        store.storeFolder(folder);
+      } catch (MillraceException _) {
+        // Deleting must work on a full disk, and without the right to write.
+        if (!folder.isEmpty()) {
+          local.addFolder(folder);
+        }
+      }
+    }
   }
 
   @Override
   public void removeFolder(String path) {
-    requireEmpty(path).ifPresent(store::delete);
-    local.keepFolderOf(path);
+    Optional<Found.File> marker = requireEmpty(path);
+    keepFolderOf(path);
+    marker.ifPresent(store::delete);
     local.dropFolder(path);
-    lookups.forget(path);
+    removed(path);
   }
 
-  /// @return the object whose key is the folder's name and a `/`. Some tools mark folders so
+  /// @return the folder's marker, whose key is its name and a `/`
   private Optional<Found.File> requireEmpty(String path) {
     List<Found.File> inside = store.under(path, 2);
     if (local.hasNamesUnder(path)
@@ -296,18 +373,15 @@ public final class BucketTree implements FileTree, AutoCloseable {
   @Override
   public void remove(String path) {
     Optional<OpenFile> open = local.file(path);
-    local.keepFolderOf(path);
     if (open.isEmpty()) {
-      store.delete(file(path));
+      Found.File stored = file(path);
+      keepFolderOf(path);
+      store.delete(stored);
     } else {
-      open.get()
-          .remove(() -> {
-            if (find(path) instanceof Found.File stored) {
-              store.delete(stored);
-            }
-          });
+      keepFolderOf(path);
+      open.get().remove();
     }
-    lookups.forget(path);
+    removed(path);
   }
 
   @Override
@@ -318,7 +392,10 @@ public final class BucketTree implements FileTree, AutoCloseable {
 
   @Override
   public void rename(String from, String to) {
-    local.keepFolderOf(from);
+    if (!Names.parent(from).equals(Names.parent(to))) {
+      keepFolderOf(from);
+    }
+    boolean replaces = !(lookUp(to) instanceof Found.Nothing);
     try {
       if (stat(from).kind() == Entry.Kind.FOLDER) {
         renameFolder(from, to);
@@ -331,6 +408,11 @@ public final class BucketTree implements FileTree, AutoCloseable {
       lookups.forget(from);
       lookups.forget(to);
     }
+    times.removed(from);
+    if (replaces) {
+      times.removed(to);
+    }
+    times.added(to);
   }
 
   /// A larger folder is refused as if it lay on another disk. `mv` then moves it file by file.
@@ -347,19 +429,20 @@ public final class BucketTree implements FileTree, AutoCloseable {
       lookups.forgetAll();
     }
     local.moveFolder(from, to);
+    times.replaced(to);
   }
 
   /// Copies all files before it deletes one, so that a failure loses none.
   private void move(List<Found.File> files, String from, String to) {
     UnaryOperator<String> moved = path -> to + path.substring(from.length());
     files.forEach(file -> store.key(moved.apply(store.path(file))));
-    files.forEach(file -> copy(file, moved.apply(store.path(file)), file.attributes()));
+    files.forEach(file -> copy(file, moved.apply(store.path(file))));
     files.forEach(store::delete);
   }
 
-  private void copy(Found.File file, String to, FileAttributes attributes) {
-    Found.File copy = store.copy(file, to, attributes);
-    local.file(store.path(file)).ifPresent(open -> open.copied(file, copy));
+  private void copy(Found.File file, String to) {
+    Found.File copy = store.copy(file, to, file.attributes());
+    local.file(store.path(file)).ifPresent(open -> open.copied(copy));
   }
 
   @Override
@@ -371,66 +454,5 @@ public final class BucketTree implements FileTree, AutoCloseable {
   @Override
   public void close() {
     deadline.close();
-  }
-
-  private final class Reading implements Handle {
-    private final OpenFile file;
-
-    Reading(OpenFile file) {
-      this.file = file;
-    }
-
-    @Override
-    public void read(ByteBuffer target, long offset) {
-      file.read(target, offset);
-    }
-
-    @Override
-    public void sync() {
-      storing(file, OpenFile::store);
-    }
-
-    @Override
-    public void close() {
-      local.release(file);
-    }
-  }
-
-  private final class Writing implements Handle {
-    private final OpenFile file;
-
-    Writing(OpenFile file) {
-      this.file = file;
-      file.addWriter();
-    }
-
-    @Override
-    public void read(ByteBuffer target, long offset) {
-      file.read(target, offset);
-    }
-
-    @Override
-    public void write(ByteBuffer source, long offset) {
-      file.write(source, offset);
-    }
-
-    @Override
-    public void flush() {
-      storing(file, OpenFile::flush);
-    }
-
-    @Override
-    public void sync() {
-      storing(file, OpenFile::store);
-    }
-
-    @Override
-    public void close() {
-      try {
-        storing(file, OpenFile::removeWriter);
-      } finally {
-        local.release(file);
-      }
-    }
   }
 }

@@ -51,6 +51,11 @@ public interface FileTree {
     throw EROFS.refusal();
   }
 
+  /// Makes what stands for a hard link: a second file with the same bytes and attributes.
+  default void duplicate(String from, String to) {
+    throw EROFS.refusal();
+  }
+
   default void makeFolder(String path) {
     throw EROFS.refusal();
   }
@@ -83,6 +88,20 @@ public interface FileTree {
     void read(ByteBuffer target, long offset);
 
     default void write(ByteBuffer source, long offset) {
+      throw EBADF.refusal();
+    }
+
+    /// Writes at the end. The kernel may know the size of an older version.
+    default void append(ByteBuffer source) {
+      throw EBADF.refusal();
+    }
+
+    default void resize(long sizeBytes) {
+      throw EBADF.refusal();
+    }
+
+    /// Works also when the file has no path any more. Only a tree that can be changed is asked.
+    default Entry stat() {
       throw EBADF.refusal();
     }
 

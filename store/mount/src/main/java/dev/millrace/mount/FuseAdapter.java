@@ -3,7 +3,10 @@ package dev.millrace.mount;
 import static dev.millrace.mount.Errno.EBADF;
 import static dev.millrace.mount.Errno.EINVAL;
 import static dev.millrace.mount.Errno.EIO;
+import static dev.millrace.mount.Errno.ENOSPC;
+import static dev.millrace.mount.Errno.ENOTSUP;
 import static dev.millrace.mount.Errno.EPERM;
+import static dev.millrace.mount.Errno.ESTALE;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -14,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.StandardOpenOption;
 import java.util.EnumSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,16 +40,25 @@ final class FuseAdapter implements FuseOperations {
   /// The longest name in a folder, in bytes.
   static final int NAME_BYTES = 255;
 
+  /// Stands for the path of an open file whose folder was removed.
+  static final String NO_PATH = "(removed)";
+
   /// libfuse removes an open file by giving it such a name.
   private static final Pattern HIDDEN = Pattern.compile("(?s).*/\\.fuse_hidden[0-9a-f]{16}");
 
   /// The flag of `renameat2` that the kernel has checked already.
   private static final int RENAME_NOREPLACE = 1;
 
+  private static final int FALLOC_FL_KEEP_SIZE = 0x01;
+  private static final int FALLOC_FL_PUNCH_HOLE = 0x02;
+  private static final int FALLOC_FL_ZERO_RANGE = 0x10;
+
   private static final int UNCHANGED = -1;
   private static final int STATFS_BLOCK_BYTES = 4096;
 
   private final FileTree tree;
+  private final boolean writable;
+  private final InodeNumbers inodes;
   private final org.cryptomator.jfuse.api.Errno numbers;
   private final Consumer<MillraceException> failures;
   private final Owner owner = Owner.ofThisProcess();
@@ -54,9 +67,12 @@ final class FuseAdapter implements FuseOperations {
 
   FuseAdapter(
       FileTree tree,
+      boolean writable,
       org.cryptomator.jfuse.api.Errno numbers,
       Consumer<MillraceException> failures) {
     this.tree = tree;
+    this.writable = writable;
+    this.inodes = new InodeNumbers(tree);
     this.numbers = numbers;
     this.failures = failures;
   }
@@ -91,6 +107,9 @@ final class FuseAdapter implements FuseOperations {
     int unwanted = FuseConnInfo.FUSE_CAP_AUTO_INVAL_DATA | FuseConnInfo.FUSE_CAP_READDIRPLUS;
     connection.setWant(connection.want() & ~unwanted);
     connection.setMaxBackground(FuseLibrary.THREADS / 2);
+    if (writable && config != null) {
+      NativeFields.useInodes(config);
+    }
   }
 
   @Override
@@ -98,13 +117,18 @@ final class FuseAdapter implements FuseOperations {
     return run(
         path,
         () -> {
-          Entry entry = tree.stat(inner(path));
+          boolean byHandle = file != null && path.equals(NO_PATH);
+          Entry entry =
+              byHandle ? handle(Objects.requireNonNull(file)).stat() : tree.stat(inner(path));
+          if (writable && !byHandle) {
+            NativeFields.setInode(stat, inodes.of(inner(path)));
+          }
           stat.setMode(type(entry.kind()) | entry.mode());
           stat.setNLink((short) 1);
           stat.setUid(owner.user());
           stat.setGid(owner.group());
           stat.setSize(entry.sizeBytes());
-          StatBlocks.set(stat, entry.sizeBytes());
+          NativeFields.setBlocks(stat, entry.sizeBytes());
           stat.mTime().set(entry.modified());
           stat.cTime().set(entry.modified());
           stat.aTime().set(entry.modified());
@@ -124,15 +148,23 @@ final class FuseAdapter implements FuseOperations {
     return run(
         path,
         () -> {
-          Map<String, Entry.Kind> names = tree.list(inner(path));
-          fill(filler, ".", Entry.Kind.FOLDER);
-          fill(filler, "..", Entry.Kind.FOLDER);
-          names.forEach((name, kind) -> fill(filler, name, kind));
+          String folder = inner(path);
+          Map<String, Entry.Kind> names = tree.list(folder);
+          fill(filler, ".", folder, Entry.Kind.FOLDER);
+          fill(filler, "..", Names.parent(folder), Entry.Kind.FOLDER);
+          names.forEach((name, kind) -> fill(filler, name, Names.inside(folder, name), kind));
         });
   }
 
-  private static void fill(DirFiller filler, String name, Entry.Kind kind) {
-    if (filler.fill(name, stat -> stat.setMode(type(kind)), 0, 0) != 0) {
+  private void fill(DirFiller filler, String name, String path, Entry.Kind kind) {
+    Consumer<Stat> facts =
+        stat -> {
+          stat.setMode(type(kind));
+          if (writable) {
+            NativeFields.setInode(stat, inodes.of(path));
+          }
+        };
+    if (filler.fill(name, facts, 0, 0) != 0) {
       throw EIO.refusal();
     }
   }
@@ -172,7 +204,11 @@ final class FuseAdapter implements FuseOperations {
   }
 
   private Handle handle(FileInfo file) {
-    Handle handle = handles.get(file.getFh());
+    return handle(file.getFh());
+  }
+
+  private Handle handle(long number) {
+    Handle handle = handles.get(number);
     if (handle == null) {
       throw EBADF.refusal();
     }
@@ -194,7 +230,11 @@ final class FuseAdapter implements FuseOperations {
     return answer(
         path,
         () -> {
-          handle(file).write(source, offset);
+          if (file.getOpenFlags().contains(StandardOpenOption.APPEND)) {
+            handle(file).append(source);
+          } else {
+            handle(file).write(source, offset);
+          }
           return (int) count;
         });
   }
@@ -218,7 +258,39 @@ final class FuseAdapter implements FuseOperations {
 
   @Override
   public int truncate(String path, long sizeBytes, @Nullable FileInfo file) {
-    return run(path, () -> tree.truncate(inner(path), sizeBytes));
+    return file == null
+        ? run(path, () -> tree.truncate(inner(path), sizeBytes))
+        : run(path, () -> handle(file).resize(sizeBytes));
+  }
+
+  /// Checks the room for the spool, and reserves none. The kernel lets no write run meanwhile.
+  int fallocate(String path, int mode, long offset, long length, long handle) {
+    return run(
+        path,
+        () -> {
+          Handle file = handle(handle);
+          long sizeBytes = file.stat().sizeBytes();
+          long end = offset + length;
+          int action = mode & ~FALLOC_FL_KEEP_SIZE;
+          if (action != FALLOC_FL_PUNCH_HOLE && end - sizeBytes > tree.freeBytes()) {
+            throw ENOSPC.refusal();
+          }
+          if (action == FALLOC_FL_PUNCH_HOLE || action == FALLOC_FL_ZERO_RANGE) {
+            writeZeros(file, offset, Math.min(end, sizeBytes));
+          } else if (action != 0) {
+            throw ENOTSUP.refusal();
+          }
+          if ((mode & FALLOC_FL_KEEP_SIZE) == 0 && end > sizeBytes) {
+            file.resize(end);
+          }
+        });
+  }
+
+  private static void writeZeros(Handle file, long from, long end) {
+    ByteBuffer zeros = ByteBuffer.allocate(BlockCache.BLOCK_BYTES);
+    for (long at = from; at < end; at += zeros.capacity()) {
+      file.write(zeros.clear().limit((int) Math.min(zeros.capacity(), end - at)), at);
+    }
   }
 
   @Override
@@ -246,6 +318,15 @@ final class FuseAdapter implements FuseOperations {
     return run(path, () -> tree.makeLink(inner(path), target));
   }
 
+  int hardLink(String from, String to) {
+    return run(
+        to,
+        () -> {
+          tree.duplicate(inner(from), inner(to));
+          inodes.linked(inner(from), inner(to));
+        });
+  }
+
   @Override
   public int mkdir(String path, int mode) {
     return run(path, () -> tree.makeFolder(inner(path)));
@@ -253,12 +334,22 @@ final class FuseAdapter implements FuseOperations {
 
   @Override
   public int rmdir(String path) {
-    return run(path, () -> tree.removeFolder(inner(path)));
+    return run(
+        path,
+        () -> {
+          tree.removeFolder(inner(path));
+          inodes.removed(inner(path));
+        });
   }
 
   @Override
   public int unlink(String path) {
-    return run(path, () -> tree.remove(inner(path)));
+    return run(
+        path,
+        () -> {
+          tree.remove(inner(path));
+          inodes.removed(inner(path));
+        });
   }
 
   @Override
@@ -266,9 +357,16 @@ final class FuseAdapter implements FuseOperations {
     if ((flags & ~RENAME_NOREPLACE) != 0) {
       return -EINVAL.number();
     }
-    return HIDDEN.matcher(to).matches()
-        ? run(from, () -> tree.removeOpen(inner(from), inner(to)))
-        : run(from, () -> tree.rename(inner(from), inner(to)));
+    return run(
+        from,
+        () -> {
+          if (HIDDEN.matcher(to).matches()) {
+            tree.removeOpen(inner(from), inner(to));
+          } else {
+            tree.rename(inner(from), inner(to));
+          }
+          inodes.renamed(inner(from), inner(to));
+        });
   }
 
   @Override
@@ -287,6 +385,9 @@ final class FuseAdapter implements FuseOperations {
   }
 
   private static String inner(String path) {
+    if (path.equals(NO_PATH)) {
+      throw ESTALE.refusal();
+    }
     return path.substring(1);
   }
 

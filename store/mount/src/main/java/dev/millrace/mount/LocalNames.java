@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/// The names that a mount has whatever the store says: its open files, and the folders that were
-/// made or emptied through it. The store has no empty folders. Thread-safe.
+/// The names that a mount has whatever the store says: its open files, and the folders that its
+/// user could not store or may not list. Thread-safe.
 final class LocalNames {
   private static final int MOST_FOLDERS = 200_000;
 
@@ -78,7 +78,8 @@ final class LocalNames {
   }
 
   synchronized boolean hasNamesUnder(String folder) {
-    return !under(folder).isEmpty() || !foldersUnder(folder).isEmpty();
+    return under(folder).values().stream().anyMatch(file -> !file.removed())
+        || !foldersUnder(folder).isEmpty();
   }
 
   /// Adds the local names in a folder to those of the store.
@@ -86,9 +87,12 @@ final class LocalNames {
     int start = folder.isEmpty() ? 0 : folder.length() + 1;
     under(folder)
         .forEach((path, file) -> {
+          if (file.removed()) {
+            return;
+          }
           if (path.indexOf('/', start) >= 0) {
             names.put(firstName(path, start), Entry.Kind.FOLDER);
-          } else if (!file.removed()) {
+          } else {
             names.put(path.substring(start), file.entry().kind());
           }
         });
@@ -107,14 +111,6 @@ final class LocalNames {
     folders.add(path);
   }
 
-  /// Keeps the folder of a name that is about to go, because it may be the last one there.
-  synchronized void keepFolderOf(String path) {
-    int slash = path.lastIndexOf('/');
-    if (slash > 0 && folders.size() < MOST_FOLDERS) {
-      folders.add(path.substring(0, slash));
-    }
-  }
-
   synchronized void dropFolder(String path) {
     folders.remove(path);
   }
@@ -129,8 +125,9 @@ final class LocalNames {
       folders.remove(path);
       folders.add(to + path.substring(from.length()));
     }
-    folders.remove(from);
-    folders.add(to);
+    if (folders.remove(from)) {
+      folders.add(to);
+    }
   }
 
   // '0' is the character after '/'.

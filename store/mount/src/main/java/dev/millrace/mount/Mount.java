@@ -58,10 +58,13 @@ public final class Mount implements AutoCloseable {
       FileTree tree, MountPoint point, Use use, Consumer<MillraceException> failures) {
     FuseBuilder builder = FuseLibrary.builder();
     point.prepare();
-    FuseAdapter adapter = new FuseAdapter(tree, builder.errno(), failures);
+    FuseAdapter adapter = new FuseAdapter(tree, use == Use.WRITING, builder.errno(), failures);
     Process guard = point.startGuard();
     try {
       Fuse fuse = builder.build(adapter);
+      if (use == Use.WRITING) {
+        OperationTable.complete(fuse, adapter);
+      }
       fuse.mount("millrace", point.path(), "-o", options(use));
       return new Mount(point, adapter, fuse, guard);
     } catch (FuseMountFailedException | IllegalArgumentException | LinkageError e) {

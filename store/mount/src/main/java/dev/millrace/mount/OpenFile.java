@@ -2,28 +2,32 @@ package dev.millrace.mount;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.FileAttributes;
 import dev.millrace.mount.StoredFolder.Found;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A file that programs have open. All its handles share it, as they share the kernel's pages. It
 /// shows the version that the first of them found. The first change copies that version into a
 /// [Spool], and storing the spool makes a new version. Thread-safe.
+///
+/// The file moves on to someone else's version when a writer opens it, and after a conflict. That
+/// begins a new *generation*, in which earlier writers can change nothing.
 final class OpenFile {
   private static final int USUAL_MODE = 0644;
 
   /// What all open files of a mount use.
   ///
   /// @param scratch the folder for spools
-  record Tools(StoredFolder store, BlockCache cache, Path scratch, Clock clock) {}
+  record Tools(StoredFolder store, BlockCache cache, Lookups lookups, Path scratch, Clock clock) {}
 
   /// How the file differs from the store.
   private enum State {
@@ -37,7 +41,11 @@ final class OpenFile {
   }
 
   /// What `stat` needs. It has no lock, because a put holds that for long.
-  private record Facts(long sizeBytes, long createdMillis, FileAttributes attributes) {}
+  private record Facts(long sizeBytes, long createdMillis, FileAttributes attributes) {
+    static Facts of(Found.File file) {
+      return new Facts(file.sizeBytes(), file.createdMillis(), file.attributes());
+    }
+  }
 
   private final Tools tools;
   private volatile Facts facts;
@@ -46,35 +54,39 @@ final class OpenFile {
   /// Null after the file was removed.
   private volatile @Nullable String path;
 
-  /// Null for a new file.
-  private final FileTree.@Nullable Handle version;
+  /// The version that was last read or stored, and that the next put replaces. Absent for a new
+  /// file.
+  private volatile Optional<Found.File> base;
 
-  /// The stored version from which `version` reads. Null for a new file.
-  private volatile Found.@Nullable File source;
+  /// [StoredBytes] or a [Spool]. Null while there is neither.
+  private volatile FileTree.@Nullable Handle content;
 
-  private volatile @Nullable Spool spool;
+  /// Keeps `content` open for the reads that are under way.
+  private final ReadWriteLock contentLock = new ReentrantReadWriteLock();
+
+  /// A program has opened the file when the store had a newer version. What replaces the file may
+  /// be made from the old bytes, as with `sed -i`.
+  private volatile boolean readOutdated;
 
   @GuardedBy("this")
   private int writers;
+
+  @GuardedBy("this")
+  private long generation;
 
   private OpenFile(Tools tools, String path, Facts facts, Found.@Nullable File stored) {
     this.tools = tools;
     this.path = path;
     this.facts = facts;
-    this.source = stored;
-    this.version = stored == null ? null : tools.cache().open(stored.sizeBytes(), this::fetch);
-  }
-
-  private void fetch(long offset, long length, OutputStream sink) {
-    tools.store().read(Objects.requireNonNull(source), offset, length, sink);
+    this.base = Optional.ofNullable(stored);
+    this.content = stored == null ? null : new StoredBytes(tools.store(), tools.cache(), stored);
   }
 
   static OpenFile of(Tools tools, String path, Found.File file) {
-    var facts = new Facts(file.sizeBytes(), file.createdMillis(), file.attributes());
-    return new OpenFile(tools, path, facts, file);
+    return new OpenFile(tools, path, Facts.of(file), file);
   }
 
-  /// A file that the store does not have yet. The caller calls [#empty].
+  /// A file that the store does not have yet. The caller adds a writer that empties it.
   static OpenFile created(Tools tools, String path, int mode) {
     FileAttributes attributes =
         new FileAttributes(FileAttributes.Kind.FILE, Optional.empty(), Optional.of(mode), false);
@@ -103,17 +115,33 @@ final class OpenFile {
     return state != State.STORED && !removed();
   }
 
-  /// Absent after the file was removed.
-  Optional<String> path() {
-    return Optional.ofNullable(path);
+  /// Builds on `copy` from now on, if that has the same bytes.
+  synchronized void copied(Found.File copy) {
+    if (isBasedOn(copy)) {
+      base = Optional.of(copy);
+      if (content instanceof StoredBytes stored) {
+        stored.follow(copy);
+      }
+    }
   }
 
-  /// Reads from a copy of its version from now on. In an unversioned bucket, a rename or a change
-  /// of attributes destroys the original.
-  void copied(Found.File original, Found.File copy) {
-    Found.File known = source;
-    if (known != null && known.ref().equals(original.ref())) {
-      source = copy;
+  private boolean isBasedOn(Found found) {
+    return found instanceof Found.File file
+        ? base.filter(known -> known.etag().equals(file.etag())).isPresent()
+        : base.isEmpty();
+  }
+
+  /// Another program opens the file to read it.
+  void addReader() {
+    String at = path;
+    Optional<Found.File> before = base;
+    if (at != null
+        && state == State.STORED
+        && tools.store().find(at) instanceof Found.File newest
+        && !isBasedOn(newest)
+        && state == State.STORED
+        && base.equals(before)) {
+      readOutdated = true;
     }
   }
 
@@ -122,22 +150,56 @@ final class OpenFile {
   }
 
   /// From now on the file is not stored any more. Programs can still read and write it.
-  ///
-  /// @param inStore deletes the stored file
-  synchronized void remove(Runnable inStore) {
-    if (!removed()) {
-      inStore.run();
-      path = null;
+  synchronized void remove() {
+    String at = path;
+    if (at != null && tools.store().find(at) instanceof Found.File stored) {
+      if (readOutdated && !isBasedOn(stored)) {
+        throw new MillraceException(
+            ErrorCode.INPUT_CHANGED,
+            tools.store().name(at)
+                + ": someone stored a newer version than the one that was read here, so it stays:"
+                + " end the programs that have it open, and try again");
+      }
+      if (content instanceof StoredBytes && stored.sizeBytes() > 0) {
+        tools.store().retain(stored);
+      }
+      tools.store().delete(stored);
     }
+    path = null;
   }
 
   void read(ByteBuffer target, long offset) {
-    Spool changed = spool;
-    if (changed != null) {
-      changed.read(target, offset);
-    } else if (version != null) {
-      version.read(target, offset);
+    contentLock.readLock().lock();
+    try {
+      FileTree.Handle bytes = content;
+      if (bytes != null) {
+        bytes.read(target, offset);
+      }
+    } finally {
+      contentLock.readLock().unlock();
     }
+  }
+
+  private void setContent(FileTree.@Nullable Handle other) {
+    contentLock.writeLock().lock();
+    try {
+      FileTree.Handle old = content;
+      content = other;
+      if (old != null) {
+        old.close();
+      }
+    } finally {
+      contentLock.writeLock().unlock();
+    }
+  }
+
+  /// Runs a writer's action, and returns true, unless the writer's generation has ended.
+  synchronized boolean runIn(long writersGeneration, Runnable action) {
+    if (writersGeneration != generation) {
+      return false;
+    }
+    action.run();
+    return true;
   }
 
   synchronized void write(ByteBuffer source, long offset) {
@@ -153,17 +215,10 @@ final class OpenFile {
     }
   }
 
-  /// Empties the file when it is opened.
-  synchronized void empty() {
-    spool(0).resize(0);
-    changed(0, State.BEGUN);
-  }
-
   /// @param keptBytes how much of the version a new spool gets
   @GuardedBy("this")
   private Spool spool(long keptBytes) {
-    Spool known = spool;
-    if (known != null) {
+    if (content instanceof Spool known) {
       return known;
     }
     Spool made = new Spool(tools.scratch());
@@ -177,7 +232,7 @@ final class OpenFile {
       made.close();
       throw e;
     }
-    spool = made;
+    setContent(made);
     return made;
   }
 
@@ -212,12 +267,43 @@ final class OpenFile {
     }
   }
 
-  synchronized void addWriter() {
+  /// Lets a writer start from the newest version, or from the unsaved changes of other writers.
+  ///
+  /// @param emptied whether the file loses its bytes
+  /// @param wasOpen false when the file has just been looked up
+  /// @return the writer's generation
+  synchronized long addWriter(boolean emptied, boolean wasOpen) {
+    String at = path;
+    boolean abandoned = state == State.FAILED && writers == 0;
+    if (wasOpen
+        && at != null
+        && (state == State.STORED || abandoned)
+        && !(emptied && readOutdated)) {
+      Found newest = tools.store().find(at);
+      if (abandoned || !isBasedOn(newest)) {
+        moveOnTo(newest);
+      } else if (newest instanceof Found.File same) {
+        copied(same);
+        facts = Facts.of(same);
+      }
+    }
+    if (emptied || content == null) {
+      spool(0).resize(0);
+      changed(0, State.BEGUN);
+    }
     writers++;
+    return generation;
   }
 
-  synchronized boolean hasWriters() {
-    return writers > 0;
+  @GuardedBy("this")
+  private void moveOnTo(Found newest) {
+    base = newest instanceof Found.File file ? Optional.of(file) : Optional.empty();
+    setContent(base.map(file -> new StoredBytes(tools.store(), tools.cache(), file)).orElse(null));
+    facts = base.map(Facts::of).orElse(new Facts(0, facts.createdMillis(), facts.attributes()));
+    base.ifPresent(tools.store()::opened);
+    state = State.STORED;
+    readOutdated = false;
+    generation++;
   }
 
   /// After the last writer, stores what no program has flushed. What a program saw fail is not
@@ -229,30 +315,48 @@ final class OpenFile {
     }
   }
 
-  /// Stores the file if it has changed.
+  /// Stores the file if it has changed. INPUT_CHANGED when someone else has changed it too.
   synchronized void store() {
     String at = path;
-    Spool bytes = spool;
-    if (state == State.STORED || at == null || bytes == null) {
+    if (state == State.STORED || at == null || !(content instanceof Spool bytes)) {
       return;
     }
+    state = State.FAILED;
     try {
-      tools.store().store(at, facts.sizeBytes(), facts.attributes(), bytes::stream);
-      state = State.STORED;
+      commit(at, bytes);
     } catch (MillraceException e) {
-      state = State.FAILED;
       throw new MillraceException(
           e.code(), tools.store().name(at) + " could not be stored: " + e.getMessage(), e);
+    } finally {
+      tools.lookups().forget(at);
+    }
+  }
+
+  @GuardedBy("this")
+  private void commit(String at, Spool bytes) {
+    StoredFolder store = tools.store();
+    try {
+      base =
+          Optional.of(store.store(at, base, facts.sizeBytes(), facts.attributes(), bytes::stream));
+      state = State.STORED;
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.PRECONDITION_FAILED) {
+        throw e;
+      }
+      Found newest = store.find(at);
+      String remedy = "look at that version";
+      if (facts.sizeBytes() > 0) {
+        String aside = store.conflictPath(at);
+        store.store(aside, Optional.empty(), facts.sizeBytes(), facts.attributes(), bytes::stream);
+        remedy = "merge it with yours, which is kept as " + store.name(aside);
+      }
+      moveOnTo(newest);
+      throw new MillraceException(
+          ErrorCode.INPUT_CHANGED, "someone else has changed it meanwhile: " + remedy, e);
     }
   }
 
   void close() {
-    if (version != null) {
-      version.close();
-    }
-    Spool changed = spool;
-    if (changed != null) {
-      changed.close();
-    }
+    setContent(null);
   }
 }

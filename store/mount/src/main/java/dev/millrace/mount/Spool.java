@@ -16,7 +16,7 @@ import java.nio.file.Path;
 
 /// The bytes of a file that is being written, on a local disk. The local file has no name, so a
 /// killed mount leaves nothing. Thread-safe.
-final class Spool implements AutoCloseable {
+final class Spool implements FileTree.Handle {
   private final Path folder;
   private final FileChannel channel;
 
@@ -30,7 +30,8 @@ final class Spool implements AutoCloseable {
     }
   }
 
-  void read(ByteBuffer target, long offset) {
+  @Override
+  public void read(ByteBuffer target, long offset) {
     try {
       for (long at = offset; target.hasRemaining(); ) {
         int count = channel.read(target, at);
@@ -44,7 +45,8 @@ final class Spool implements AutoCloseable {
     }
   }
 
-  void write(ByteBuffer source, long offset) {
+  @Override
+  public void write(ByteBuffer source, long offset) {
     try {
       for (long at = offset; source.hasRemaining(); ) {
         at += channel.write(source, at);
@@ -55,7 +57,8 @@ final class Spool implements AutoCloseable {
   }
 
   /// Cuts the bytes off, or adds zeros.
-  void resize(long sizeBytes) {
+  @Override
+  public void resize(long sizeBytes) {
     try {
       if (sizeBytes > channel.size()) {
         write(ByteBuffer.allocate(1), sizeBytes - 1);

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.base.BlockInput;
 import dev.millrace.base.Bytes;
 import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
@@ -27,6 +28,10 @@ import dev.millrace.model.catalog.Precondition;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +45,7 @@ final class StoredFolder {
   /// The keys that one look-up lists. Few other keys lie between `a` and `a/`.
   private static final int LOOKUP_ENTRIES = 8;
 
-  /// A put is repeated when its gateway fails. At worst there are two equal versions.
+  /// A put is repeated when its gateway fails.
   private static final int PUT_ATTEMPTS = 2;
 
   /// An MD5 that no bytes have.
@@ -56,7 +61,8 @@ final class StoredFolder {
     record Folder() implements Found {}
 
     /// One exact version.
-    record File(ObjectRef ref, long sizeBytes, long createdMillis, FileAttributes attributes)
+    record File(
+        ObjectRef ref, String etag, long sizeBytes, long createdMillis, FileAttributes attributes)
         implements Found {}
   }
 
@@ -64,6 +70,7 @@ final class StoredFolder {
   private final BucketName bucket;
   private final String prefix;
   private final Deadline deadline;
+  private final IdSource ids;
   private final Consumer<MoveOperations.Copied> copies;
   private final RecentReads reads = new RecentReads();
 
@@ -73,12 +80,14 @@ final class StoredFolder {
       BucketName bucket,
       String prefix,
       Deadline deadline,
+      IdSource ids,
       Consumer<MoveOperations.Copied> copies) {
     this.copies = copies;
     this.files = files;
     this.bucket = bucket;
     this.prefix = prefix;
     this.deadline = deadline;
+    this.ids = ids;
   }
 
   /// Lists instead of asking for the key, so that a name is found exactly when a listing has it.
@@ -100,10 +109,16 @@ final class StoredFolder {
   }
 
   /// Tells `each` the files and folders in a folder, also those whose names no file can have.
-  void list(String folder, BiConsumer<String, Found> each) {
+  ///
+  /// @return false when it stopped because there are more than `most`
+  boolean list(String folder, int most, BiConsumer<String, Found> each) {
     String head = head(folder);
     ListRequest first = request(head, "/");
+    int count = 0;
     for (Optional<ListRequest> next = Optional.of(first); next.isPresent(); ) {
+      if (count >= most) {
+        return false;
+      }
       ListPage page = page(folder, next.get());
       for (Listed listed : page.entries()) {
         each.accept(listed.key().value().substring(head.length()), file(listed));
@@ -111,8 +126,30 @@ final class StoredFolder {
       for (String inner : page.commonPrefixes()) {
         each.accept(inner.substring(head.length(), inner.length() - 1), new Found.Folder());
       }
+      count += page.entries().size() + page.commonPrefixes().size();
       next = page.next().map(first::from);
     }
+    return true;
+  }
+
+  /// Whether the folder of a path would vanish with that name.
+  boolean isLastInFolder(String path) {
+    String head = head(Names.parent(path));
+    if (head.isEmpty()) {
+      return false;
+    }
+    ListPage page = page(path, request(head, "/").limitedTo(2));
+    return page.entries().stream().allMatch(listed -> listed.key().value().equals(prefix + path))
+        && page.commonPrefixes().stream().allMatch(head(path)::equals);
+  }
+
+  /// Stores a folder as the console and S3 tools do: as an empty object whose key ends with `/`.
+  void storeFolder(String folder) {
+    if (head(folder).getBytes(UTF_8).length > Limits.KEY_BYTES) {
+      throw ENAMETOOLONG.refusal();
+    }
+    PutRequest request = PutRequest.of(bucket, new ObjectKey(head(folder)));
+    send(folder, request, InputStream::nullInputStream);
   }
 
   /// The first files at any depth under a folder.
@@ -138,9 +175,18 @@ final class StoredFolder {
         });
   }
 
+  /// Makes the node keep a version for this reader, which an unversioned bucket would destroy.
+  void retain(Found.File file) {
+    try {
+      read(file, 0, 1, OutputStream.nullOutputStream());
+    } catch (MillraceException _) {
+      // A file that can't be read can still be removed.
+    }
+  }
+
   /// Fails when a put of this path would be refused. Stores nothing: the put has a wrong digest.
   void requireWritable(String path) {
-    PutRequest request = put(path, 0, Optional.of(WRONG_MD5));
+    PutRequest request = put(path, 0, new Precondition.None(), Optional.of(WRONG_MD5));
     try {
       call(path, _ -> files.put(request, InputStream.nullInputStream()));
     } catch (MillraceException e) {
@@ -150,10 +196,61 @@ final class StoredFolder {
     }
   }
 
+  /// Stores a file, unless someone else has changed it. A user who may write but not read can set
+  /// no condition, and has seen no version. Such a put always replaces the file.
+  ///
+  /// @param base the version that it replaces; absent for a new file
   /// @param body opens the bytes from their beginning
+  /// @throws MillraceException PRECONDITION_FAILED
   Found.File store(
-      String path, long sizeBytes, FileAttributes attributes, Supplier<InputStream> body) {
-    PutRequest request = put(path, sizeBytes, Optional.empty()).with(attributes);
+      String path,
+      Optional<Found.File> base,
+      long sizeBytes,
+      FileAttributes attributes,
+      Supplier<InputStream> body) {
+    Function<Precondition, Found.File> storeIf =
+        condition ->
+            send(path, put(path, sizeBytes, condition, Optional.empty()).with(attributes), body);
+    try {
+      return storeIf.apply(
+          base.isPresent()
+              ? new Precondition.Matches(base.get().etag())
+              : new Precondition.Absent());
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.PRECONDITION_FAILED
+          && find(path) instanceof Found.File there
+          && there.attributes().equals(attributes)
+          && hasBytes(there, body.get())) {
+        return there; // An earlier attempt has stored it, and its answer was lost.
+      }
+      if (e.code() != ErrorCode.ACCESS_DENIED || find(path) instanceof Found.File) {
+        throw e;
+      }
+      return storeIf.apply(new Precondition.None());
+    }
+  }
+
+  private static boolean hasBytes(Found.File file, InputStream body) {
+    try {
+      MessageDigest md5 = MessageDigest.getInstance("MD5");
+      body.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), md5));
+      return Text.hex(md5.digest()).equals(file.etag());
+    } catch (IOException | NoSuchAlgorithmException _) {
+      return false;
+    }
+  }
+
+  /// A new path beside a file, for changes that lost against another version. A long name is cut.
+  String conflictPath(String path) {
+    String suffix = ".conflict-" + HexFormat.of().toHexDigits((int) ids.random64());
+    String stem = path;
+    while (isTooLong(stem + suffix) && !stem.isEmpty()) {
+      stem = stem.substring(0, stem.offsetByCodePoints(stem.length(), -1));
+    }
+    return stem + suffix;
+  }
+
+  private Found.File send(String path, PutRequest request, Supplier<InputStream> body) {
     for (int attempt = 1; ; attempt++) {
       try {
         Found.File file =
@@ -206,6 +303,11 @@ final class StoredFolder {
     return written(call(to, _ -> files.copy(file.ref(), bucket, key, Optional.of(attributes))));
   }
 
+  /// INPUT_CHANGED when the key has a newer version.
+  Found.File setAttributes(Found.File file, FileAttributes attributes) {
+    return written(call(path(file), _ -> files.setAttributes(file.ref(), attributes)));
+  }
+
   /// Adds a delete marker. INPUT_CHANGED when the key has a newer version.
   void delete(Found.File file) {
     call(path(file), _ -> files.delete(bucket, file.ref().key(), file.ref().version()));
@@ -213,15 +315,18 @@ final class StoredFolder {
 
   /// The key for a new name.
   ObjectKey key(String path) {
-    String name = path.substring(path.lastIndexOf('/') + 1);
     if (path.indexOf(UNDECODED) >= 0) {
       throw EILSEQ.refusal();
     }
-    if (name.getBytes(UTF_8).length > FuseAdapter.NAME_BYTES
-        || (prefix + path).getBytes(UTF_8).length > Limits.KEY_BYTES) {
+    if (isTooLong(path)) {
       throw ENAMETOOLONG.refusal();
     }
     return new ObjectKey(prefix + path);
+  }
+
+  private boolean isTooLong(String path) {
+    return Names.last(path).getBytes(UTF_8).length > FuseAdapter.NAME_BYTES
+        || (prefix + path).getBytes(UTF_8).length > Limits.KEY_BYTES;
   }
 
   /// How messages name a path.
@@ -229,9 +334,9 @@ final class StoredFolder {
     return Text.printable(bucket + "/" + prefix + path);
   }
 
-  private PutRequest put(String path, long sizeBytes, Optional<Bytes> md5) {
+  private PutRequest put(String path, long sizeBytes, Precondition condition, Optional<Bytes> md5) {
     return new PutRequest(
-        bucket, key(path), Map.of(), new Precondition.None(), Optional.of(sizeBytes), md5, _ -> {});
+        bucket, key(path), Map.of(), condition, Optional.of(sizeBytes), md5, _ -> {});
   }
 
   private String head(String folder) {
@@ -252,10 +357,12 @@ final class StoredFolder {
 
   private Found.File file(Listed listed) {
     ObjectRef ref = new ObjectRef(bucket, listed.key(), Optional.of(listed.version()));
-    return new Found.File(ref, listed.sizeBytes(), listed.createdMillis(), listed.file());
+    return new Found.File(
+        ref, listed.etag(), listed.sizeBytes(), listed.createdMillis(), listed.file());
   }
 
   private static Found.File written(ObjectInfo info) {
-    return new Found.File(info.ref(), info.sizeBytes(), info.createdMillis(), info.file());
+    return new Found.File(
+        info.ref(), info.etag(), info.sizeBytes(), info.createdMillis(), info.file());
   }
 }

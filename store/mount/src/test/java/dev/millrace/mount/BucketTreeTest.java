@@ -23,12 +23,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -90,7 +92,7 @@ final class BucketTreeTest {
           List.copyOf(opened).forEach(this::close);
           assertThat(tree.unsaved()).isEmpty();
           try (BucketTree other = mount()) {
-            assertThat(walk(other, "", false)).isEqualTo(expected(false));
+            assertThat(walk(other, "")).isEqualTo(expected());
           }
         }
       }
@@ -113,6 +115,89 @@ final class BucketTreeTest {
       tree.rename("in", "out");
       assertThat(read(handle)).isEqualTo("kept");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"replaced", "deleted", "created"})
+  void aConflictKeepsBothSidesAndEveryWriterLearnsOfIt(String byOther) {
+    store.objects().createBucket(LAB, BucketSettings.UNVERSIONED);
+    String name = "f".repeat(255);
+    boolean isNew = byOther.equals("created");
+    if (!isNew) {
+      put(name, "old");
+    }
+    try (BucketTree tree = mount()) {
+      try (var one = isNew ? tree.create(name, 0644) : tree.openToWrite(name, true);
+          var two = tree.openToWrite(name, false)) {
+        one.append(bytes("mi"));
+        two.append(bytes("ne"));
+        if (byOther.equals("deleted")) {
+          store.delete(LAB, new ObjectKey("top/" + name));
+        } else {
+          put(name, "theirs");
+        }
+        assertThatThrownBy(one::flush).hasMessageContaining("is kept as");
+        assertThatThrownBy(two::flush).hasMessage("ESTALE");
+        assertThatThrownBy(() -> one.append(bytes("late"))).hasMessage("ESTALE");
+      }
+      Map<String, String> all = walk(tree, "");
+      assertThat(all.remove(name)).isEqualTo(byOther.equals("deleted") ? null : 0644 + " theirs");
+      assertThat(all.values()).containsExactly(0644 + " mine");
+    }
+  }
+
+  @Test
+  void chmodDoesNotHideAVersionThatComesMeanwhile() {
+    store.objects().createBucket(LAB, BucketSettings.VERSIONED);
+    put("f", "old");
+    AtomicBoolean first = new AtomicBoolean(true);
+    catalog.beforeCommand(_ -> {
+      if (first.getAndSet(false)) {
+        put("f", "theirs");
+      }
+    });
+    try (BucketTree tree = mount()) {
+      assertThatThrownBy(() -> tree.setMode("f", 0600)).hasMessageContaining("top/f");
+      assertThat(walk(tree, "")).containsEntry("f", 0644 + " theirs");
+    }
+  }
+
+  @Test
+  void aFolderTimeMovesOnceForEachChangeOfItsNames() {
+    store.objects().createBucket(LAB, BucketSettings.VERSIONED);
+    put("d/a", "");
+    try (BucketTree tree = mount()) {
+      List<Runnable> changes =
+          List.of(
+              () -> tree.create("d/b", 0644).close(),
+              () -> tree.duplicate("d/b", "d/c"),
+              () -> tree.rename("d/c", "d/a"),
+              () -> tree.makeFolder("d/e"),
+              () -> tree.removeFolder("d/e"),
+              () -> tree.remove("d/a"),
+              () -> tree.rename("d/b", "b"),
+              () -> {
+                put("d/theirs/x", "");
+                clock.advanceMillis(1000);
+              });
+      for (Runnable change : changes) {
+        Instant before = tree.stat("d").modified();
+        change.run();
+        Instant after = tree.stat("d").modified();
+        clock.advanceMillis(2000);
+        assertThat(tree.stat("d").modified()).isEqualTo(after).isAfter(before);
+      }
+    }
+  }
+
+  private void put(String path, String text) {
+    store.put(
+        Files.PutRequest.of(LAB, new ObjectKey("top/" + path)),
+        new ByteArrayInputStream(text.getBytes(ISO_8859_1)));
+  }
+
+  private static ByteBuffer bytes(String text) {
+    return ByteBuffer.wrap(text.getBytes(ISO_8859_1));
   }
 
   private BucketTree mount() {
@@ -211,8 +296,7 @@ final class BucketTreeTest {
     }
   }
 
-  /// An unversioned bucket keeps no bytes of a removed file. The hidden name lies at the root, so
-  /// that it keeps no folder from being removed.
+  /// An unversioned bucket keeps no bytes of a removed file.
   private void remove(BucketTree tree, String path) {
     Inode file = files.remove(path);
     if (!versioned) {
@@ -220,7 +304,7 @@ final class BucketTreeTest {
     }
     steps.add("remove " + path);
     if (isOpen(file)) {
-      tree.removeOpen(path, ".fuse_hidden" + steps.size());
+      tree.removeOpen(path, inside(Names.parent(path), ".fuse_hidden" + steps.size()));
     } else {
       tree.remove(path);
     }
@@ -255,7 +339,7 @@ final class BucketTreeTest {
   }
 
   private boolean succeedsIfEmpty(String folder, Runnable call) {
-    if (expected(true).keySet().stream().anyMatch(name -> name.startsWith(folder + "/"))) {
+    if (expected().keySet().stream().anyMatch(name -> name.startsWith(folder + "/"))) {
       assertThatThrownBy(call::run).hasMessage("ENOTEMPTY");
       return false;
     }
@@ -292,30 +376,25 @@ final class BucketTreeTest {
         }
       }
     }
-    assertThat(walk(tree, "", true)).isEqualTo(expected(true));
+    assertThat(walk(tree, "")).isEqualTo(expected());
     opened.forEach(open -> assertThat(read(open.handle)).isEqualTo(open.inode.bytes.toString()));
   }
 
-  /// The store keeps no empty folders, so another mount is compared without folders.
-  private Map<String, String> expected(boolean withFolders) {
+  private Map<String, String> expected() {
     Map<String, String> all = new TreeMap<>();
     files.forEach((path, file) -> all.put(path, file.mode + " " + file.bytes));
-    if (withFolders) {
-      folders.tailSet("", false).forEach(path -> all.put(path, "folder"));
-    }
+    folders.tailSet("", false).forEach(path -> all.put(path, "folder"));
     return all;
   }
 
-  private static Map<String, String> walk(BucketTree tree, String folder, boolean withFolders) {
+  private static Map<String, String> walk(BucketTree tree, String folder) {
     Map<String, String> all = new TreeMap<>();
     tree.list(folder)
         .forEach((name, kind) -> {
           String path = inside(folder, name);
           if (kind == Entry.Kind.FOLDER) {
-            if (withFolders) {
-              all.put(path, "folder");
-            }
-            all.putAll(walk(tree, path, withFolders));
+            all.put(path, "folder");
+            all.putAll(walk(tree, path));
           } else {
             try (FileTree.Handle handle = tree.openToRead(path)) {
               all.put(path, tree.stat(path).mode() + " " + read(handle));

@@ -192,8 +192,51 @@ final class MountTest {
             ./e/moved
             """);
     unmount();
-    assertThat(shell.keys("lab")).containsExactly("e/d/b.txt", "e/moved");
+    assertThat(shell.keys("lab")).containsExactly("e/", "e/d/b.txt", "e/hollow/", "e/moved");
     assertThat(shell.stored("lab", "e/moved")).isEqualTo("one\ntwo\n");
+  }
+
+  @Test
+  void aWriterStartsFromTheNewestVersionWhileAReaderHasAnOlderOne() throws Exception {
+    mount("--write", "lab");
+    Runnable colleague = () -> shell.store("lab", "d/a.txt", "first\ntheirs\n");
+    assertThat(
+            sh(
+                "exec 3< d/a.txt; read -r _ <&3",
+                colleague,
+                "sed -i s/f/F/ d/a.txt; echo mine >> d/a.txt; cat <&3"))
+        .endsWith("Stale file handle\ntheirs\nmine\n");
+    assertThat(shell.stored("lab", "d/a.txt")).isEqualTo("first\ntheirs\nmine\n");
+  }
+
+  @Test
+  void aConflictFailsTheProgramAndNamesItsCopy() throws Exception {
+    mount("--write", "lab");
+    Runnable colleague = () -> shell.store("lab", "d/a.txt", "theirs\n");
+    assertThat(sh("exec 3>> d/a.txt", colleague, "env echo mine >&3; cat d/a.txt d/*.conflict-*"))
+        .endsWith("Stale file handle\ntheirs\nfirst\nmine\n");
+    assertThat(unmount().err()).contains("kept as lab/d/a.txt.conflict-");
+  }
+
+  @Test
+  void hardLinksFallocateAndRemovingTheFolderOfAnOpenFile() throws Exception {
+    mount("--write", "lab");
+    assertThat(
+            sh(
+                """
+                mkdir ../t; echo one > ../t/a; ln ../t/a ../t/b; tar -C .. -c t | tar -x; cat t/a t/b
+                test t/a -ef t/b && echo same; echo two >> t/b; test t/a -ef t/b || cat t/a
+                fallocate -l 6 t/a; fallocate -n -l 99 t/a; fallocate -p -o 1 -l 1 t/a; od -An -tx1 t/a
+                python3 -c '
+                import os, shutil
+                file = os.open("t/b", os.O_RDWR)
+                shutil.rmtree("t")
+                os.write(file, b"O"); os.ftruncate(file, 3); os.fsync(file)
+                print(os.pread(file, 9, 0), os.listdir())'
+                """))
+        .isEqualTo("one\none\nsame\none\n 6f 00 65 0a 00 00\nb'One' ['d']\n");
+    assertThat(unmount()).extracting("status", "err").containsExactly(0, "");
+    assertThat(shell.keys("lab")).containsExactly("d/a.txt");
   }
 
   @Test

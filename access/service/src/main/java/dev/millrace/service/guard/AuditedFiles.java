@@ -127,6 +127,13 @@ final class AuditedFiles implements Files {
   }
 
   @Override
+  public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
+    ObjectInfo copy = files.setAttributes(current, file);
+    trail.worked(Event.copy(current, copy.ref()));
+    return copy;
+  }
+
+  @Override
   public ObjectInfo restore(ObjectRef earlier, VersionId current) {
     ObjectInfo version = files.restore(earlier, current);
     trail.worked("restore", earlier);

@@ -130,6 +130,12 @@ final class UserFiles implements Files {
   }
 
   @Override
+  public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
+    ObjectRef ref = rights.require(Right.WRITE, rights.require(Right.READ, current));
+    return censored(() -> files.setAttributes(ref, file));
+  }
+
+  @Override
   public ObjectInfo restore(ObjectRef earlier, VersionId current) {
     ObjectRef ref = rights.require(Right.WRITE, rights.require(Right.READ, earlier));
     return censored(() -> files.restore(ref, current));

@@ -170,13 +170,39 @@ final class RemoteFiles implements Files {
   @Override
   public ObjectInfo copy(
       ObjectRef source, BucketName bucket, ObjectKey key, Optional<FileAttributes> file) {
+    return copy(path("copy"), source, bucket, key, file);
+  }
+
+  private ObjectInfo copy(
+      Target route,
+      ObjectRef source,
+      BucketName bucket,
+      ObjectKey key,
+      Optional<FileAttributes> file) {
     JsonObject body =
         new JsonObject()
             .with("source", VersionJson.ref(source))
             .with("bucket", bucket.value())
             .with("key", key.value());
     file.ifPresent(attributes -> body.with("file", FileJson.of(attributes)));
-    return VersionJson.object(api.json(Call.of("POST", path("copy")), body));
+    return VersionJson.object(api.json(Call.of("POST", route), body));
+  }
+
+  @Override
+  public ObjectInfo setAttributes(ObjectRef current, FileAttributes file) {
+    try {
+      return copy(
+          path("copy").with("ifCurrent", "true"),
+          current,
+          current.bucket(),
+          current.key(),
+          Optional.of(file));
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.INVALID_ARGUMENT) {
+        throw e;
+      }
+      return Files.super.setAttributes(current, file); // An older node refuses the parameter.
+    }
   }
 
   @Override

@@ -74,6 +74,30 @@ final class FuseStoriesTest {
   }
 
   @Test
+  void gitAndPythonWorkAcrossMounts() throws Exception {
+    try (UpNode _ = UpNode.start(cli)) {
+      sh(cli, "$MILLRACE mb lab");
+      try (Mounted _ = Mounted.start(cli, "--write", "lab")) {
+        sh(
+            cli,
+            """
+            set -e; cd m; git init -q fresh; git init -q work; cd work
+            python3 -c '
+            for name in "one", "two":
+                with open(name + ".py", "w") as module: module.write("pass")
+                __import__(name)'
+            git add *.py; git -c user.name=test -c user.email=test@localhost commit -qm first
+            git gc -q; git clone -q . ../clone
+            """);
+      }
+      try (Mounted _ = Mounted.start(cli, "lab")) {
+        sh(cli, "for one in fresh work clone; do git --git-dir m/$one/.git fsck || exit; done");
+      }
+      sh(cli, "$MILLRACE get lab/fresh/ -o back/ && git --git-dir back/.git fsck");
+    }
+  }
+
+  @Test
   void withoutFuseTheFilesAreCopiedAndDoctorSaysSo() throws Exception {
     String script = "mount --bind /dev/null /dev/fuse && exec \"$@\"";
     Cli bare = cli.wrappedBy("unshare", "--mount", "sh", "-c", script, "sh");

@@ -1,0 +1,107 @@
+package dev.millrace.mount;
+
+import static dev.millrace.mount.Errno.ESTALE;
+
+import java.nio.ByteBuffer;
+
+/// The handles of a [BucketTree]. Each ends one use of its [OpenFile] when it is closed.
+final class FileHandles {
+  private FileHandles() {}
+
+  /// A file that was opened only to read.
+  record Reading(OpenFile file, LocalNames local) implements FileTree.Handle {
+    @Override
+    public Entry stat() {
+      return file.entry();
+    }
+
+    @Override
+    public void read(ByteBuffer target, long offset) {
+      file.read(target, offset);
+    }
+
+    @Override
+    public void sync() {
+      file.store();
+    }
+
+    @Override
+    public void close() {
+      local.release(file);
+    }
+  }
+
+  /// A file that was opened for changes. It takes none after the file has moved on to someone
+  /// else's version. Thread-safe.
+  static final class Writing implements FileTree.Handle {
+    private final OpenFile file;
+    private final LocalNames local;
+    private final long generation;
+    private volatile boolean wrote;
+
+    /// @param generation what [OpenFile#addWriter] returned
+    Writing(OpenFile file, LocalNames local, long generation) {
+      this.file = file;
+      this.local = local;
+      this.generation = generation;
+    }
+
+    @Override
+    public Entry stat() {
+      return file.entry();
+    }
+
+    @Override
+    public void read(ByteBuffer target, long offset) {
+      file.read(target, offset);
+    }
+
+    @Override
+    public void write(ByteBuffer source, long offset) {
+      change(() -> file.write(source, offset));
+    }
+
+    @Override
+    public void append(ByteBuffer source) {
+      change(() -> file.write(source, stat().sizeBytes()));
+    }
+
+    @Override
+    public void resize(long sizeBytes) {
+      change(() -> file.resize(sizeBytes));
+    }
+
+    private void change(Runnable change) {
+      if (!file.runIn(generation, change)) {
+        throw ESTALE.refusal();
+      }
+      wrote = true;
+    }
+
+    @Override
+    public void flush() {
+      save(file::flush);
+    }
+
+    @Override
+    public void sync() {
+      save(file::store);
+    }
+
+    /// Every writer learns of a conflict, also when the `close` of another process has found it.
+    private void save(Runnable save) {
+      if (!file.runIn(generation, save) && wrote) {
+        throw ESTALE.refusal();
+      }
+    }
+
+    @Override
+    public void close() {
+      try {
+        file.removeWriter();
+      } finally {
+        local.release(file);
+      }
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package dev.millrace.mount;
+
+import dev.millrace.base.Recent;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// The inode numbers of a mount that can be changed. Those of libfuse differ for the two names of a
+/// hard link, and `git clone` refuses that. Thread-safe.
+///
+/// A name's *slot* is a hash of the name and of its folder's number. The slot is also its number,
+/// unless the name was renamed or removed. So only changes need memory, and the files in a renamed
+/// folder keep their numbers.
+final class InodeNumbers {
+  private static final int MOST_CHANGES = 100_000;
+  private static final long ROOT = 1;
+
+  private final FileTree tree;
+  private final AtomicLong lastFresh = new AtomicLong(ROOT);
+  private final Recent<Long, Long> bySlot = new Recent<>(MOST_CHANGES);
+
+  /// The path from which a hard link was made, by the link's own number.
+  private final Recent<Long, String> linkSources = new Recent<>(MOST_CHANGES);
+
+  InodeNumbers(FileTree tree) {
+    this.tree = tree;
+  }
+
+  /// A hard link has the number of its source until one of the two changes.
+  long of(String path) {
+    long own = own(path);
+    Optional<String> source = linkSources.get(own);
+    if (source.isPresent() && areAlike(source.get(), path)) {
+      return own(source.get());
+    }
+    linkSources.remove(own);
+    return own;
+  }
+
+  private boolean areAlike(String one, String other) {
+    try {
+      return tree.stat(one).equals(tree.stat(other));
+    } catch (Errno.Refusal _) {
+      return false;
+    }
+  }
+
+  void linked(String from, String to) {
+    linkSources.put(own(to), linkSources.get(own(from)).orElse(from));
+  }
+
+  void renamed(String from, String to) {
+    bySlot.put(slot(to), own(from));
+    removed(from);
+  }
+
+  /// The next file with this name gets another number.
+  void removed(String path) {
+    bySlot.put(slot(path), lastFresh.incrementAndGet());
+  }
+
+  private long own(String path) {
+    if (path.isEmpty()) {
+      return ROOT;
+    }
+    long slot = slot(path);
+    return bySlot.get(slot).orElse(slot);
+  }
+
+  private long slot(String path) {
+    return Names.hash(own(Names.parent(path)) + "/" + Names.last(path));
+  }
+}

@@ -1,0 +1,111 @@
+package dev.millrace.mount;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.util.List;
+import org.cryptomator.jfuse.api.Fuse;
+
+/// Completes the `struct fuse_operations` that jFUSE has filled, before it is mounted.
+///
+/// jFUSE has no `link` and no `fallocate`. It also crashes on a null path, which libfuse passes for
+/// an open file whose folder was removed. Such calls get [FuseAdapter#NO_PATH] instead.
+@SuppressWarnings("restricted") // the launcher allows native access
+final class OperationTable {
+  /// A function of the structure, whose order is a part of libfuse's binary interface.
+  private record Slot(int index, FunctionDescriptor signature) {
+    /// @param further the parameters after the path
+    static Slot of(int index, MemoryLayout... further) {
+      return new Slot(
+          index, FunctionDescriptor.of(JAVA_INT, ADDRESS).appendArgumentLayouts(further));
+    }
+  }
+
+  private static final Slot LINK = Slot.of(8, ADDRESS);
+  private static final Slot FALLOCATE = Slot.of(39, JAVA_INT, JAVA_LONG, JAVA_LONG, ADDRESS);
+
+  private static final List<Slot> WITH_OPTIONAL_PATH =
+      List.of(
+          Slot.of(0, ADDRESS, ADDRESS), // getattr
+          Slot.of(9, JAVA_INT, ADDRESS), // chmod
+          Slot.of(10, JAVA_INT, JAVA_INT, ADDRESS), // chown
+          Slot.of(11, JAVA_LONG, ADDRESS), // truncate
+          Slot.of(13, ADDRESS, JAVA_LONG, JAVA_LONG, ADDRESS), // read
+          Slot.of(14, ADDRESS, JAVA_LONG, JAVA_LONG, ADDRESS), // write
+          Slot.of(16, ADDRESS), // flush
+          Slot.of(17, ADDRESS), // release
+          Slot.of(18, JAVA_INT, ADDRESS), // fsync
+          Slot.of(24, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS, JAVA_INT), // readdir
+          Slot.of(32, ADDRESS, ADDRESS)); // utimens
+
+  /// Of `fh` in `struct fuse_file_info`.
+  private static final long HANDLE_OFFSET = 16;
+
+  private final FuseAdapter adapter;
+  private final MemorySegment table;
+  private final Arena arena;
+  private final MemorySegment noPath;
+
+  private OperationTable(Fuse fuse, FuseAdapter adapter) throws ReflectiveOperationException {
+    var fields = MethodHandles.privateLookupIn(Fuse.class, MethodHandles.lookup());
+    this.adapter = adapter;
+    this.table =
+        (MemorySegment)
+            fields.findVarHandle(Fuse.class, "fuseOperationsStruct", MemorySegment.class).get(fuse);
+    this.arena = (Arena) fields.findVarHandle(Fuse.class, "fuseArena", Arena.class).get(fuse);
+    this.noPath = arena.allocateFrom(FuseAdapter.NO_PATH);
+  }
+
+  static void complete(Fuse fuse, FuseAdapter adapter) {
+    try {
+      new OperationTable(fuse, adapter).fill();
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this version of jFUSE has another table of operations", e);
+    }
+  }
+
+  private void fill() throws ReflectiveOperationException {
+    var own = MethodHandles.lookup();
+    set(LINK, own.bind(this, "link", LINK.signature().toMethodType()));
+    set(FALLOCATE, own.bind(this, "fallocate", FALLOCATE.signature().toMethodType()));
+    MethodHandle orNoPath =
+        own.bind(this, "orNoPath", MethodType.methodType(MemorySegment.class, MemorySegment.class));
+    for (Slot slot : WITH_OPTIONAL_PATH) {
+      MethodHandle original =
+          Linker.nativeLinker()
+              .downcallHandle(table.getAtIndex(ADDRESS, slot.index()), slot.signature());
+      set(slot, MethodHandles.filterArguments(original, 0, orNoPath));
+    }
+  }
+
+  private void set(Slot slot, MethodHandle function) {
+    table.setAtIndex(
+        ADDRESS, slot.index(), Linker.nativeLinker().upcallStub(function, slot.signature(), arena));
+  }
+
+  MemorySegment orNoPath(MemorySegment path) {
+    return path.address() == 0 ? noPath : path;
+  }
+
+  int link(MemorySegment from, MemorySegment to) {
+    return adapter.hardLink(text(from), text(to));
+  }
+
+  int fallocate(MemorySegment path, int mode, long offset, long length, MemorySegment file) {
+    long handle = file.reinterpret(HANDLE_OFFSET + Long.BYTES).get(JAVA_LONG, HANDLE_OFFSET);
+    return adapter.fallocate(text(path), mode, offset, length, handle);
+  }
+
+  private String text(MemorySegment path) {
+    return orNoPath(path).reinterpret(Integer.MAX_VALUE).getString(0);
+  }
+}
