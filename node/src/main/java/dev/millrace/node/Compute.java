@@ -10,6 +10,7 @@ import dev.millrace.content.ContentStore;
 import dev.millrace.foreign.ForeignHost;
 import dev.millrace.home.Home;
 import dev.millrace.home.config.NodeConfig;
+import dev.millrace.model.task.Resources;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.LocalWorkers;
 import dev.millrace.net.Periodic;
@@ -24,6 +25,7 @@ import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.executable.LocalPrograms;
 import dev.millrace.worker.executable.ShippedFiles;
 import dev.millrace.worker.plugin.Plugins;
+import dev.millrace.worker.reserve.MachineReservations;
 import dev.millrace.worker.view.Views;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +41,7 @@ final class Compute implements AutoCloseable {
   private final IdSource ids;
   private final Clock clock;
   private final int slots;
+  private final Resources capacity;
   private final Plugins plugins;
   private final BubblewrapSandbox sandbox;
   private final Views views;
@@ -49,6 +52,7 @@ final class Compute implements AutoCloseable {
     this.ids = ids;
     this.clock = clock;
     this.slots = Slots.ofThisProcess().configured(config.slots());
+    this.capacity = config.capacity();
     List<Path> secret = Stream.concat(Stream.of(home.folder()), config.disks().stream()).toList();
     this.sandbox =
         new BubblewrapSandbox(
@@ -103,7 +107,7 @@ final class Compute implements AutoCloseable {
   Local start(Catalog catalog, ContentStore content, Closing closing) {
     var data = new CatalogTaskData.Source(catalog, content, ids);
     LocalPrograms programs = programs(plugins.instructions());
-    LocalWorker worker = closing.add(new LocalWorker(data, programs, home.node(), slots, clock));
+    LocalWorker worker = closing.add(worker(data, programs));
     var workers = new LocalWorkers();
     var _ = workers.add(worker);
     Balancer balancer =
@@ -115,7 +119,17 @@ final class Compute implements AutoCloseable {
 
   /// Starts a worker for the balancers of a cluster. The caller closes it.
   LocalWorker worker(TaskData.Source data) {
-    return new LocalWorker(data, programs(), home.node(), slots, clock);
+    return worker(data, programs());
+  }
+
+  private LocalWorker worker(TaskData.Source data, LocalPrograms programs) {
+    return new LocalWorker(
+        data,
+        programs,
+        home.node(),
+        slots,
+        clock,
+        MachineReservations.open(capacity, home.folder()));
   }
 
   /// All that this node can run.

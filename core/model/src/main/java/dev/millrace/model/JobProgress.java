@@ -16,7 +16,7 @@ import java.util.Optional;
 /// @param stall names a task that has read nothing for a minute
 /// @param outputBytes the bytes at the beginning of the answer that can be read already. For an
 ///   answer that consists of files: all bytes, once they are published
-/// @param spread absent on one machine
+/// @param spread absent on one machine, except while the job waits for memory or cores
 /// @param notes how the inputs of a command were cut, for people. The balancer that ran the job has
 ///   them from its end on. The answer to a request says which outputs were up to date
 public record JobProgress(

@@ -11,6 +11,9 @@ import java.util.Optional;
 /// @param restriction one sentence that names the workers that can run it, unless all can
 public record JobSpread(
     List<NodeWork> nodes, int slots, Optional<String> waiting, Optional<String> restriction) {
+  /// Begins the reason of a job that waits for memory or cores.
+  public static final String NO_ROOM = "other commands leave no room for ";
+
   public JobSpread {
     nodes = List.copyOf(nodes);
   }

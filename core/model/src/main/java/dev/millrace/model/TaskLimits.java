@@ -70,6 +70,12 @@ public record TaskLimits(
     return new TaskLimits(memoryBytes, processes, milliCores, scratchBytes, bytes, timeMillis);
   }
 
+  /// The same limits with no more memory than `bytes`.
+  public TaskLimits withMemoryAtMost(long bytes) {
+    return new TaskLimits(
+        Math.min(memoryBytes, bytes), processes, milliCores, scratchBytes, outputBytes, timeMillis);
+  }
+
   /// All limits except the number of cores, multiplied by `factor`.
   public TaskLimits times(int factor) {
     return new TaskLimits(

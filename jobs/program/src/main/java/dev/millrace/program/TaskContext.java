@@ -55,6 +55,11 @@ public interface TaskContext {
   /// after an attempt that reached a limit.
   int limitFactor();
 
+  /// The most memory that a command of this attempt may get, whatever [#limitFactor] allows.
+  default long reservedMemoryBytes() {
+    return Long.MAX_VALUE;
+  }
+
   /// Adds to the log that the program writes for people. The last 64 KiB are kept, and `millrace
   /// logs` shows them. Other threads than the task's may call this, too.
   void log(byte[] source, int offset, int length);

@@ -36,6 +36,7 @@ final class BwrapOptions {
     options.addAll(view.options());
     options.addAll(List.of("--ro-bind", shown.passwd().toString(), "/etc/passwd"));
     options.addAll(List.of("--ro-bind", shown.group().toString(), "/etc/group"));
+    options.addAll(List.of("--ro-bind", shown.hosts().toString(), "/etc/hosts"));
     add(options, "--proc /proc --dev /dev");
     long scratch = order.limits().scratchBytes();
     add(options, temporary("/dev/shm", Math.min(scratch, MOST_SHARED_MEMORY_BYTES)));

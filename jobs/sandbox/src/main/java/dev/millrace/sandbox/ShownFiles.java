@@ -36,6 +36,7 @@ final class ShownFiles {
 
   private static final String PASSWD =
       "user:x:" + RunAs.INSIDE + ":" + RunAs.INSIDE + "::/tmp:/bin/sh\n";
+  private static final String HOSTS = "127.0.0.1 localhost sandbox\n::1 localhost\n";
   private static final String GROUP = "user:x:" + RunAs.INSIDE + ":\n";
 
   private final Path folder;
@@ -67,6 +68,8 @@ final class ShownFiles {
     ShownFiles files = new ShownFiles(folder, copies);
     Files.writeString(files.passwd(), PASSWD);
     Files.writeString(files.group(), GROUP);
+    Files.writeString(files.hosts(), HOSTS);
+    files.open(files.hosts(), "r--r-----");
     files.open(files.passwd(), "r--r-----");
     files.open(files.group(), "r--r-----");
     files.open(folder, "rwx--x---");
@@ -97,6 +100,10 @@ final class ShownFiles {
 
   Path passwd() {
     return folder.resolve("passwd");
+  }
+
+  Path hosts() {
+    return folder.resolve("hosts");
   }
 
   Path group() {

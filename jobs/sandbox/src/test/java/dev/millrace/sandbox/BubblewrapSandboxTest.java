@@ -186,6 +186,12 @@ final class BubblewrapSandboxTest {
   }
 
   @Test
+  void localhostAndTheOwnNameResolve() {
+    Outcome outcome = run(sandbox, "getent ahosts localhost; getent hosts $(uname -n)");
+    assertThat(outcome.out()).containsPattern("127.0.0.1 +STREAM").contains("localhost sandbox");
+  }
+
+  @Test
   void whatIsWrittenToScratchCountsAsMemory() {
     long limit = 32L << 20;
     SandboxLimits limits = new SandboxLimits(limit, 32, 2, 256L << 20, 60_000);

@@ -8,7 +8,9 @@ import dev.millrace.model.Evidence;
 import dev.millrace.model.JobId;
 import dev.millrace.model.NodeId;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
 import dev.millrace.model.TaskResult;
+import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.TaskOrder;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
@@ -18,6 +20,7 @@ import dev.millrace.program.StoredFile;
 import dev.millrace.program.TaskContext;
 import dev.millrace.worker.data.DataFile;
 import dev.millrace.worker.data.TaskData;
+import dev.millrace.worker.reserve.Reservations;
 import dev.millrace.worker.slice.Pipeline;
 import dev.millrace.worker.slice.SliceGate;
 import java.io.IOException;
@@ -32,8 +35,9 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One attempt of one task. It waits at the gate for a slot, computes in it, and gives it up when
-/// it is the turn of another attempt. After computing, it waits for disks without a slot.
+/// One attempt of one task. A command first waits for its memory and cores. Then it waits at the
+/// gate for a slot, computes in it, and gives it up when it is the turn of another attempt. After
+/// computing, it waits for disks without a slot.
 ///
 /// It is cancelled by a flag that reading, writing and [TaskContext#check] look at. The thread is
 /// not interrupted. When it does not return from a plug-in, the attempt ends without it.
@@ -55,7 +59,8 @@ final class LocalAttempt implements Runnable {
       ToolShed tools,
       TaskThreads threads,
       Assistants assistants,
-      Semaphore ending) {}
+      Semaphore ending,
+      Reservations reservations) {}
 
   private final TaskOrder order;
   private final JobHere job;
@@ -67,6 +72,7 @@ final class LocalAttempt implements Runnable {
   private volatile boolean cancelled;
   private volatile Consumer<MillraceException> cancelListener = _ -> {};
   private volatile boolean givenUp;
+  private volatile boolean waitsForRoom;
   private volatile long bytesRead;
 
   /// @param reports hears of the attempt, with its order
@@ -96,7 +102,7 @@ final class LocalAttempt implements Runnable {
   }
 
   TaskStatus status() {
-    return new TaskStatus(order.attempt(), bytesRead, pipeline.slot());
+    return new TaskStatus(order.attempt(), bytesRead, pipeline.slot(), waitsForRoom);
   }
 
   void bytesRead(long bytes) {
@@ -131,7 +137,7 @@ final class LocalAttempt implements Runnable {
   /// Runs the task and reports how it ended.
   @Override
   public void run() {
-    Optional<Computed> computed = attempt(this::computeInSlot);
+    Optional<Computed> computed = attempt(this::computeWithReservation);
     if (computed.isEmpty()) {
       return;
     }
@@ -206,6 +212,29 @@ final class LocalAttempt implements Runnable {
           order.task(),
           e.getMessage());
     }
+  }
+
+  /// A suspended command keeps its memory, so the reservation outlasts its turns in the slots.
+  private Computed computeWithReservation() throws IOException {
+    if (!(order.job().program() instanceof Program.Executable)) {
+      return computeInSlot();
+    }
+    try (var _ = parts.reservations().reserve(demand(), this::noteWait)) {
+      waitsForRoom = false;
+      return computeInSlot();
+    }
+  }
+
+  private Resources demand() {
+    return parts
+        .reservations()
+        .capacity()
+        .shareFor(order.job().options().limits().times(order.tried().limitFactor()));
+  }
+
+  private void noteWait() {
+    waitsForRoom = true;
+    check();
   }
 
   private Computed computeInSlot() throws IOException {
@@ -334,6 +363,11 @@ final class LocalAttempt implements Runnable {
     @Override
     public int inputs() {
       return order.job().inputs();
+    }
+
+    @Override
+    public long reservedMemoryBytes() {
+      return demand().memoryBytes();
     }
 
     @Override

@@ -20,6 +20,7 @@ import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.Worker;
 import dev.millrace.worker.data.TaskData;
 import dev.millrace.worker.executable.LocalPrograms;
+import dev.millrace.worker.reserve.Reservations;
 import dev.millrace.worker.slice.CpuTime;
 import dev.millrace.worker.slice.SliceGate;
 import java.util.List;
@@ -57,10 +58,21 @@ public final class LocalWorker implements Worker {
   private volatile LongSupplier scratchBytes = () -> Long.MAX_VALUE;
   private volatile Optional<WorkerOffer> fixedOffer = Optional.empty();
 
+  /// A worker that reserves nothing for its commands.
+  public LocalWorker(
+      TaskData.Source data, LocalPrograms programs, NodeId node, int slots, Clock clock) {
+    this(data, programs, node, slots, clock, Reservations.NONE);
+  }
+
   /// @param node named in task results
   /// @param slots usually the number of cores
   public LocalWorker(
-      TaskData.Source data, LocalPrograms programs, NodeId node, int slots, Clock clock) {
+      TaskData.Source data,
+      LocalPrograms programs,
+      NodeId node,
+      int slots,
+      Clock clock,
+      Reservations reservations) {
     this.slots = slots;
     this.programs = programs;
     this.tools = new ToolShed(slots);
@@ -77,7 +89,8 @@ public final class LocalWorker implements Worker {
             tools,
             threads,
             new Assistants(gate, threads, slots),
-            new Semaphore(slots * ENDING_PER_SLOT));
+            new Semaphore(slots * ENDING_PER_SLOT),
+            reservations);
   }
 
   /// Makes it a worker of a cluster, whose offer says what its machine has. The suppliers are asked
@@ -97,7 +110,14 @@ public final class LocalWorker implements Worker {
     NodeId node = parts.node();
     return fixedOffer.orElseGet(() ->
         new WorkerOffer(
-            node, node, slots, slots * PLACES_PER_SLOT, equipment.get(), scratchBytes.getAsLong()));
+            node,
+            node,
+            slots,
+            slots * PLACES_PER_SLOT,
+            equipment.get(),
+            scratchBytes.getAsLong(),
+            Optional.empty(),
+            parts.reservations().capacity()));
   }
 
   @Override

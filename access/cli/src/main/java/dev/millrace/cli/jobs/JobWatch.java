@@ -3,12 +3,15 @@ package dev.millrace.cli.jobs;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
 import dev.millrace.cli.command.Session;
+import dev.millrace.cli.show.Printable;
 import dev.millrace.cli.show.Progress;
 import dev.millrace.client.Jobs;
 import dev.millrace.model.JobId;
 import dev.millrace.model.JobProgress;
+import dev.millrace.model.JobSpread;
 import dev.millrace.model.Remaining;
 import java.time.Duration;
+import java.util.List;
 
 /// Shows the progress of a job on its own thread, until the job has ended or this is closed.
 final class JobWatch implements AutoCloseable {
@@ -17,10 +20,13 @@ final class JobWatch implements AutoCloseable {
   private final Jobs jobs;
   private final JobId id;
   private final Progress progress;
+  private final Session session;
   private final Thread thread;
+  private boolean toldOfWait;
   private volatile boolean closed;
 
-  JobWatch(Jobs jobs, JobId id, Progress progress) {
+  JobWatch(Jobs jobs, JobId id, Progress progress, Session session) {
+    this.session = session;
     this.jobs = jobs;
     this.id = id;
     this.progress = progress;
@@ -54,11 +60,21 @@ final class JobWatch implements AutoCloseable {
 
   private void show(JobProgress now) {
     progress.remaining(now.remaining().map(Remaining::millis));
-    now.spread().ifPresent(spread -> progress.facts(JobText.facts(now, spread)));
+    progress.facts(now.spread().map(spread -> JobText.facts(now, spread)).orElse(List.of()));
+    now.spread().flatMap(JobSpread::waiting).ifPresent(this::tellOfWait);
     progress.at(
         now.inputBytesDone(),
         now.inputBytesTotal(),
         now.stall().orElseGet(() -> JobText.note(now)));
+  }
+
+  /// A wait for room can take hours, so it is told also where no progress is shown.
+  private void tellOfWait(String why) {
+    if (!toldOfWait && why.startsWith(JobSpread.NO_ROOM)) {
+      toldOfWait = true;
+      progress.close(); // ends the line of the bar, which begins again below
+      session.remark("job " + id + " waits: " + Printable.of(why) + ": it goes on when they end");
+    }
   }
 
   @Override

@@ -54,7 +54,7 @@ public final class RetryCommand implements Command {
   private static void await(Jobs jobs, JobId id, Session session) {
     try (Terminal.Registration _ =
             session.terminal().interrupts().on(() -> JobWatch.cancel(jobs, id, session));
-        JobWatch _ = new JobWatch(jobs, id, session.progress("run", false))) {
+        JobWatch _ = new JobWatch(jobs, id, session.progress("run", false), session)) {
       RunOutput.Published.await(jobs, id);
     }
   }

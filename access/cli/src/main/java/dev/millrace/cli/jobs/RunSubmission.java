@@ -149,7 +149,7 @@ final class RunSubmission {
                   && session.terminal().surroundings().outIsTerminal().getAsBoolean()
               ? new RunOutput.Standard(progress.endingBefore(out))
               : sink;
-      try (JobWatch _ = new JobWatch(jobs, id, progress)) {
+      try (JobWatch _ = new JobWatch(jobs, id, progress, session)) {
         target.receive(jobs, id, session);
       } catch (RuntimeException e) {
         if (session.millrace().remote()

@@ -203,7 +203,7 @@ public final class VerifyCommand implements Command {
     JobProgress progress = started;
     try (Terminal.Registration _ =
             session.terminal().interrupts().on(() -> JobWatch.cancel(jobs, id, session));
-        JobWatch _ = new JobWatch(jobs, id, session.progress("verify", false))) {
+        JobWatch _ = new JobWatch(jobs, id, session.progress("verify", false), session)) {
       while (!progress.job().state().ended()) {
         if (session.stop().requested()) {
           jobs.cancel(id);

@@ -87,8 +87,7 @@ public final class Progress implements AutoCloseable {
               .setInitialMax(totalBytes)
               .setUpdateIntervalMillis(style.redrawn() ? REDRAW_MILLIS : LINE_MILLIS)
               .setConsumer(consumer())
-              .setRenderer((state, columns) ->
-                  fit(facts.isEmpty() ? render(state) : renderFacts(state, columns), columns));
+              .setRenderer((state, columns) -> fit(renderFacts(state, columns), columns));
       // Facts also change while no byte is processed.
       bar = (facts.isEmpty() ? builder : builder.continuousUpdate()).build();
     }
@@ -121,6 +120,9 @@ public final class Progress implements AutoCloseable {
 
   private String renderFacts(ProgressState state, int columns) {
     List<String> all = facts;
+    if (all.isEmpty()) {
+      return render(state);
+    }
     long percent = state.getCurrent() * 100 / Math.max(1, state.getMax());
     StringBuilder line =
         new StringBuilder(

@@ -117,6 +117,20 @@ enum ConfigKey {
       0,
       1024,
       "The number of tasks that run at the same time; 0 for one per processor, or as many as [fit into memory](install.md#memory)."),
+  COMMAND_MEMORY(
+      "compute.memory",
+      Unit.BYTES,
+      "0",
+      0,
+      64 * ByteUnits.TIB,
+      "The memory that all commands on this machine may [reserve](programs.md#memory-and-cores) together; 0 for nine tenths of it."),
+  COMMAND_CORES(
+      "compute.cores",
+      Unit.COUNT,
+      "0",
+      0,
+      4096,
+      "The cores that all commands on this machine may reserve together; 0 for all its processors."),
   SANDBOX_FOLDERS(
       "compute.sandbox-folders",
       Unit.PATHS,

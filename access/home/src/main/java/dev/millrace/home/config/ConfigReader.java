@@ -17,6 +17,7 @@ import dev.millrace.cluster.alert.Webhook;
 import dev.millrace.gateway.Site;
 import dev.millrace.http.Proxies;
 import dev.millrace.http.tls.KeyFiles;
+import dev.millrace.model.task.Resources;
 import dev.millrace.signin.SignInKey;
 import dev.millrace.signin.SignInSettings;
 import java.io.IOException;
@@ -178,6 +179,9 @@ public final class ConfigReader {
         number(ConfigKey.HEAD_ROOM),
         number(ConfigKey.VOLUME_SIZE),
         (int) number(ConfigKey.SLOTS),
+        new Resources(
+            number(ConfigKey.COMMAND_MEMORY),
+            (int) number(ConfigKey.COMMAND_CORES) * Resources.ONE_CORE),
         paths(ConfigKey.SANDBOX_FOLDERS),
         Duration.ofDays(number(ConfigKey.SCRUB_EVERY)),
         number(ConfigKey.SCRUB_RATE),

@@ -1,6 +1,7 @@
 package dev.millrace.home.config;
 
 import dev.millrace.cluster.alert.AlertChannel;
+import dev.millrace.model.task.Resources;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.List;
 /// @param headRoomBytes kept free on every disk; 0 for the default share of the disk
 /// @param volumeBytes a volume is sealed at this size
 /// @param slots tasks that run at the same time; 0 for as many as suit the machine
+/// @param capacity what commands may reserve; 0 for what the machine has
 /// @param sandboxFolders folders that commands can read
 /// @param scrubEvery every chunk is verified once in this time
 /// @param scrubBytesPerSecond the rate of scrubbing
@@ -27,6 +29,7 @@ public record NodeConfig(
     long headRoomBytes,
     long volumeBytes,
     int slots,
+    Resources capacity,
     List<Path> sandboxFolders,
     Duration scrubEvery,
     long scrubBytesPerSecond,

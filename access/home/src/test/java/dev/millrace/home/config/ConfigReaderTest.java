@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.MillraceException;
+import dev.millrace.model.task.Resources;
 import dev.millrace.signin.SignInKey;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -64,6 +65,7 @@ final class ConfigReaderTest {
                 ByteUnits.GIB,
                 128 * ByteUnits.MIB,
                 4,
+                new Resources(0, 0),
                 List.of(),
                 Duration.ofDays(3),
                 64 * ByteUnits.MIB,

@@ -17,6 +17,7 @@ import java.util.Optional;
 ///   turns with the others. A worker with 0 places gets no new task, and ends those that it has.
 /// @param scratchBytes free on the disk where its programs write
 /// @param volunteer present when a volunteer computes its tasks
+/// @param capacity what the commands on its machine may reserve together
 public record WorkerOffer(
     NodeId node,
     NodeId host,
@@ -24,7 +25,8 @@ public record WorkerOffer(
     int places,
     Equipment equipment,
     long scratchBytes,
-    Optional<VolunteerId> volunteer) {
+    Optional<VolunteerId> volunteer,
+    Resources capacity) {
   /// The most slots and the most places of a worker.
   public static final int PLACES = 1 << 14;
 
@@ -35,6 +37,18 @@ public record WorkerOffer(
         slots,
         places,
         scratchBytes);
+  }
+
+  /// The offer of a worker that reserves nothing.
+  public WorkerOffer(
+      NodeId node,
+      NodeId host,
+      int slots,
+      int places,
+      Equipment equipment,
+      long scratchBytes,
+      Optional<VolunteerId> volunteer) {
+    this(node, host, slots, places, equipment, scratchBytes, volunteer, Resources.UNLIMITED);
   }
 
   /// The offer of a worker that is no volunteer.
@@ -54,10 +68,14 @@ public record WorkerOffer(
   }
 
   /// Whether it has what the tasks of a job need: the same version of the instruction, or for a
-  /// command a complete sandbox and free space. Free places don't matter here.
+  /// command a complete sandbox, free space and enough capacity. Free places don't matter here.
   public boolean canRun(JobProgram job) {
     if (volunteer.isPresent()
         && !(job.options().volunteers().wanted() && job.program() instanceof Program.Instruction)) {
+      return false;
+    }
+    if (job.program() instanceof Program.Executable
+        && !capacity.holds(Resources.of(job.options().limits()))) {
       return false;
     }
     return embedded()
@@ -72,11 +90,12 @@ public record WorkerOffer(
   }
 
   public WorkerOffer hostedBy(NodeId member) {
-    return new WorkerOffer(node, member, slots, places, equipment, scratchBytes, volunteer);
+    return new WorkerOffer(
+        node, member, slots, places, equipment, scratchBytes, volunteer, capacity);
   }
 
   /// The offer of the same worker while its node is drained.
   public WorkerOffer withoutPlaces() {
-    return new WorkerOffer(node, host, slots, 0, equipment, scratchBytes, volunteer);
+    return new WorkerOffer(node, host, slots, 0, equipment, scratchBytes, volunteer, capacity);
   }
 }

@@ -8,6 +8,7 @@ import dev.millrace.model.VolunteerId;
 import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.task.AttemptId;
 import dev.millrace.model.task.HeldAttempt;
+import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
 import dev.millrace.model.task.WorkerOffer;
@@ -36,7 +37,8 @@ final class StatusCodec {
           TaskProto.Progress.newBuilder()
               .setAttempt(RequestCodec.write(one.attempt()))
               .setBytesRead(one.bytesRead())
-              .setSlot(one.slot()));
+              .setSlot(one.slot())
+              .setWaitsForRoom(one.waitsForRoom()));
     }
     return message.build();
   }
@@ -81,6 +83,11 @@ final class StatusCodec {
     Equipment equipment = offer.equipment();
     TaskProto.Offer.Builder message = TaskProto.Offer.newBuilder();
     offer.volunteer().ifPresent(id -> message.setVolunteer(NounCodec.write(id.value())));
+    if (!offer.capacity().equals(Resources.UNLIMITED)) {
+      message
+          .setCapacityBytes(offer.capacity().memoryBytes())
+          .setCapacityMilliCores(offer.capacity().milliCores());
+    }
     return message
         .setHost(NounCodec.write(offer.host().value()))
         .setSlots(offer.slots())
@@ -108,7 +115,10 @@ final class StatusCodec {
 
   private static TaskStatus read(TaskProto.Progress message) {
     return new TaskStatus(
-        RequestCodec.read(message.getAttempt()), message.getBytesRead(), message.getSlot());
+        RequestCodec.read(message.getAttempt()),
+        message.getBytesRead(),
+        message.getSlot(),
+        message.getWaitsForRoom());
   }
 
   private static WorkerEvent read(TaskProto.Event message) {
@@ -156,6 +166,9 @@ final class StatusCodec {
         message.getScratchBytes(),
         message.hasVolunteer()
             ? Optional.of(new VolunteerId(NounCodec.read(message.getVolunteer())))
-            : Optional.empty());
+            : Optional.empty(),
+        message.getCapacityBytes() == 0
+            ? Resources.UNLIMITED
+            : new Resources(message.getCapacityBytes(), message.getCapacityMilliCores()));
   }
 }

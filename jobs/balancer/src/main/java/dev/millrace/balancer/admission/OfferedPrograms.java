@@ -11,6 +11,7 @@ import dev.millrace.model.NodeId;
 import dev.millrace.model.Program;
 import dev.millrace.model.ProgramShape;
 import dev.millrace.model.Sha256;
+import dev.millrace.model.TaskLimits;
 import dev.millrace.model.cluster.Equipment;
 import dev.millrace.model.task.WorkerOffer;
 import dev.millrace.net.Registration;
@@ -21,6 +22,7 @@ import dev.millrace.program.Programs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +63,9 @@ public final class OfferedPrograms implements AutoCloseable {
   /// @throws MillraceException PRECONDITION_FAILED when versions differ, and what [Worker#describe]
   ///   throws
   Prepared prepare(Program program, JobOptions options) {
+    if (program instanceof Program.Executable) {
+      requireCapacity(options.limits());
+    }
     if (!inCluster) {
       Call call = own.call(program, options);
       return new Prepared(call, own.digest(program), call.notLimited());
@@ -115,6 +120,16 @@ public final class OfferedPrograms implements AutoCloseable {
     ProgramShape shape = ask(program.name(), digest, worker -> worker.describe(program, options));
     Call call = DescribedCall.of(shape).orElseThrow(() -> versions(program.name()).notOfBalancer());
     return new Prepared(call, shape.digest(), List.of());
+  }
+
+  private void requireCapacity(TaskLimits limits) {
+    if (offers().isEmpty() || CapacityRule.refusal(limits, offers()).isPresent()) {
+      workers.awaitKnown();
+    }
+    Optional<MillraceException> refusal = CapacityRule.refusal(limits, offers());
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
   }
 
   /// Refuses a command when every worker says that its sandbox is incomplete.

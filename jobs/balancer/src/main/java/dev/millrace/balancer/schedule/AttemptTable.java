@@ -95,6 +95,9 @@ final class AttemptTable {
     live.attempts.computeIfAbsent(task, _ -> new ArrayList<>()).add(attempt);
     live.workers.add(worker.node());
     worker.takenPlaces++;
+    if (live.runsCommands()) {
+      worker.commands.add(attempt);
+    }
     worker.trials += attempt.onTrial ? 1 : 0;
     worker.countAttempts(live, 1);
     boolean local = live.holders(choice.piece()).contains(worker.node());
@@ -128,6 +131,11 @@ final class AttemptTable {
     }
     attempt.live.run.stage().read(attempt.piece.task(), status.bytesRead(), now);
     attempt.live.run.attempts().slot(attempt.id, status.slot());
+    attempt.expectedToWait &= status.slot() == 0;
+    if (attempt.waitsForRoom != status.waitsForRoom()) {
+      attempt.waitsForRoom = status.waitsForRoom();
+      attempt.live.run.touch();
+    }
   }
 
   /// Takes what a worker reports.
@@ -348,6 +356,7 @@ final class AttemptTable {
     if (attempt.inPlace) {
       attempt.inPlace = false;
       attempt.worker.takenPlaces--;
+      attempt.worker.commands.remove(attempt);
       attempt.worker.trials -= attempt.onTrial ? 1 : 0;
     }
   }

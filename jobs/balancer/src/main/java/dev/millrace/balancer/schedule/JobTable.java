@@ -144,7 +144,8 @@ final class JobTable {
     int slots = Math.min(pool.slots(live.program), live.ownerSlots.orElse(Integer.MAX_VALUE));
     int share = Math.min(slots, Math.max(1, pool.slots() / Math.max(1, jobs.size())));
     JobProgress progress = live.run.progress(now, share);
-    return clustered()
+    Optional<String> noRoom = ResourceRule.waitReason(live, pool);
+    return clustered() || noRoom.isPresent()
         ? progress.with(
             live.run
                 .attempts()
@@ -152,6 +153,7 @@ final class JobTable {
                     live.run.ended() ? 0 : share,
                     new SlotLimits(jobs.values())
                         .waitReason(live)
+                        .or(() -> noRoom)
                         .or(() -> WaitReason.of(live, pool, now)))
                 .withRestriction(pool.restriction(live.program)))
         : progress;

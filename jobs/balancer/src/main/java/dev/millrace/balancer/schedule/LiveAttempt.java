@@ -6,6 +6,7 @@ import dev.millrace.model.TaskFailure;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
 import dev.millrace.model.task.AttemptId;
+import dev.millrace.model.task.Resources;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.program.Combine;
 import dev.millrace.program.Piece;
@@ -30,6 +31,15 @@ final class LiveAttempt {
   /// time, so that a task is not blamed for running beside the culprit.
   final boolean onTrial;
 
+  /// What its worker reserves for it, if it runs a command.
+  final Resources demand;
+
+  /// Whether its worker had no room when it was ordered, and has not said since that it computes.
+  boolean expectedToWait;
+
+  /// Whether its worker has said that it waits for memory or cores.
+  boolean waitsForRoom;
+
   /// Whether it has not left its slot.
   boolean inPlace = true;
 
@@ -51,6 +61,9 @@ final class LiveAttempt {
     this.startedNanos = now;
     this.task = new TaskId(live.run.stage().stage(), piece.task());
     this.tried = live.run.stage().attempt(piece.task()).number();
+    int factor = live.run.stage().attempt(piece.task()).limitFactor();
+    this.demand = worker.offer.capacity().shareFor(live.program.options().limits().times(factor));
+    this.expectedToWait = !ResourceRule.hasRoom(live, worker);
     this.onTrial = live.deathsLeft(piece.task()) == 1;
     this.cause =
         switch (choice.cause()) {

@@ -10,6 +10,7 @@ import dev.millrace.model.Content;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobSpec;
 import dev.millrace.model.NodeId;
+import dev.millrace.model.Program;
 import dev.millrace.model.Stored;
 import dev.millrace.model.TaskId;
 import dev.millrace.model.TaskResult;
@@ -135,6 +136,10 @@ final class LiveJob {
       bytes += spec.inputs().get(i).key().value().length() + spec.labels().get(i).length();
     }
     return bytes;
+  }
+
+  boolean runsCommands() {
+    return program.program() instanceof Program.Executable;
   }
 
   boolean usesVolunteers() {

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 ///   for [#STRAGGLER_NANOS], and twice as long as the median of its stage. Such attempts use at
 ///   most a tenth of all slots, or one slot.
 /// - While no median is known, an attempt of a volunteer straggles after [#VOLUNTEER_NANOS].
+/// - An attempt that waits for memory or cores straggles too, because another worker may have them.
 final class SecondAttempts {
   static final long STRAGGLER_NANOS = TimeUnit.SECONDS.toNanos(3);
   static final long VOLUNTEER_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -60,9 +61,10 @@ final class SecondAttempts {
         && attempt.sent()
         && !attempt.worker.suspect
         && answering(attempt) == 1
-        && (stage.measured()
-            ? elapsed / STRAGGLER_FACTOR > stage.medianNanos(attempt.piece)
-            : attempt.worker.volunteer() && elapsed > VOLUNTEER_NANOS);
+        && (attempt.waitsForRoom
+            || (stage.measured()
+                ? elapsed / STRAGGLER_FACTOR > stage.medianNanos(attempt.piece)
+                : attempt.worker.volunteer() && elapsed > VOLUNTEER_NANOS));
   }
 
   /// How many attempts of the same task are on workers that answer.

@@ -63,7 +63,7 @@ final class TaskPlacement {
     }
     StageRun stage = live.run.stage();
     List<WorkerLoad> capable = pool.capable(live.program);
-    List<WorkerLoad> usual = preferred(capable, TaskPast.NONE, now);
+    List<WorkerLoad> usual = ResourceRule.eligible(live, preferred(capable, TaskPast.NONE, now));
     // Pieces before one that has begun can't be cut again, so a probe runs in order.
     int left = live.sizes.probe() && !stage.measured() ? 1 : LOOK_AHEAD;
     Piece remote = null;
@@ -74,7 +74,8 @@ final class TaskPlacement {
       List<WorkerLoad> possible =
           first && !live.usesVolunteers()
               ? usual
-              : forRepeat(piece, live.admitted(piece, capable), pool, now);
+              : ResourceRule.eligible(
+                  live, forRepeat(piece, live.admitted(piece, capable), pool, now));
       if (!possible.contains(worker)) {
         continue;
       }
@@ -154,6 +155,7 @@ final class TaskPlacement {
             .toList();
     return withRoom.stream()
         .filter(riskable(piece, others, pool)::contains)
+        .filter(worker -> ResourceRule.hasRoom(live, worker))
         .max(
             Comparator.comparing(WorkerLoad::slotFree)
                 .thenComparing(worker -> live.holders(piece).contains(worker.node())));

@@ -49,7 +49,8 @@ final class WaitReason {
                 + Text.printable(instruction.name())
                 + "'";
         case Program.Executable _ ->
-            "no worker that answers has a complete sandbox and free scratch space";
+            "no worker that answers has a complete sandbox, free scratch space, "
+                + ResourceRule.demand(live).describe();
       };
     }
     Optional<Piece> next = live.run.next(now);

@@ -1,8 +1,11 @@
 package dev.millrace.balancer.schedule;
 
 import dev.millrace.model.NodeId;
+import dev.millrace.model.task.ResourceClaim;
 import dev.millrace.model.task.WorkerOffer;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// A worker as the balancer sees it: what it offers, and what it has been given. Not thread-safe.
@@ -15,6 +18,9 @@ final class WorkerLoad {
 
   /// Its attempts that are [on trial][LiveAttempt#onTrial].
   int trials;
+
+  /// Its attempts of commands that have not left their slot, the oldest first.
+  final List<LiveAttempt> commands = new ArrayList<>();
 
   private final Map<LiveJob, Integer> attemptsByJob = new HashMap<>();
 
@@ -46,6 +52,17 @@ final class WorkerLoad {
   /// Whether at most the places are left that [FairShare] keeps for young, small jobs.
   boolean onlyKeptLeft() {
     return !slotFree() && takenPlaces >= offer.places() - offer.slots();
+  }
+
+  /// The claims of its commands, as far as the balancer can know them.
+  List<ResourceClaim> claims() {
+    List<ResourceClaim> claims = new ArrayList<>();
+    for (LiveAttempt attempt : commands) {
+      claims.add(
+          new ResourceClaim(
+              claims.size(), attempt.demand, !attempt.waitsForRoom && !attempt.expectedToWait));
+    }
+    return claims;
   }
 
   double tasksPerSlot() {

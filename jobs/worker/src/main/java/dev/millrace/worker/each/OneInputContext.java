@@ -67,6 +67,11 @@ final class OneInputContext implements TaskContext {
   }
 
   @Override
+  public long reservedMemoryBytes() {
+    return real.reservedMemoryBytes();
+  }
+
+  @Override
   public int limitFactor() {
     return real.limitFactor();
   }

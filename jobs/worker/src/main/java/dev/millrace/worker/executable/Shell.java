@@ -146,7 +146,11 @@ final class Shell {
       ProgramRun.Feed feed,
       ProgramRun.Sink sink,
       TaskContext context) {
-    TaskLimits limits = options.limits().times(context.limitFactor());
+    TaskLimits limits =
+        options
+            .limits()
+            .times(context.limitFactor())
+            .withMemoryAtMost(context.reservedMemoryBytes());
     Optional<InputFile> input =
         feed instanceof InputByName(InputFile file) ? Optional.of(file) : Optional.empty();
     ProgramRun.Ended ended;

@@ -1,0 +1,43 @@
+package dev.millrace.balancer.admission;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.TaskLimits;
+import dev.millrace.model.task.Resources;
+import dev.millrace.model.task.WorkerOffer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// Refuses a command that would wait for memory or cores for ever. Pure.
+
+final class CapacityRule {
+  private CapacityRule() {}
+
+  /// Absent when a worker is large enough, and while there is no worker to judge by.
+  static Optional<MillraceException> refusal(TaskLimits limits, List<WorkerOffer> offers) {
+    Resources demand = Resources.of(limits);
+    List<Resources> capacities =
+        offers.stream().filter(offer -> !offer.foreign()).map(WorkerOffer::capacity).toList();
+    if (capacities.stream().anyMatch(capacity -> capacity.holds(demand))) {
+      return Optional.empty();
+    }
+    return capacities.stream()
+        .max(Comparator.comparingLong(Resources::memoryBytes))
+        .map(largest -> tooLarge(demand, largest));
+  }
+
+  private static MillraceException tooLarge(Resources demand, Resources largest) {
+    String resource = demand.memoryBytes() > largest.memoryBytes() ? "memory" : "cores";
+    return new MillraceException(
+        ErrorCode.INVALID_ARGUMENT,
+        "command: each run needs "
+            + demand.describe()
+            + ", but the largest worker has "
+            + largest.describe()
+            + " for commands: lower --"
+            + resource
+            + ", start a larger worker, or raise the setting compute."
+            + resource);
+  }
+}

@@ -1,0 +1,64 @@
+package dev.millrace.balancer.schedule;
+
+import dev.millrace.model.JobSpread;
+import dev.millrace.model.task.ResourceClaim;
+import dev.millrace.model.task.Resources;
+import java.util.List;
+import java.util.Optional;
+
+/// Decides which workers have the memory and the cores for a command. Pure.
+///
+/// The workers enforce the reservations, because only they know all commands of their machine. This
+/// rule predicts their decisions, so that tasks go where they can begin. When no worker has room,
+/// each takes one task that waits there. That task keeps later ones from using the room that
+/// becomes free, and the other places stay open for work that can run.
+
+final class ResourceRule {
+  private ResourceRule() {}
+
+  /// Those of the workers that may get a task of this job now.
+  static List<WorkerLoad> eligible(LiveJob live, List<WorkerLoad> workers) {
+    if (!live.runsCommands()) {
+      return workers;
+    }
+    List<WorkerLoad> ready = workers.stream().filter(worker -> hasRoom(live, worker)).toList();
+    return ready.stream().anyMatch(WorkerLoad::slotFree)
+        ? ready
+        : workers.stream()
+            .filter(worker -> ready.contains(worker) || mayWait(live, worker))
+            .toList();
+  }
+
+  /// Whether a task of this job would get its reservation at once.
+  static boolean hasRoom(LiveJob live, WorkerLoad worker) {
+    return !live.runsCommands()
+        || new ResourceClaim(Long.MAX_VALUE, demand(live), false)
+            .grantable(worker.claims(), worker.offer.capacity());
+  }
+
+  private static boolean mayWait(LiveJob live, WorkerLoad worker) {
+    return worker.attemptsOf(live) == 0
+        && worker.claims().stream().allMatch(ResourceClaim::granted);
+  }
+
+  /// As [WaitReason#of], when the commands of other jobs are the reason.
+  static Optional<String> waitReason(LiveJob live, WorkerPool pool) {
+    List<LiveAttempt> attempts = live.allAttempts();
+    boolean waits =
+        attempts.isEmpty()
+            ? live.run.stage().waitingTasks() > 0 && allAreFull(live, pool.capable(live.program))
+            : attempts.stream()
+                .allMatch(attempt -> attempt.waitsForRoom && !attempt.worker.suspect);
+    return waits && !live.run.ended()
+        ? Optional.of(JobSpread.NO_ROOM + demand(live).describe())
+        : Optional.empty();
+  }
+
+  private static boolean allAreFull(LiveJob live, List<WorkerLoad> workers) {
+    return !workers.isEmpty() && workers.stream().noneMatch(worker -> hasRoom(live, worker));
+  }
+
+  static Resources demand(LiveJob live) {
+    return Resources.of(live.program.options().limits());
+  }
+}

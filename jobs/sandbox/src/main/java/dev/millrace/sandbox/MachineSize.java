@@ -1,0 +1,56 @@
+package dev.millrace.sandbox;
+
+import dev.millrace.base.ByteUnits;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// The memory and the processors that the programs of this process can use. The JVM's own figures
+/// don't serve, because nodes that share a machine are each told a part of it.
+
+public record MachineSize(long memoryBytes, int processors) {
+  /// Absent on systems other than Linux.
+  public static Optional<MachineSize> read() {
+    Optional<String> memory = field("/proc/meminfo", "MemTotal:");
+    Optional<String> mask = field("/proc/self/status", "Cpus_allowed:");
+    if (memory.isEmpty() || mask.isEmpty()) {
+      return Optional.empty();
+    }
+    long totalBytes = Long.parseLong(memory.get().replace(" kB", "")) * ByteUnits.KIB;
+    GroupMounts groups =
+        GroupMounts.parse(
+            ControlFiles.read(Path.of("/proc/self/mountinfo")),
+            ControlFiles.read(Path.of("/proc/self/cgroup")));
+    return Optional.of(
+        new MachineSize(
+            Math.min(totalBytes, memoryLimit(groups)),
+            new BigInteger(mask.get().replace(",", ""), 16).bitCount()));
+  }
+
+  private static Optional<String> field(String file, String name) {
+    return ControlFiles.read(Path.of(file))
+        .lines()
+        .filter(line -> line.startsWith(name))
+        .map(line -> line.substring(name.length()).strip())
+        .findFirst();
+  }
+
+  /// The limit of the container or the service in which this process runs.
+  static long memoryLimit(GroupMounts groups) {
+    return Optional.ofNullable(groups.first().get(Controller.MEMORY))
+        .map(place -> lowest(place, "memory.limit_in_bytes"))
+        .or(() -> groups.second().map(place -> lowest(place, "memory.max")))
+        .orElse(Long.MAX_VALUE);
+  }
+
+  private static long lowest(GroupMounts.Place place, String file) {
+    long lowest = Long.MAX_VALUE;
+    for (Path at = place.own(); at != null && at.startsWith(place.mount()); at = at.getParent()) {
+      String limit = ControlFiles.read(at.resolve(file));
+      if (limit.matches("\\d{1,18}")) {
+        lowest = Math.min(lowest, Long.parseLong(limit));
+      }
+    }
+    return lowest;
+  }
+}

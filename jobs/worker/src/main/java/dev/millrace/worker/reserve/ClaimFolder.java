@@ -1,0 +1,92 @@
+package dev.millrace.worker.reserve;
+
+import dev.millrace.base.ProcessUser;
+import dev.millrace.model.task.ResourceClaim;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The folder in which the processes of one user keep their claims.
+
+final class ClaimFolder {
+  private static final Logger LOG = LoggerFactory.getLogger(ClaimFolder.class);
+
+  private final Path path;
+
+  private ClaimFolder(Path path) {
+    this.path = path;
+  }
+
+  /// The folder in the first of `parents` where this user can have one. It is created when it is
+  /// missing.
+  static ClaimFolder open(List<Path> parents) throws IOException {
+    int user = ProcessUser.id().orElseThrow();
+    // The id of a process has a meaning only in its namespace.
+    Object namespace = Files.getAttribute(Path.of("/proc/self/ns/pid"), "unix:ino");
+    var mode = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
+    for (Path parent : parents) {
+      Path path = parent.resolve("millrace-claims-" + user + "-" + namespace);
+      try {
+        Files.createDirectories(path, mode);
+        if (Files.getAttribute(path, "unix:uid", LinkOption.NOFOLLOW_LINKS).equals(user)) {
+          return new ClaimFolder(path);
+        }
+        LOG.warn("event=claims-folder-of-other-user folder={}", path);
+      } catch (IOException e) {
+        LOG.warn("event=claims-folder-unusable folder={} reason=\"{}\"", path, e.toString());
+      }
+    }
+    throw new IOException("no folder for reservations can be made in " + parents);
+  }
+
+  void add(ClaimFile file) throws IOException {
+    Files.createFile(path.resolve(file.name()));
+  }
+
+  void remove(ClaimFile file) {
+    try {
+      Files.deleteIfExists(path.resolve(file.name()));
+    } catch (IOException e) {
+      LOG.error("event=claim-stays file={} reason=\"{}\"", path.resolve(file.name()), e.toString());
+    }
+  }
+
+  /// The claims that count besides `own`. Those of processes that have ended are removed. A stopped
+  /// process keeps what it has, but no one waits for its turn.
+  List<ResourceClaim> others(ClaimFile own) throws IOException {
+    List<ClaimFile> files;
+    try (Stream<Path> entries = Files.list(path)) {
+      files =
+          entries
+              .flatMap(entry -> ClaimFile.parse(String.valueOf(entry.getFileName())).stream())
+              .toList();
+    }
+    List<ResourceClaim> counting = new ArrayList<>();
+    for (ClaimFile file : files) {
+      boolean ofThisProcess =
+          file.process() == own.process() && file.startTicks() == own.startTicks();
+      if (ofThisProcess ? file.claim().arrival() != own.claim().arrival() : counts(file)) {
+        counting.add(file.claim());
+      }
+    }
+    return counting;
+  }
+
+  private boolean counts(ClaimFile file) throws IOException {
+    Optional<ProcessState> owner =
+        ProcessState.of(file.process()).filter(state -> state.startTicks() == file.startTicks());
+    if (owner.isEmpty()) {
+      remove(file);
+      return false;
+    }
+    return file.claim().granted() || !owner.get().stopped();
+  }
+}

@@ -1,0 +1,37 @@
+package dev.millrace.worker.reserve;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/// What Linux says about a process (`proc_pid_stat(5)`).
+///
+/// @param startTicks distinguishes it from an earlier process with the same id
+/// @param stopped by a signal, such as that of Ctrl-Z
+
+record ProcessState(long startTicks, boolean stopped) {
+  /// The index of `starttime` among the fields after the name.
+  private static final int START_FIELD = 19;
+
+  /// Absent when the process has ended, even if its parent has not noticed yet.
+  ///
+  /// @throws IOException when that is not known
+  static Optional<ProcessState> of(long process) throws IOException {
+    Path file = Path.of("/proc/" + process + "/stat");
+    String line;
+    try {
+      line = Files.readString(file, StandardCharsets.ISO_8859_1);
+    } catch (IOException e) {
+      if (Files.isReadable(file)) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+    String[] fields = line.substring(line.lastIndexOf(')') + 2).split(" ", -1);
+    return fields[0].equals("Z")
+        ? Optional.empty()
+        : Optional.of(new ProcessState(Long.parseLong(fields[START_FIELD]), fields[0].equals("T")));
+  }
+}

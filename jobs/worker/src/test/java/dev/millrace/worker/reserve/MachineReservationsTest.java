@@ -1,0 +1,103 @@
+package dev.millrace.worker.reserve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.base.ByteUnits;
+import dev.millrace.model.TaskLimits;
+import dev.millrace.model.task.ResourceClaim;
+import dev.millrace.model.task.Resources;
+import dev.millrace.sandbox.MachineSize;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(60)
+final class MachineReservationsTest {
+  private static final Resources MACHINE = new Resources(24, 2000);
+  private static final Resources LARGE = new Resources(20, 1000);
+
+  @TempDir private Path folder;
+
+  private Reservations worker() {
+    return new MachineReservations(List.of(folder), MACHINE);
+  }
+
+  private boolean hasRoom() throws IOException {
+    try (var _ =
+        worker()
+            .reserve(
+                LARGE,
+                () -> {
+                  throw new CancellationException();
+                })) {
+      return true;
+    } catch (CancellationException _) {
+      return false;
+    }
+  }
+
+  @Test
+  void workersShareTheMachineAndAnAbandonedWaitLeavesNothing() throws IOException {
+    try (var _ = worker().reserve(LARGE, () -> {})) {
+      assertThat(hasRoom()).isFalse();
+    }
+    assertThat(hasRoom()).isTrue();
+  }
+
+  @Test
+  void workersThatAskAtTheSameTimeNeverOverlap() throws Exception {
+    var inside = new AtomicInteger();
+    Callable<Integer> run =
+        () -> {
+          try (var _ = worker().reserve(LARGE, () -> {})) {
+            inside.incrementAndGet();
+            assertThat(hasRoom()).isFalse();
+            return inside.getAndDecrement();
+          }
+        };
+    try (var threads = Executors.newFixedThreadPool(4)) {
+      assertThat(threads.invokeAll(Collections.nCopies(24, run)))
+          .extracting(Future::resultNow)
+          .containsOnly(1);
+    }
+  }
+
+  @Test
+  void theClaimOfAKilledProcessIsVoid() throws Exception {
+    Process other = new ProcessBuilder("cat").start();
+    try {
+      long start = ProcessState.of(other.pid()).orElseThrow().startTicks();
+      var claim = new ResourceClaim(1, LARGE, true);
+      ClaimFolder claims = ClaimFolder.open(List.of(folder));
+
+      claims.add(new ClaimFile(other.pid(), start - 1, claim));
+      assertThat(hasRoom()).as("an earlier process had this id").isTrue();
+      claims.add(new ClaimFile(other.pid(), start, claim));
+      assertThat(hasRoom()).isFalse();
+    } finally {
+      other.destroyForcibly().waitFor();
+    }
+    assertThat(hasRoom()).isTrue();
+  }
+
+  @Test
+  void theCapacityLeavesMemoryToTheSystemButHoldsOneUsualCommand() {
+    var unset = new Resources(0, 0);
+    var machine = new MachineSize(20 * ByteUnits.GIB, 4);
+
+    assertThat(MachineReservations.capacityOf(machine, unset))
+        .isEqualTo(new Resources(18 * ByteUnits.GIB, 4000));
+    assertThat(MachineReservations.capacityOf(machine, MACHINE)).isEqualTo(MACHINE);
+    assertThat(MachineReservations.capacityOf(new MachineSize(512 * ByteUnits.MIB, 1), unset))
+        .isEqualTo(Resources.of(TaskLimits.USUAL));
+  }
+}
