@@ -7,7 +7,9 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.cli.command.NodeAccess.Waiting;
 import dev.millrace.client.login.Login;
 import dev.millrace.home.Home;
+import dev.millrace.home.HomePlace;
 import dev.millrace.home.RunningNode;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -61,6 +63,9 @@ final class HomeEntry {
   }
 
   private Found enter() {
+    if (!Files.isRegularFile(folder.resolve("home"))) {
+      HomePlace.prepare(folder, waiting.told());
+    }
     IdSource ids = new IdSource(clock, new SecureRandom());
     Optional<Home> home = Home.open(folder, ids);
     BooleanSupplier goOn = () -> !nodeRuns() && withinLimit();

@@ -106,7 +106,7 @@ public final class Home implements AutoCloseable {
 
   private static Home locked(Path folder, HomeLock lock, IdSource ids) {
     try {
-      HomeRights.check(folder);
+      HomeRights.checkHome(folder);
       Home home = read(folder, lock, ids);
       RunningNode.forgetDead(folder);
       return home;

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// Checks whether this process may read and write all files of a home. When another user has opened
 /// the home once (root, by `sudo`), it has files of that user. Without this check, later failures
@@ -28,16 +29,26 @@ public final class HomeRights {
 
   private HomeRights() {}
 
-  /// Checks every file of a home or of a disk. Does nothing for the superuser, who may do
-  /// everything, and on systems without such permissions.
+  /// Checks every file of a disk. Does nothing for the superuser, who may do everything, and on
+  /// systems without such permissions.
   ///
   /// @throws MillraceException ACCESS_DENIED for the first file without the necessary permissions
   public static void check(Path folder) {
+    check(folder, name -> !name.equals(HomePlace.LOST_AND_FOUND));
+  }
+
+  /// The same for a home, without the files that a person keeps beside its own.
+  static void checkHome(Path folder) {
+    check(folder, HomePlace::isOwn);
+  }
+
+  /// @param own which entries at the top of the folder are checked
+  private static void check(Path folder, Predicate<String> own) {
     if (ProcessUser.isRoot() || ProcessUser.id().isEmpty()) {
       return;
     }
     try {
-      Files.walkFileTree(folder, new Visitor(folder));
+      Files.walkFileTree(folder, new Visitor(folder, own));
     } catch (IOException e) {
       throw HomeFiles.failure("read", folder, e);
     }
@@ -45,16 +56,22 @@ public final class HomeRights {
 
   private static final class Visitor extends SimpleFileVisitor<Path> {
     private final Path folder;
+    private final Predicate<String> own;
 
-    Visitor(Path folder) {
+    Visitor(Path folder, Predicate<String> own) {
       this.folder = folder;
+      this.own = own;
+    }
+
+    private boolean isForeign(Path visited) {
+      return folder.equals(visited.getParent()) && !own.test(folder.relativize(visited).toString());
     }
 
     @Override
     public FileVisitResult preVisitDirectory(Path visited, BasicFileAttributes attributes)
         throws IOException {
       String name = folder.relativize(visited).toString();
-      if (LEFT_OUT.contains(name) || name.startsWith(REPLACED)) {
+      if (LEFT_OUT.contains(name) || name.startsWith(REPLACED) || isForeign(visited)) {
         return FileVisitResult.SKIP_SUBTREE;
       }
       require(visited, AccessMode.READ, AccessMode.WRITE, AccessMode.EXECUTE);
@@ -64,7 +81,7 @@ public final class HomeRights {
     @Override
     public FileVisitResult visitFile(Path visited, BasicFileAttributes attributes)
         throws IOException {
-      if (!attributes.isRegularFile()) {
+      if (!attributes.isRegularFile() || isForeign(visited)) {
         return FileVisitResult.CONTINUE;
       }
       if (ONLY_READ.contains(folder.relativize(visited).toString())) {
@@ -77,7 +94,7 @@ public final class HomeRights {
 
     @Override
     public FileVisitResult visitFileFailed(Path visited, IOException failure) throws IOException {
-      if (failure instanceof AccessDeniedException) {
+      if (failure instanceof AccessDeniedException && !isForeign(visited)) {
         throw denied(folder, visited, failure);
       }
       // The file was deleted after it was listed, or opening it will give a better message.

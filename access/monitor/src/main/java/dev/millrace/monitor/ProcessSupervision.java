@@ -1,5 +1,7 @@
 package dev.millrace.monitor;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -12,9 +14,11 @@ import dev.millrace.cli.command.Terminal;
 import dev.millrace.cli.local.Stop;
 import dev.millrace.client.login.Login;
 import dev.millrace.home.HomeFiles;
+import dev.millrace.home.HomePlace;
 import dev.millrace.home.RunningNode;
 import dev.millrace.home.log.LogSetup;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -107,7 +111,9 @@ public final class ProcessSupervision implements Supervision {
   /// Runs a command with the lock of its folder in the home.
   private static void alone(Path home, String command, Terminal terminal, Consumer<Ending> action) {
     Login.requireNone(home);
-    HomeFiles.makePrivateFolder(home);
+    HomePlace.prepare(
+        home,
+        warning -> new PrintStream(terminal.err(), true, UTF_8).println("millrace: " + warning));
     HomeFiles.makePrivateFolder(home.resolve(command));
     Path file = home.resolve(command).resolve("lock");
     try (ProcessLock _ =

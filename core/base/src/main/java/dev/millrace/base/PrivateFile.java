@@ -33,6 +33,22 @@ public final class PrivateFile {
     syncName(file);
   }
 
+  /// Whether the file system of a folder gives other users access to a file that was created for
+  /// its owner alone, as exFAT does. False when no file can be created there.
+  public static boolean ignoresModes(Path folder) {
+    try {
+      Path probe = Files.createTempFile(folder, ".mode", "");
+      try {
+        return !PosixFilePermissions.toString(Files.getPosixFilePermissions(probe))
+            .endsWith("------");
+      } finally {
+        Files.delete(probe);
+      }
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   /// Makes the name of a file or folder durable in the folder above it.
   public static void syncName(Path path) throws IOException {
     try (FileChannel folder = FileChannel.open(path.toAbsolutePath().resolveSibling("."))) {

@@ -30,7 +30,8 @@ public record LocalFile(
     REGULAR,
     /// A symbolic link that is not followed. Its bytes are the path to which it leads.
     LINK,
-    /// A pipe or device. It is read to its end, and not checked for changes.
+    /// A pipe, a device, or one of the [GeneratedFiles]. It is read to its end, and not checked for
+    /// changes.
     SPECIAL
   }
 
@@ -68,12 +69,14 @@ public record LocalFile(
         attributes.isRegularFile()
             ? Kind.REGULAR
             : attributes.isSymbolicLink() ? Kind.LINK : Kind.SPECIAL;
+    Optional<Long> generated =
+        kind == Kind.REGULAR ? GeneratedFiles.length(path, attributes.size()) : Optional.empty();
     return new LocalFile(
         path,
-        attributes.size(),
+        generated.orElse(attributes.size()),
         attributes.lastModifiedTime(),
         attributes.fileKey(),
-        kind,
+        generated.isPresent() ? Kind.SPECIAL : kind,
         FileModes.bits(attributes.permissions()));
   }
 
@@ -159,6 +162,16 @@ public record LocalFile(
     if (!now.lastModifiedTime().equals(modified) && !(madeUp && readBytes > 0)) {
       throw changed("it was written to while it was read", null);
     }
+  }
+
+  /// The failure for a file that has not changed, and still has another length than its size.
+  MillraceException wrongSize() {
+    return new MillraceException(
+        ErrorCode.INPUT_CHANGED,
+        PathNames.shown(path)
+            + ": its file system gives a size of "
+            + sizeBytes
+            + " bytes, which is not its length: nothing was stored; send it through standard input, as -");
   }
 
   MillraceException changed(String how, @Nullable Throwable cause) {

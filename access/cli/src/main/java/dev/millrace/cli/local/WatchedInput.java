@@ -105,12 +105,13 @@ public final class WatchedInput extends FileBody {
     int count = source.read(target, offset, (int) Math.min(length, expectedBytes - readBytes));
     if (count < 0) {
       file.verifyUnchanged(expectedBytes);
-      throw file.changed("it shrank while it was read", null);
+      throw file.wrongSize();
     }
     readBytes += count;
     if (readBytes == expectedBytes) {
       if (source.read() >= 0) {
-        throw file.changed("it grew while it was read", null);
+        file.verifyUnchanged(expectedBytes);
+        throw file.wrongSize();
       }
       file.verifyUnchanged(readBytes);
     }

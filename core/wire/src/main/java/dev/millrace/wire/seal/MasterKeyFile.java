@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.PrivateFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -45,8 +46,8 @@ final class MasterKeyFile {
                 + file
                 + ": other users can read or change it ("
                 + PosixFilePermissions.toString(mode)
-                + "): run chmod 600 "
-                + file);
+                + "): "
+                + remedy(file));
       }
       if (Files.size(file) > MAX_BYTES) {
         throw new MillraceException(
@@ -69,6 +70,12 @@ final class MasterKeyFile {
     } catch (IOException e) {
       throw failed("cannot be read", file, e);
     }
+  }
+
+  private static String remedy(Path file) {
+    return PrivateFile.ignoresModes(file.toAbsolutePath().resolveSibling("."))
+        ? "its file system keeps no permissions, as exFAT and FAT don't: move the home to one that does, such as ext4 or XFS"
+        : "run chmod 600 " + file;
   }
 
   /// Replaces the file. After a failure or a power cut it is either the old file or the new one.

@@ -69,6 +69,13 @@ final class HomeRightsTest {
     refused(unnamed.run("ls"), "and this is 4321: if the home is 4321's");
   }
 
+  @Test
+  void lostAndFoundAndOtherFilesNeedNoRights() throws Exception {
+    LoopDisk.run("mkdir", "-m", "700", root.home().resolve("lost+found").toString());
+    Files.writeString(root.home().resolve("notes.txt"), "of root");
+    assertThat(done(user.run("get", "lab/small")).out()).isEqualTo(SMALL);
+  }
+
   /// Tests each file and folder separately.
   @Test
   void everyFileOfTheHomeIsLookedAt() throws Exception {

@@ -96,6 +96,8 @@ final class BackupTargetsTest {
         device=$(losetup --find --show image)
         trap "umount usb || true; losetup -d $device" EXIT
         mount.exfat-fuse $device usb
+        refused 'keeps no permissions' $MILLRACE --home usb ls
+        test -z "$(ls -A usb)"
         story usb
         refused 'it is full' $MILLRACE backup run
         $MILLRACE backup verify
