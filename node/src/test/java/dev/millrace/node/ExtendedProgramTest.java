@@ -107,6 +107,20 @@ final class ExtendedProgramTest {
     assertThat(formatOf(COMMAND)).isEqualTo(FeatureFormat.IDS);
   }
 
+  @Test
+  void release02IsNeverGivenAnOptionThatItWouldIgnore() {
+    for (var settings :
+        List.of(
+            ProgramSettings.NONE.withHeaderPrefix("#"),
+            ProgramSettings.NONE.withKeepBraces(true))) {
+      Program program = COMMAND.with(settings);
+      var json = JobJson.of(request(program));
+      assertThat(json.has("needsRelease0.3")).isTrue();
+      assertThat(JobJson.request(json).program()).isEqualTo(program);
+      assertThat(formatOf(program)).isEqualTo(FeatureFormat.INDEXES);
+    }
+  }
+
   private static int formatOf(Program program) {
     RandomNouns nouns = new RandomNouns(new SplittableRandom(1), 1);
     JobSpec spec = new JobSpec(program, List.of(), List.of(), nouns.bucketName(), nouns.key());

@@ -50,6 +50,7 @@ final class RouteSchemasTest {
       """
       {"program": {"command": "wc", "reduce": "cat", "files": false, "each": true, "unpack": true,
          "keepHeader": true, "asFile": true, "environment": {"A": "b"}, "okStatuses": [0, 1],
+         "headerPrefix": "#", "keepBraces": true,
          "cut": {"unit": "records", "headerLines": 1, "recordStart": ">"},
          "shipped": [{"name": "tool", "content": {"bucket": "data", "key": "tool"}}],
          "with": [{"bucket": "data", "path": "ref/"}]},

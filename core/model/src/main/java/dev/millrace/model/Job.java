@@ -101,6 +101,15 @@ public record Job(
 
   /// The job with the share that volunteers have in its answer.
   public Job with(VolunteerWork work) {
+    return with(provenance.map(from -> from.with(work)));
+  }
+
+  /// The job with [Provenance#notes].
+  public Job withNotes(List<String> notes) {
+    return with(provenance.map(from -> from.withNotes(notes)));
+  }
+
+  private Job with(Optional<Provenance> other) {
     return new Job(
         id,
         spec,
@@ -111,7 +120,7 @@ public record Job(
         output,
         failure,
         failures,
-        provenance.map(from -> from.with(work)),
+        other,
         files);
   }
 
@@ -122,10 +131,11 @@ public record Job(
     return with(end, atMillis, Optional.of(why), setAside);
   }
 
-  /// The job after one of its inputs was erased: ended, and without the messages of its failures.
+  /// The job after one of its inputs was erased: ended, and without its notes and the messages of
+  /// its failures.
   public Job redacted(long atMillis) {
     return state == JobState.SUCCEEDED
-        ? this
+        ? withNotes(List.of())
         : stopped(
                 state.ended() ? state : JobState.CANCELLED,
                 state.ended() ? endedMillis : atMillis,

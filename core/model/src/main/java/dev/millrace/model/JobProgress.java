@@ -17,8 +17,8 @@ import java.util.Optional;
 /// @param outputBytes the bytes at the beginning of the answer that can be read already. For an
 ///   answer that consists of files: all bytes, once they are published
 /// @param spread absent on one machine, except while the job waits for memory or cores
-/// @param notes how the inputs of a command were cut, for people. The balancer that ran the job has
-///   them from its end on. The answer to a request says which outputs were up to date
+/// @param notes what people should know about the runs of a command, from the end of its job on.
+///   The answer to a request says which outputs were up to date
 public record JobProgress(
     JobInfo job,
     long revision,

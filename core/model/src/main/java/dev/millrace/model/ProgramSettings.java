@@ -22,6 +22,8 @@ import java.util.stream.Collectors;
 /// @param keepHeader whether each run of a command prints a header, which the answer has once
 /// @param asFile whether each run of a command gets one whole input as a file, whose path is `{}`
 /// @param with further stored files that each run of a command can read
+/// @param headerPrefix how the header lines of a command's input and output begin, or empty
+/// @param keepBraces whether `{}` in a command is left as it is
 public record ProgramSettings(
     boolean each,
     Map<String, String> environment,
@@ -29,9 +31,11 @@ public record ProgramSettings(
     boolean unpack,
     boolean keepHeader,
     boolean asFile,
-    List<WithFiles> with) {
+    List<WithFiles> with,
+    String headerPrefix,
+    boolean keepBraces) {
   public static final ProgramSettings NONE =
-      new ProgramSettings(false, Map.of(), List.of(), false, false, false, List.of());
+      new ProgramSettings(false, Map.of(), List.of(), false, false, false, List.of(), "", false);
 
   private static final int MOST_STATUS = 255;
 
@@ -68,31 +72,61 @@ public record ProgramSettings(
   }
 
   public ProgramSettings withEach(boolean other) {
-    return new ProgramSettings(other, environment, okStatuses, unpack, keepHeader, asFile, with);
+    return new ProgramSettings(
+        other, environment, okStatuses, unpack, keepHeader, asFile, with, headerPrefix, keepBraces);
   }
 
   public ProgramSettings withEnvironment(Map<String, String> other) {
-    return new ProgramSettings(each, other, okStatuses, unpack, keepHeader, asFile, with);
+    return new ProgramSettings(
+        each, other, okStatuses, unpack, keepHeader, asFile, with, headerPrefix, keepBraces);
   }
 
   public ProgramSettings withOkStatuses(List<Integer> other) {
-    return new ProgramSettings(each, environment, other, unpack, keepHeader, asFile, with);
+    return new ProgramSettings(
+        each, environment, other, unpack, keepHeader, asFile, with, headerPrefix, keepBraces);
   }
 
   public ProgramSettings withUnpack(boolean other) {
-    return new ProgramSettings(each, environment, okStatuses, other, keepHeader, asFile, with);
+    return new ProgramSettings(
+        each, environment, okStatuses, other, keepHeader, asFile, with, headerPrefix, keepBraces);
   }
 
   public ProgramSettings withKeepHeader(boolean other) {
-    return new ProgramSettings(each, environment, okStatuses, unpack, other, asFile, with);
+    return new ProgramSettings(
+        each, environment, okStatuses, unpack, other, asFile, with, headerPrefix, keepBraces);
   }
 
   public ProgramSettings withAsFile(boolean other) {
-    return new ProgramSettings(each, environment, okStatuses, unpack, keepHeader, other, with);
+    return new ProgramSettings(
+        each, environment, okStatuses, unpack, keepHeader, other, with, headerPrefix, keepBraces);
   }
 
   public ProgramSettings withFiles(List<WithFiles> others) {
-    return new ProgramSettings(each, environment, okStatuses, unpack, keepHeader, asFile, others);
+    return new ProgramSettings(
+        each,
+        environment,
+        okStatuses,
+        unpack,
+        keepHeader,
+        asFile,
+        others,
+        headerPrefix,
+        keepBraces);
+  }
+
+  public ProgramSettings withHeaderPrefix(String other) {
+    return new ProgramSettings(
+        each, environment, okStatuses, unpack, keepHeader, asFile, with, other, keepBraces);
+  }
+
+  public ProgramSettings withKeepBraces(boolean other) {
+    return new ProgramSettings(
+        each, environment, okStatuses, unpack, keepHeader, asFile, with, headerPrefix, other);
+  }
+
+  /// Whether any setting is used that release 0.2 lacks.
+  public boolean needsRelease03() {
+    return !headerPrefix.isEmpty() || keepBraces;
   }
 
   /// The versions of all files of [#with].
@@ -157,6 +191,12 @@ public record ProgramSettings(
       words.add("--as-file");
     }
     with.forEach(files -> words.add("--with=" + files.name()));
+    if (!headerPrefix.isEmpty()) {
+      words.add("--header-prefix=" + headerPrefix);
+    }
+    if (keepBraces) {
+      words.add("--keep-braces");
+    }
     return words;
   }
 

@@ -15,6 +15,7 @@ import java.util.Optional;
 ///   published
 /// @param notLimited the resources that the job's machine can't limit for programs, such as
 ///   `processors`
+/// @param notes what the runs of a command found, for people; empty until it is published
 public record Provenance(
     Sha256 program,
     Optional<Sha256> result,
@@ -22,10 +23,24 @@ public record Provenance(
     Optional<JobId> tookFrom,
     List<NodeId> nodes,
     List<String> notLimited,
-    VolunteerWork volunteers) {
+    VolunteerWork volunteers,
+    List<String> notes) {
   public Provenance {
     nodes = List.copyOf(nodes);
     notLimited = List.copyOf(notLimited);
+    notes = List.copyOf(notes);
+  }
+
+  /// The provenance of an answer without notes.
+  public Provenance(
+      Sha256 program,
+      Optional<Sha256> result,
+      Optional<JobId> reusedFrom,
+      Optional<JobId> tookFrom,
+      List<NodeId> nodes,
+      List<String> notLimited,
+      VolunteerWork volunteers) {
+    this(program, result, reusedFrom, tookFrom, nodes, notLimited, volunteers, List.of());
   }
 
   /// The provenance of an answer without volunteers.
@@ -47,24 +62,29 @@ public record Provenance(
 
   public Provenance withNothingTaken() {
     return new Provenance(
-        program, result, reusedFrom, Optional.empty(), nodes, notLimited, volunteers);
+        program, result, reusedFrom, Optional.empty(), nodes, notLimited, volunteers, notes);
   }
 
   public Provenance withTaken(JobId from) {
     return new Provenance(
-        program, result, reusedFrom, Optional.of(from), nodes, notLimited, volunteers);
+        program, result, reusedFrom, Optional.of(from), nodes, notLimited, volunteers, notes);
   }
 
   public Provenance withNodes(List<NodeId> computedBy) {
     return new Provenance(
-        program, result, reusedFrom, tookFrom, computedBy, notLimited, volunteers);
+        program, result, reusedFrom, tookFrom, computedBy, notLimited, volunteers, notes);
   }
 
   public Provenance withNotLimited(List<String> lacking) {
-    return new Provenance(program, result, reusedFrom, tookFrom, nodes, lacking, volunteers);
+    return new Provenance(program, result, reusedFrom, tookFrom, nodes, lacking, volunteers, notes);
   }
 
   public Provenance with(VolunteerWork work) {
-    return new Provenance(program, result, reusedFrom, tookFrom, nodes, notLimited, work);
+    return new Provenance(program, result, reusedFrom, tookFrom, nodes, notLimited, work, notes);
+  }
+
+  public Provenance withNotes(List<String> others) {
+    return new Provenance(
+        program, result, reusedFrom, tookFrom, nodes, notLimited, volunteers, others);
   }
 }

@@ -423,7 +423,7 @@ public final class Balancer implements PrimaryJobs, AutoCloseable {
   }
 
   private JobProgress notLive(JobId id) {
-    JobProgress progress = live.withSpread(fromCatalog(id));
+    JobProgress progress = live.withSpread(reuse.withNotes(fromCatalog(id)));
     Optional<String> why = starts.whyPostponed(id);
     return why.isEmpty() || progress.job().state().ended()
         ? progress

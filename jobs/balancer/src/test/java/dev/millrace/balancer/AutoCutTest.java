@@ -62,7 +62,8 @@ final class AutoCutTest {
     JobProgress ended = run("wc -c", Program.Cut.AUTO, false, binary, table, binary);
 
     assertThat(ended.notes())
-        .containsExactly(
+        .hasSize(3)
+        .startsWith(
             "1 input: a table, cut between the rows of CSV; --header 1 gives each piece the first row",
             "2 inputs: binary, not cut");
     assertThat(output(ended)).startsWith("3000000\n").endsWith("\n3000000\n");

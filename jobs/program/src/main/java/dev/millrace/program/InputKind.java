@@ -1,9 +1,5 @@
 package dev.millrace.program;
 
-import dev.millrace.model.TaskResult;
-import java.util.ArrayList;
-import java.util.List;
-
 /// What a worker finds when it looks at the input of a command. Tasks count the inputs of each
 /// kind, so that the job can say how it was cut.
 public enum InputKind {
@@ -12,6 +8,8 @@ public enum InputKind {
   FASTA("FASTA, cut between sequences"),
   FASTQ("FASTQ, cut between reads"),
   SDF("SDF, cut between molecules"),
+  VCF("VCF, cut between variants"),
+  SAM("SAM, cut between alignments"),
 
   /// Text in which no second record begins after the first piece.
   ONE_RECORD("not cut, because no place between two records was found"),
@@ -39,25 +37,16 @@ public enum InputKind {
   /// Whether it has lines that end with the byte 10.
   public boolean text() {
     return switch (this) {
-      case LINES, CSV, FASTA, FASTQ, SDF, ONE_RECORD, DOCUMENT -> true;
+      case LINES, CSV, FASTA, FASTQ, SDF, VCF, SAM, ONE_RECORD, DOCUMENT -> true;
       case WIDE_TEXT, COMPRESSED, ARCHIVE, BINARY -> false;
     };
   }
 
-  /// One sentence for each kind that these tasks have counted.
-  ///
-  /// @param headed whether each piece began with the header of its input
-  public static List<String> notes(List<TaskResult> pieces, boolean headed) {
-    List<String> notes = new ArrayList<>();
-    for (InputKind kind : values()) {
-      String counter = kind.counter();
-      long count =
-          pieces.stream().mapToLong(piece -> piece.counters().getOrDefault(counter, 0L)).sum();
-      if (count > 0) {
-        String hint = kind == CSV && !headed ? "; --header 1 gives each piece the first row" : "";
-        notes.add(count + (count == 1 ? " input: " : " inputs: ") + kind.words + hint);
-      }
-    }
-    return notes;
+  boolean cut() {
+    return text() && this != ONE_RECORD && this != DOCUMENT;
+  }
+
+  String words() {
+    return words;
   }
 }

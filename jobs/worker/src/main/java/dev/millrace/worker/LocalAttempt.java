@@ -16,6 +16,7 @@ import dev.millrace.model.task.TaskReport;
 import dev.millrace.model.task.TaskStatus;
 import dev.millrace.program.Call;
 import dev.millrace.program.Companion;
+import dev.millrace.program.RunNotes;
 import dev.millrace.program.StoredFile;
 import dev.millrace.program.TaskContext;
 import dev.millrace.worker.data.DataFile;
@@ -382,7 +383,9 @@ final class LocalAttempt implements Runnable {
 
     @Override
     public void add(String counter, long amount) {
-      counters.merge(counter, amount, Long::sum);
+      if (RunNotes.hasRoom(counters.keySet(), counter)) {
+        counters.merge(counter, amount, Long::sum);
+      }
     }
 
     @Override

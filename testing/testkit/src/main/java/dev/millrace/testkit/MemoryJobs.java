@@ -166,6 +166,7 @@ final class MemoryJobs {
         row.with(
             job.withoutSessionKey()
                 .with(command.volunteers())
+                .withNotes(command.notes())
                 .succeeded(now, command.versionId(), command.nodes())));
     note(job, command.history());
     command.parts().ifPresent(kept -> keep(job.id(), kept));
@@ -343,6 +344,7 @@ final class MemoryJobs {
         row.with(
             job.withoutSessionKey()
                 .with(command.volunteers())
+                .withNotes(command.notes())
                 .succeeded(now, new JobFiles(command.files().size(), sizeBytes), command.nodes()));
     rows.put(job.id(), ended);
     note(job, command.history());

@@ -38,11 +38,11 @@ final class GoldenCallsTest {
   private static final int FIELDS = 3;
   private static final int TEXT_LIMIT = 1 << 20;
 
-  /// The fields of format 8 when they are not set. Such a value has the bytes of format 7.
+  /// The fields of later formats when they are not set. Such a value has the bytes of format 7.
   private static final Pattern UNSET =
       Pattern.compile(
           ", (?:owner=Optional.empty|recordStart=, recordLines=0|volunteers=NONE"
-              + "|nullVersion=false|"
+              + "|nullVersion=false|notes=\\[]|"
               + Pattern.quote("details=" + ObjectDetails.NONE)
               + "|"
               + Pattern.quote("settings=" + BucketSettings.VERSIONED)

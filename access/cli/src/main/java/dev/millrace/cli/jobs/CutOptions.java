@@ -12,12 +12,14 @@ import java.util.stream.Stream;
 /// The options of `run` that say how the input of a shell command is cut.
 final class CutOptions {
   static final String KEEP_HEADER = "--keep-header";
+  static final String HEADER_PREFIX = "--header-prefix";
   private static final String SPLIT = "--split";
   private static final String START = "--record-start";
   private static final String END = "--record-end";
   private static final String LINES = "--record-lines";
   private static final String HEADER = "--header";
-  static final List<String> ALL = List.of(SPLIT, START, END, LINES, HEADER, KEEP_HEADER);
+  static final List<String> ALL =
+      List.of(SPLIT, START, END, LINES, HEADER, HEADER_PREFIX, KEEP_HEADER);
 
   private CutOptions() {}
 
@@ -34,13 +36,19 @@ final class CutOptions {
             "N",
             "Repeat the first N lines of a file at the beginning of each of its pieces",
             HEADER)
+        .value(
+            "TEXT",
+            "The first lines that begin with TEXT are a header: each piece gets it, and the result has it once",
+            HEADER_PREFIX)
         .flag("Each run prints the same header, and the result has it once", KEEP_HEADER);
   }
 
   /// @param option has each run read one whole file
   private static Cut whole(Arguments arguments, String option) {
     for (String other : ALL) {
-      boolean joinsAnswers = other.equals(KEEP_HEADER) && !option.equals(RunWords.EACH);
+      boolean joinsAnswers =
+          (other.equals(KEEP_HEADER) || other.equals(HEADER_PREFIX))
+              && !option.equals(RunWords.EACH);
       if (arguments.flag(other)
           && !joinsAnswers
           && !(other.equals(SPLIT) && arguments.value(SPLIT).orElseThrow().equals("whole"))) {
@@ -52,6 +60,10 @@ final class CutOptions {
   }
 
   static Cut cut(Arguments arguments) {
+    if (arguments.value(HEADER_PREFIX).filter(String::isEmpty).isPresent()) {
+      throw new UsageException(
+          HEADER_PREFIX + ": it is empty: write how header lines begin, such as '#'");
+    }
     if (arguments.flag(RunWords.EACH)) {
       return whole(arguments, RunWords.EACH);
     }
@@ -83,9 +95,13 @@ final class CutOptions {
     if (rules.contains(LINES) && cut.recordLines() < 1) {
       throw new UsageException(LINES + " '" + cut.recordLines() + "': write 1 or more");
     }
-    if (arguments.flag(KEEP_HEADER) && cut.headerLines() == 0 && unit != Cut.Unit.WHOLE) {
+    if (arguments.flag(KEEP_HEADER)
+        && !arguments.flag(HEADER_PREFIX)
+        && cut.headerLines() == 0
+        && unit != Cut.Unit.WHOLE) {
       throw new UsageException(
-          KEEP_HEADER + ": the pieces have no header: add --header 1, or --split whole");
+          KEEP_HEADER
+              + ": the pieces have no header: add --header 1, or --split whole, or use --header-prefix");
     }
     return cut;
   }

@@ -35,11 +35,13 @@ public final class ExecutableOptions {
 
   static final String AS_FILE = "--as-file";
   private static final String WITH = "--with";
+  private static final String KEEP_BRACES = "--keep-braces";
 
   private static final List<String> REST =
       List.of(
           "--reduce",
           AS_FILE,
+          KEEP_BRACES,
           WITH,
           "--files",
           "--ship",
@@ -72,6 +74,9 @@ public final class ExecutableOptions {
         .flag(
             "Run once for each input, with {} as its path. With --each, {} works without this option",
             AS_FILE)
+        .flag(
+            "Leave {} in the command as it is, for xargs or find. With --each, the command then reads standard input",
+            KEEP_BRACES)
         .values(
             "mr://BUCKET/KEY",
             "Show this object, or all under a PREFIX/, to each run, at /with/BUCKET/KEY",
@@ -174,6 +179,8 @@ public final class ExecutableOptions {
         .withOkStatuses(arguments.value("--ok-status"))
         .withEach(arguments.flag(RunWords.EACH))
         .withUnpack(arguments.flag(UNPACK))
+        .withKeepBraces(arguments.flag(KEEP_BRACES))
+        .withHeaderPrefix(arguments.value(CutOptions.HEADER_PREFIX).orElse(""))
         .withAsFile(arguments.flag(AS_FILE))
         .withFiles(arguments.values(WITH).stream().map(ExecutableOptions::with).toList())
         .withKeepHeader(arguments.flag(CutOptions.KEEP_HEADER));

@@ -44,7 +44,7 @@ final class RunNotices {
     }
   }
 
-  /// Says how the inputs of a command were cut.
+  /// Prints the notes of a command, such as how its inputs were cut.
   static void atEnd(JobProgress ended, Session session) {
     ended.notes().forEach(note -> session.remark(Printable.of(note)));
   }

@@ -25,7 +25,8 @@ public final class JobSchemas {
       Optional<Options> options,
       Optional<Reuse> reuse,
       Optional<Owner> owner,
-      @JsonProperty("needsRelease0.2") Optional<Boolean> needsRelease) {}
+      @JsonProperty("needsRelease0.2") Optional<Boolean> needsRelease,
+      @JsonProperty("needsRelease0.3") Optional<Boolean> needsRelease03) {}
 
   record Instruction(
       String instruction,
@@ -42,6 +43,8 @@ public final class JobSchemas {
       Optional<Boolean> each,
       Optional<Boolean> unpack,
       Optional<Boolean> keepHeader,
+      Optional<String> headerPrefix,
+      Optional<Boolean> keepBraces,
       Optional<Boolean> asFile,
       Optional<List<WithFiles>> with,
       Optional<Map<String, String>> environment,

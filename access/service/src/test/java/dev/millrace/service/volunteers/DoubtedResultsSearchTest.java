@@ -78,7 +78,8 @@ final class DoubtedResultsSearchTest {
             List.of(),
             Optional.empty(),
             JobHistory.NONE,
-            new VolunteerWork(1, 1)));
+            new VolunteerWork(1, 1),
+            List.of()));
     return job;
   }
 

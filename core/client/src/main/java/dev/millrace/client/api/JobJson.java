@@ -31,6 +31,9 @@ public final class JobJson {
   /// but it would ignore unknown fields of the program.
   private static final String NEWER = "needsRelease0.2";
 
+  /// The same for a program that release 0.2 would misread.
+  private static final String NEEDS_03 = "needsRelease0.3";
+
   private static final Set<String> REQUEST_FIELDS =
       Set.of(
           "program",
@@ -42,7 +45,8 @@ public final class JobJson {
           "reuse",
           "prefixes",
           "owner",
-          NEWER);
+          NEWER,
+          NEEDS_03);
 
   private static final Set<String> ONLY_FIELDS = Set.of("name", "wildcards", "include", "exclude");
 
@@ -53,6 +57,9 @@ public final class JobJson {
     // Without --split, a command must still run there. Its progress shows that it is cut by lines.
     if (request.program().withoutAutoCut().extended()) {
       json.with(NEWER, true);
+    }
+    if (request.program().settings().needsRelease03()) {
+      json.with(NEEDS_03, true);
     }
     return json.with("program", ProgramJson.of(request.program()))
         .withObjects("inputs", request.inputs(), VersionJson::ref)

@@ -39,6 +39,12 @@ final class ProgramJson {
     if (settings.keepHeader()) {
       json.with("keepHeader", true);
     }
+    if (!settings.headerPrefix().isEmpty()) {
+      json.with("headerPrefix", settings.headerPrefix());
+    }
+    if (settings.keepBraces()) {
+      json.with("keepBraces", true);
+    }
     if (settings.asFile()) {
       json.with("asFile", true);
     }
@@ -59,6 +65,8 @@ final class ProgramJson {
         .withEach(json.has("each") && json.flag("each"))
         .withUnpack(json.has("unpack") && json.flag("unpack"))
         .withKeepHeader(json.has("keepHeader") && json.flag("keepHeader"))
+        .withHeaderPrefix(json.optionalText("headerPrefix").orElse(""))
+        .withKeepBraces(json.has("keepBraces") && json.flag("keepBraces"))
         .withAsFile(json.has("asFile") && json.flag("asFile"))
         .withFiles(json.has("with") ? json.objects("with", ProgramJson::withFiles) : List.of())
         .withEnvironment(json.has("environment") ? json.textMap("environment") : Map.of())

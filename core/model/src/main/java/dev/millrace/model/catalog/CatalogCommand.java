@@ -388,6 +388,7 @@ public sealed interface CatalogCommand<R>
   /// @param nodes the nodes that computed the answer
   /// @param parts the parts that later jobs can reuse; only those of the newest [#KEPT_KIN] jobs of
   ///   a kin are kept
+  /// @param notes become [Provenance#notes]
   record PublishJob(
       JobId id,
       VersionId versionId,
@@ -395,12 +396,14 @@ public sealed interface CatalogCommand<R>
       List<NodeId> nodes,
       Optional<AnswerParts> parts,
       JobHistory history,
-      VolunteerWork volunteers)
+      VolunteerWork volunteers,
+      List<String> notes)
       implements CatalogCommand<StoredVersion> {
     /// The number of jobs in a kin whose parts are kept.
     public static final int KEPT_KIN = 4;
 
     public PublishJob {
+      notes = List.copyOf(notes);
       nodes = List.copyOf(nodes);
     }
 
@@ -420,7 +423,7 @@ public sealed interface CatalogCommand<R>
         List<NodeId> nodes,
         Optional<AnswerParts> parts,
         JobHistory history) {
-      this(id, versionId, stored, nodes, parts, history, VolunteerWork.NONE);
+      this(id, versionId, stored, nodes, parts, history, VolunteerWork.NONE, List.of());
     }
 
     /// An answer without the nodes that computed it.
@@ -439,13 +442,15 @@ public sealed interface CatalogCommand<R>
       List<PublishedFile> files,
       List<NodeId> nodes,
       JobHistory history,
-      VolunteerWork volunteers)
+      VolunteerWork volunteers,
+      List<String> notes)
       implements CatalogCommand<Job> {
     /// The most files of one job. With names of usual length they take a quarter of the largest log
     /// entry.
     public static final int FILES = 20_000;
 
     public PublishFiles {
+      notes = List.copyOf(notes);
       files = List.copyOf(files);
       nodes = List.copyOf(nodes);
       Check.that(files.size() <= FILES, "%d files", files.size());
@@ -465,7 +470,7 @@ public sealed interface CatalogCommand<R>
 
     public PublishFiles(
         JobId id, List<PublishedFile> files, List<NodeId> nodes, JobHistory history) {
-      this(id, files, nodes, history, VolunteerWork.NONE);
+      this(id, files, nodes, history, VolunteerWork.NONE, List.of());
     }
 
     /// Files without the nodes that wrote them.

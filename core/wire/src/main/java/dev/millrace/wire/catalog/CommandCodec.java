@@ -127,6 +127,7 @@ public final class CommandCodec {
                 .addAllNodes(ProvenanceCodec.nodes(publish.nodes()));
         publish.parts().map(ProvenanceCodec::message).ifPresent(job::setParts);
         VolunteerCodec.write(publish.volunteers()).ifPresent(job::setVolunteers);
+        job.addAllNotes(publish.notes());
         message.setPublishJob(job.setHistory(HistoryCodec.field(publish.history())));
       }
       case CatalogCommand.PublishFiles publish -> message.setPublishFiles(message(publish));
@@ -191,6 +192,7 @@ public final class CommandCodec {
     }
     publish.nodes().forEach(node -> message.addNodes(NounCodec.write(node.value())));
     VolunteerCodec.write(publish.volunteers()).ifPresent(message::setVolunteers);
+    message.addAllNotes(publish.notes());
     return message.setHistory(HistoryCodec.field(publish.history())).build();
   }
 
@@ -457,7 +459,8 @@ public final class CommandCodec {
             ? Optional.of(ProvenanceCodec.noun(publish.getParts()))
             : Optional.empty(),
         HistoryCodec.read(publish.getHistory()),
-        VolunteerCodec.read(publish.getVolunteers()));
+        VolunteerCodec.read(publish.getVolunteers()),
+        publish.getNotesList());
   }
 
   private static CatalogCommand.PublishFiles publishFiles(Command.PublishFiles publish) {
@@ -472,7 +475,8 @@ public final class CommandCodec {
             .toList(),
         publish.getNodesList().stream().map(node -> new NodeId(NounCodec.read(node))).toList(),
         HistoryCodec.read(publish.getHistory()),
-        VolunteerCodec.read(publish.getVolunteers()));
+        VolunteerCodec.read(publish.getVolunteers()),
+        publish.getNotesList());
   }
 
   private static CatalogCommand.CommitVersion commit(Command.CommitVersion commit) {

@@ -56,6 +56,8 @@ public final class ProgramCodec {
             .addAllWith(settings.with().stream().map(ProgramCodec::message).toList())
             .setUnpack(settings.unpack())
             .setKeepHeader(settings.keepHeader())
+            .setHeaderPrefix(settings.headerPrefix())
+            .setKeepBraces(settings.keepBraces())
             .addAllOkStatuses(settings.okStatuses());
     settings.environment().forEach((name, value) -> row.addEnvironment(name + "=" + value));
     return row.build();
@@ -71,6 +73,8 @@ public final class ProgramCodec {
         .withFiles(row.getWithList().stream().map(ProgramCodec::noun).toList())
         .withUnpack(row.getUnpack())
         .withKeepHeader(row.getKeepHeader())
+        .withHeaderPrefix(row.getHeaderPrefix())
+        .withKeepBraces(row.getKeepBraces())
         .withVariables(row.getEnvironmentList())
         .withOkStatuses(row.getOkStatusesList());
   }

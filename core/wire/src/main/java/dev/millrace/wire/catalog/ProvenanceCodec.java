@@ -41,6 +41,7 @@ public final class ProvenanceCodec {
     VolunteerCodec.write(provenance.volunteers()).ifPresent(row::setVolunteers);
     return row.addAllNodes(nodes(provenance.nodes()))
         .addAllNotLimited(provenance.notLimited())
+        .addAllNotes(provenance.notes())
         .build();
   }
 
@@ -52,7 +53,8 @@ public final class ProvenanceCodec {
         row.hasTookFrom() ? Optional.of(job(row.getTookFrom())) : Optional.empty(),
         nodesOf(row.getNodesList()),
         row.getNotLimitedList(),
-        VolunteerCodec.read(row.getVolunteers()));
+        VolunteerCodec.read(row.getVolunteers()),
+        row.getNotesList());
   }
 
   static Command.ReuseResult message(CatalogCommand.ReuseResult reuse) {

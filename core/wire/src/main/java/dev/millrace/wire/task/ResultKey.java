@@ -47,6 +47,9 @@ public final class ResultKey {
   /// joined, in a different way.
   private static final int EXECUTABLE_SEMANTICS = 2;
 
+  /// Raised whenever a further format is recognised. Commands with `--split` keep their results.
+  private static final int AUTO_CUT_SEMANTICS = 1;
+
   private ResultKey() {}
 
   /// The digest of a program, without its arguments.
@@ -224,6 +227,9 @@ public final class ResultKey {
       if (program instanceof Program.Executable command && command.cut().extended()) {
         text(command.cut().recordStart());
         number(command.cut().recordLines());
+        if (command.cut().unit() == Program.Cut.Unit.AUTO) {
+          number(AUTO_CUT_SEMANTICS);
+        }
       }
     }
 

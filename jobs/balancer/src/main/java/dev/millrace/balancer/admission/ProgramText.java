@@ -41,6 +41,7 @@ public final class ProgramText {
               + remedy(program));
     }
     if (program instanceof Program.Executable executable) {
+      checkLine("--header-prefix", executable.settings().headerPrefix());
       checkLine("record start", executable.cut().recordStart());
       checkLine("record end", executable.cut().recordEnd());
     }

@@ -9,12 +9,15 @@ import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
 import dev.millrace.model.Job;
 import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
 import dev.millrace.model.JobProgress;
 import dev.millrace.model.JobVersions;
 import dev.millrace.model.ListPage;
 import dev.millrace.model.ListRequest;
 import dev.millrace.model.Listed;
 import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.model.Provenance;
 import dev.millrace.model.RecordedResult;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.StoredVersion;
@@ -24,7 +27,9 @@ import dev.millrace.model.catalog.CatalogQuery;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Losses;
 import dev.millrace.net.Pages;
+import dev.millrace.program.RunNotes;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -60,6 +65,28 @@ public final class Reuse {
     job.ifPresent(given ->
         LOG.info("event=job-reused job={} from={}", given.id(), given.reusedFrom().orElseThrow()));
     return job.map(given -> JobViews.recorded(given, sizeBytes(given)));
+  }
+
+  /// Adds the notes of a job that has ended. A reused answer has those of the job that computed it.
+  public JobProgress withNotes(JobProgress recorded) {
+    JobInfo job = recorded.job();
+    if (!job.state().ended() || !(job.spec().program() instanceof Program.Executable command)) {
+      return recorded;
+    }
+    Optional<Provenance> computed = job.reusedFrom().flatMap(this::provenance).or(job::provenance);
+    return recorded.withNotes(
+        RunNotes.all(command, computed.map(Provenance::notes).orElse(List.of())));
+  }
+
+  private Optional<Provenance> provenance(JobId id) {
+    try {
+      return catalog.query(new CatalogQuery.GetJob(id)).provenance();
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_JOB) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
   /// An answer that is lost, or has too few copies for its new bucket, is computed again. Many

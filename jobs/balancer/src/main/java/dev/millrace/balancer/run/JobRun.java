@@ -16,8 +16,8 @@ import dev.millrace.model.VolunteerWork;
 import dev.millrace.model.task.ReductionInput;
 import dev.millrace.model.task.TaskAttempt;
 import dev.millrace.program.Combine;
-import dev.millrace.program.InputKind;
 import dev.millrace.program.Piece;
+import dev.millrace.program.RunNotes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -579,9 +579,14 @@ public final class JobRun {
             ? job.with(VolunteerWork.of(stages.getFirst().finishedResults().stream()))
             : job;
     JobProgress progress = meter.progress(seen, revision, shown, goesOn, now, usableSlots);
-    return ended() && job.spec().program() instanceof Program.Executable command
-        ? progress.withNotes(
-            InputKind.notes(stages.getFirst().finishedResults(), command.cut().headerLines() > 0))
+    return ended() && job.spec().program() instanceof Program.Executable
+        ? progress.withNotes(notes())
         : progress;
+  }
+
+  private List<String> notes() {
+    List<TaskResult> pieces = stages.getFirst().finishedResults();
+    Program program = job.spec().program();
+    return RunNotes.all(program, RunNotes.ofTasks(program, pieces, stage.finishedResults()));
   }
 }

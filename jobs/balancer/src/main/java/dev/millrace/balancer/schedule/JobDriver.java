@@ -26,6 +26,7 @@ import dev.millrace.model.task.JobHistory;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.Pages;
 import dev.millrace.program.Combine;
+import dev.millrace.program.RunNotes;
 import dev.millrace.program.Stage;
 import java.util.List;
 import java.util.Optional;
@@ -201,7 +202,8 @@ final class JobDriver implements Runnable {
                   FilesAnswer.of(duty.job(), duty.results()),
                   nodes(duty),
                   jobs.unsaved(live),
-                  VolunteerWork.of(duty.pieces().stream())));
+                  VolunteerWork.of(duty.pieces().stream()),
+                  notes(duty)));
     } catch (MillraceException e) {
       refused(e);
       return;
@@ -240,7 +242,8 @@ final class JobDriver implements Runnable {
                   nodes,
                   kept(duty),
                   jobs.unsaved(live),
-                  VolunteerWork.of(duty.pieces().stream())));
+                  VolunteerWork.of(duty.pieces().stream()),
+                  notes(duty)));
     } catch (MillraceException e) {
       refused(e);
       return;
@@ -252,6 +255,10 @@ final class JobDriver implements Runnable {
           run.answered(version.sizeBytes());
           run.ended(duty.job().succeeded(version.createdMillis(), version.id(), nodes));
         });
+  }
+
+  private static List<String> notes(Duty.Publish duty) {
+    return RunNotes.ofTasks(duty.job().spec().program(), duty.pieces(), duty.results());
   }
 
   /// Absent when it could not be made; the job was told then.

@@ -5,7 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /// Finds and counts one byte value, eight bytes at a step (Warren, Hacker's Delight, section 6-1).
-final class ByteSearch {
+public final class ByteSearch {
   private static final VarHandle WORDS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final long ONES = 0x0101010101010101L;
@@ -14,7 +14,7 @@ final class ByteSearch {
   private ByteSearch() {}
 
   /// The first index of `value`, or `to`.
-  static int indexOf(byte[] bytes, int from, int to, char value) {
+  public static int indexOf(byte[] bytes, int from, int to, char value) {
     int at = from;
     for (; at <= to - Long.BYTES; at += Long.BYTES) {
       long found = matches(bytes, at, value);

@@ -4,6 +4,7 @@ import dev.millrace.base.ByteUnits;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
@@ -15,12 +16,14 @@ final class CountedEdges implements Edges {
   private static final long STEP_BYTES = 4 * ByteUnits.MIB;
 
   private final int headerLines;
+  private final Optional<HeaderMark> mark;
   private final int recordLines;
 
   /// For each input: the number of lines before some positions.
   private final Map<Integer, NavigableMap<Long, Long>> counts = new ConcurrentHashMap<>();
 
-  CountedEdges(int headerLines, int recordLines) {
+  CountedEdges(int headerLines, Optional<HeaderMark> mark, int recordLines) {
+    this.mark = mark;
     this.headerLines = headerLines;
     this.recordLines = recordLines;
   }
@@ -34,7 +37,8 @@ final class CountedEdges implements Edges {
   @Override
   public long skip(InputBytes input, long line) {
     long next = line;
-    for (int n = Math.floorMod(headerLines - linesBefore(input, line), recordLines); n > 0; n--) {
+    long first = mark.isPresent() ? linesBefore(input, mark.get().length(input)) : headerLines;
+    for (int n = Math.floorMod(first - linesBefore(input, line), recordLines); n > 0; n--) {
       next = input.lineEnd(next);
     }
     return next;

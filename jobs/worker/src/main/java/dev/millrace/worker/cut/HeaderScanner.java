@@ -41,7 +41,7 @@ public final class HeaderScanner {
                 + Text.printable(input.label())
                 + "': its header is longer than "
                 + ByteUnits.format(MOST_BYTES)
-                + ": name fewer lines with --header");
+                + ": name fewer lines with --header, or use --header-prefix");
       }
       take((byte) input.at(length++));
     }

@@ -3,7 +3,9 @@ package dev.millrace.worker.cut;
 import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
 import dev.millrace.model.Program.Cut;
+import dev.millrace.model.ProgramSettings;
 import dev.millrace.plugin.Split;
 import dev.millrace.program.InputKind;
 import dev.millrace.program.PieceInput;
@@ -15,7 +17,7 @@ import java.util.Optional;
 /// to the piece with its first byte, like one large record. One object serves the tasks of one job.
 /// Thread-safe.
 public final class InputCutter {
-  private static final int MOST_HEADER_LINES = 1000;
+  private static final int MOST_HEADER_LINES = 100_000;
   private static final int MOST_RECORD_LINES = 1_000_000;
   private static final long LEAST_BYTES = ByteUnits.MIB;
   private static final Edges FASTA = Edges.beforeLine(">");
@@ -23,19 +25,38 @@ public final class InputCutter {
   private static final Edges SDF = Edges.afterLine("$$$$");
 
   private final Cut cut;
+  private final Optional<HeaderMark> mark;
 
   private final Edges records;
 
   /// @throws MillraceException INVALID_ARGUMENT for options that don't go together
-  public InputCutter(Cut cut, boolean keepHeader) {
-    checkHeader(cut, keepHeader);
+  public InputCutter(Cut cut, ProgramSettings settings) {
+    this.mark =
+        Optional.of(settings.headerPrefix()).filter(text -> !text.isEmpty()).map(HeaderMark::of);
+    if (mark.isPresent()) {
+      checkPrefix(cut, settings);
+    } else {
+      checkHeader(cut, settings.keepHeader());
+    }
     checkRecords(cut);
     this.cut = cut;
 
     this.records =
         cut.recordLines() > 0
-            ? new CountedEdges(cut.headerLines(), cut.recordLines())
+            ? new CountedEdges(cut.headerLines(), mark, cut.recordLines())
             : Edges.beforeLine(cut.recordStart());
+  }
+
+  private static void checkPrefix(Cut cut, ProgramSettings settings) {
+    if (cut.headerLines() != 0) {
+      throw invalid("--header-prefix", "it can't be combined with --header");
+    }
+    if (cut.unit() == Cut.Unit.BYTES || settings.each()) {
+      throw invalid("--header-prefix", "it works neither with --split bytes nor with --each");
+    }
+    if (settings.headerPrefix().contains("\n")) {
+      throw invalid("--header-prefix", "must be the beginning of one line");
+    }
   }
 
   private static void checkHeader(Cut cut, boolean keep) {
@@ -115,6 +136,17 @@ public final class InputCutter {
     return portion;
   }
 
+  /// The header lines in a command's output, with `--header-prefix`. Over SAM, or over binary data
+  /// such as BAM, `@` marks only the header lines of SAM.
+  public HeaderMark outputMark(PieceInput input, Segment segment, TaskContext context) {
+    HeaderMark given = mark.orElseThrow();
+    if (!given.prefix().equals(HeaderMark.SAM.prefix())) {
+      return given;
+    }
+    InputKind kind = KindDetector.of(new InputBytes(input, segment, context.buffer()), false);
+    return kind == InputKind.SAM || !kind.text() ? HeaderMark.SAM : given;
+  }
+
   private InputKind kind(Segment segment, InputBytes bytes) {
     boolean rowsMatter = cut.headerLines() > 0 || !bytes.endsAt(segment.lengthBytes());
     InputKind found = KindDetector.of(bytes, rowsMatter);
@@ -137,6 +169,7 @@ public final class InputCutter {
       case FASTA -> moved(segment, bytes, kind, FASTA);
       case FASTQ -> moved(segment, bytes, kind, FASTQ);
       case SDF -> moved(segment, bytes, kind, SDF);
+      case VCF, SAM -> moved(segment, bytes, kind, Edges.LINES);
       case CSV -> rows(segment, bytes);
       case ONE_RECORD, DOCUMENT, WIDE_TEXT, COMPRESSED, ARCHIVE, BINARY ->
           uncut(segment, bytes, kind);
@@ -157,13 +190,42 @@ public final class InputCutter {
   }
 
   private Portion ofText(
-      Segment segment, InputBytes bytes, Optional<InputKind> kind, Optional<RowCheck> check) {
-    boolean headed = cut.headerLines() > 0;
-    int header =
-        new HeaderScanner(cut.headerLines(), kind.equals(Optional.of(InputKind.CSV))).length(bytes);
+      Segment records, InputBytes bytes, Optional<InputKind> kind, Optional<RowCheck> check) {
+    Segment segment =
+        mark.filter(_ -> cut.unit() != Cut.Unit.RECORDS)
+            .map(marked -> marked.unmarkedLines().move(records, bytes))
+            .orElse(records);
+    int header = headerBytes(segment, bytes, kind);
+    boolean headed = cut.headerLines() > 0 || header > 0;
     boolean hasRecords = segment.lengthBytes() > Math.max(0, header - segment.offset());
     boolean onlyHeader = headed && segment.offset() == 0 && bytes.at(header) == InputBytes.END;
     return new Portion(segment, header, kind, true, headed, hasRecords || onlyHeader, check);
+  }
+
+  private int headerBytes(Segment segment, InputBytes bytes, Optional<InputKind> kind) {
+    if (mark.isPresent()) {
+      return mark.get().length(bytes);
+    }
+    if (cut.headerLines() == 0) {
+      return cut.unit() == Cut.Unit.AUTO
+          ? HeaderMark.ofFormat(bytes).map(format -> format.length(bytes)).orElse(0)
+          : 0;
+    }
+    Optional<HeaderMark> format = HeaderMark.ofFormat(bytes);
+    int counted =
+        new HeaderScanner(cut.headerLines(), kind.equals(Optional.of(InputKind.CSV))).length(bytes);
+    if (segment.offset() > 0 && format.isPresent() && format.get().length(bytes) != counted) {
+      throw new MillraceException(
+          ErrorCode.BAD_INPUT,
+          "--header "
+              + cut.headerLines()
+              + ": the header of '"
+              + Text.printable(segment.label())
+              + "' has another number of lines: use "
+              + format.get().option()
+              + " instead");
+    }
+    return counted;
   }
 
   private Portion uncut(Segment segment, InputBytes bytes, InputKind kind) {

@@ -34,6 +34,12 @@ final class KindDetector {
       Pattern.compile("(>[^\\n]*+\\n)++[A-Za-z*.-]++\\r?(\\n|\\z)");
   private static final Pattern FASTQ =
       Pattern.compile("@[^\\n]*+\\n[A-Za-z*.\\r\\n-]*+((?<=\\n)\\+|\\z)");
+
+  /// SAM without a header. Its qualities have quotes, which open no cell of a table.
+  private static final Pattern ALIGNMENT =
+      Pattern.compile(
+          "\\S++\t\\d++\t\\S++\t\\d++\t\\d++\t[*\\dMIDNSHP=X]++\t\\S++\t\\d++\t-?\\d++\t[*A-Za-z=.]");
+
   private static final Pattern TABLE_NAME = Pattern.compile("(?is).*\\.[ct]sv");
 
   /// Text has less than one control character in so many bytes. Random data has one in ten.
@@ -60,10 +66,15 @@ final class KindDetector {
 
   private static InputKind of(String label, byte[] bytes, boolean tables) {
     String head = new String(bytes, ISO_8859_1);
+    Optional<HeaderMark> format = HeaderMark.ofFormat(head);
     if (WIDE_TEXT.matcher(head).lookingAt()) {
       return InputKind.WIDE_TEXT;
     } else if (head.startsWith("%PDF-") || isBinary(bytes)) {
       return InputKind.BINARY;
+    } else if (format.equals(Optional.of(HeaderMark.VCF))) {
+      return InputKind.VCF;
+    } else if (format.isPresent() || ALIGNMENT.matcher(head).lookingAt()) {
+      return InputKind.SAM;
     } else if (TABLE_NAME.matcher(label).matches()) {
       return InputKind.CSV;
     } else if (FASTA.matcher(head).lookingAt()) {

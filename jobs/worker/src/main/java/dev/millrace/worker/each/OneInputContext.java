@@ -4,6 +4,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.model.JobId;
 import dev.millrace.model.ObjectRef;
 import dev.millrace.program.Companion;
+import dev.millrace.program.RunNotes;
 import dev.millrace.program.StoredFile;
 import dev.millrace.program.TaskContext;
 import java.io.IOException;
@@ -34,6 +35,9 @@ final class OneInputContext implements TaskContext {
   @Override
   public void add(String counter, long amount) {
     counters.merge(counter, amount, Long::sum);
+    if (counter.startsWith(RunNotes.DISCARDED)) {
+      real.add(counter, amount);
+    }
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.millrace.program.Call;
 import dev.millrace.program.Combine;
 import dev.millrace.program.InputKind;
 import dev.millrace.program.PieceInput;
+import dev.millrace.program.RunNotes;
 import dev.millrace.program.Segment;
 import dev.millrace.program.Stage;
 import dev.millrace.program.TaskContext;
@@ -77,14 +78,22 @@ final class ExecutableCall implements Call {
   }
 
   private boolean keepsHeader() {
-    return program.settings().keepHeader();
+    return program.settings().keepHeader() || (prefixed() && !program.files());
+  }
+
+  private boolean prefixed() {
+    return !program.settings().headerPrefix().isEmpty();
   }
 
   private Stage secondStage(List<TaskResult> pieces) {
+    if (prefixed()) {
+      return new SecondStage(
+          program.reduce(), pieces.stream().map(PrefixedOutput::part).toList(), shell);
+    }
+    List<Integer> skipped =
+        keepsHeader() ? KeptHeader.skippedBytes(pieces) : Collections.nCopies(pieces.size(), 0);
     return new SecondStage(
-        program.reduce(),
-        keepsHeader() ? KeptHeader.skippedBytes(pieces) : Collections.nCopies(pieces.size(), 0),
-        shell);
+        program.reduce(), skipped.stream().map(SecondStage.Part::after).toList(), shell);
   }
 
   @Override
@@ -106,18 +115,90 @@ final class ExecutableCall implements Call {
     List<List<Portion>> runs = runs(input, context);
     input.willRead(
         runs.stream().flatMap(List::stream).mapToLong(one -> one.segment().lengthBytes()).sum());
-    KeptHeader kept = new KeptHeader(output, Math.max(1, program.cut().headerLines()));
+    context.add(RunNotes.RUNS, runs.size());
+    if (keepsHeader()) {
+      return prefixed()
+          ? runPrefixed(input, runs, output, context)
+          : runCounted(input, runs, output, context);
+    }
     boolean closed = true;
     for (List<Portion> portions : runs) {
-      if (keepsHeader()) {
-        kept.beginRun(portions.getFirst().csv() || !portions.getFirst().lines());
-        run(input, portions, kept, context);
-        kept.endRun();
-      } else {
-        closed = run(input, portions, output, context);
+      closed =
+          portions.getFirst().format().isPresent()
+                  && !prefixed()
+                  && program.cut().headerLines() == 0
+              ? runRecognised(input, portions.getFirst(), output, context)
+              : run(input, portions, output, context);
+    }
+    return closed || program.files() ? Bytes.EMPTY : OPEN;
+  }
+
+  /// With `--keep-header`.
+  private Bytes runCounted(
+      PieceInput input, List<List<Portion>> runs, OutputStream output, TaskContext context)
+      throws IOException {
+    KeptHeader kept =
+        new KeptHeader(output, Math.max(1, program.cut().headerLines()), context.task() > 0);
+    for (List<Portion> portions : runs) {
+      kept.beginRun(portions.getFirst().csv() || !portions.getFirst().lines());
+      run(input, portions, kept, context);
+      kept.endRun();
+    }
+    return kept.state();
+  }
+
+  /// With `--header-prefix`.
+  private Bytes runPrefixed(
+      PieceInput input, List<List<Portion>> runs, OutputStream output, TaskContext context)
+      throws IOException {
+    PrefixedOutput joined = new PrefixedOutput(output);
+    for (List<Portion> portions : runs) {
+      joined.add(
+          cutter.outputMark(input, portions.getFirst().segment(), context),
+          sink -> run(input, portions, sink, context));
+    }
+    return joined.finish();
+  }
+
+  /// Over VCF or SAM, when no option names the header.
+  ///
+  /// @return as [PieceFeed#closed]
+  private boolean runRecognised(
+      PieceInput input, Portion portion, OutputStream output, TaskContext context)
+      throws IOException {
+    if (!portion.continues()) {
+      context.add(RunNotes.OWN_HEADERS, program.files() ? 0 : 1);
+      return run(input, List.of(portion), output, context);
+    }
+    Optional<HeaderFilter> filter =
+        program.files() ? Optional.empty() : tryHeader(input, portion, context).filter(output);
+    if (filter.isPresent()) {
+      boolean closed = run(input, List.of(portion), filter.get(), context);
+      filter.get().finish();
+      return closed;
+    }
+    context.add(RunNotes.WITHOUT_HEADER, 1);
+    try {
+      return run(input, List.of(portion.withoutHeader()), output, context);
+    } catch (MillraceException e) {
+      throw explained(
+          e,
+          "this piece had no header: add --split whole, or "
+              + portion.format().orElseThrow().option());
+    }
+  }
+
+  private HeaderTrial tryHeader(PieceInput input, Portion portion, TaskContext context) {
+    HeaderTrial trial = new HeaderTrial(portion.format().orElseThrow());
+    try {
+      run(input, List.of(portion.onlyHeader()), trial, context);
+    } catch (MillraceException e) {
+      // Only the output counts: grep, for one, fails without records.
+      if (e.code() != ErrorCode.PROGRAM_FAILED) {
+        throw e;
       }
     }
-    return keepsHeader() ? kept.state() : closed || program.files() ? Bytes.EMPTY : OPEN;
+    return trial;
   }
 
   /// What each run gets. A piece needs no run when all its records begin in other pieces, but a job
@@ -154,17 +235,18 @@ final class ExecutableCall implements Call {
         shell.run(program.command(), label, feed, output, context);
       }
     } catch (MillraceException e) {
-      throw explained(e, portions.getFirst());
+      throw portions.getFirst().kind().equals(Optional.of(InputKind.COMPRESSED))
+          ? explained(e, "the input is compressed: see --unpack")
+          : e;
     }
     return !portions.getLast().lines() || piece.closed();
   }
 
   /// Adds what is known of the input to the failure of its run.
-  private static MillraceException explained(MillraceException why, Portion portion) {
+  private static MillraceException explained(MillraceException why, String hint) {
     boolean ofProgram = why.code() == ErrorCode.PROGRAM_FAILED || why.code() == ErrorCode.LIMIT_HIT;
-    return ofProgram && portion.kind().equals(Optional.of(InputKind.COMPRESSED))
-        ? new MillraceException(
-            why.code(), why.getMessage() + " (the input is compressed: see --unpack)", why)
+    return ofProgram
+        ? new MillraceException(why.code(), why.getMessage() + " (" + hint + ")", why)
         : why;
   }
 }

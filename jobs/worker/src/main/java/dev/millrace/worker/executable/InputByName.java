@@ -4,8 +4,8 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.model.Program.Cut;
 import dev.millrace.model.Program.Executable;
+import dev.millrace.program.Placeholder;
 import dev.millrace.worker.view.InputFile;
-import dev.millrace.worker.view.Placeholder;
 import java.io.OutputStream;
 
 /// An input that a command opens by its path. Standard input is then empty, so that only the bytes
@@ -19,14 +19,17 @@ record InputByName(InputFile file) implements ProgramRun.Feed {
   ///
   /// @throws MillraceException INVALID_ARGUMENT for options that don't go with that
   static Executable resolve(Executable program) {
-    boolean named = Placeholder.isIn(program.command());
+    boolean keepBraces = program.settings().keepBraces();
+    String command = keepBraces ? program.command() : Placeholder.replace(program.command());
+    boolean named =
+        keepBraces ? command.contains(Placeholder.VARIABLE) : Placeholder.isIn(program.command());
     if (!program.settings().asFile() && !(program.settings().each() && named)) {
       return program;
     }
     if (program.settings().unpack()) {
       throw invalid("--unpack: {} is the stored file: unpack it in the command, as in 'zcat {}'");
     }
-    if (!named && program.command().contains("{}")) {
+    if (!named && !keepBraces && program.command().contains("{}")) {
       throw invalid(
           "--as-file: {} is not replaced in single quotes: write it without quotes, or use"
               + " \"$MILLRACE_FILE\"");
@@ -36,7 +39,7 @@ record InputByName(InputFile file) implements ProgramRun.Feed {
       throw invalid("--as-file: each input is one file and is not cut: choose no way to cut");
     }
     return new Executable(
-        Placeholder.replace(program.command()),
+        command,
         new Cut(Cut.Unit.WHOLE, cut.headerLines(), ""),
         program.reduce(),
         program.files(),

@@ -1,5 +1,6 @@
 package dev.millrace.worker.executable;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.ByteUnits;
@@ -9,6 +10,7 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.model.Sha256;
 import dev.millrace.model.TaskResult;
+import dev.millrace.worker.cut.HeaderMark;
 import dev.millrace.worker.cut.HeaderScanner;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// Joins the outputs of a task's runs, each of which begins with a header. The first header stays,
 /// and the others are left out. They must be equal, so that no data is taken for a header. A run
@@ -36,8 +39,14 @@ final class KeptHeader extends OutputStream {
   private HeaderScanner scanner = new HeaderScanner(0, false);
   private int last = '\n';
   private Bytes state = Bytes.EMPTY;
+  private boolean later;
 
-  KeptHeader(OutputStream output, int lines) {
+  /// The format of a header that is left out, until the byte after it has come.
+  private Optional<HeaderMark> format = Optional.empty();
+
+  /// @param later whether another task comes before this one
+  KeptHeader(OutputStream output, int lines, boolean later) {
+    this.later = later;
     this.output = output;
     this.lines = lines;
   }
@@ -46,6 +55,7 @@ final class KeptHeader extends OutputStream {
   void beginRun(boolean csv) {
     scanner = new HeaderScanner(lines, csv);
     header.reset();
+    format = Optional.empty();
   }
 
   @Override
@@ -69,6 +79,12 @@ final class KeptHeader extends OutputStream {
         endHeader();
       }
     }
+    if (at < end && format.isPresent()) {
+      if (format.get().mayBegin(bytes[at])) {
+        throw miscounted(format.get());
+      }
+      format = Optional.empty();
+    }
     output.write(bytes, at, end - at);
     last = length > 0 ? bytes[end - 1] : last;
   }
@@ -88,6 +104,13 @@ final class KeptHeader extends OutputStream {
 
   private void endHeader() throws IOException {
     byte[] bytes = header.toByteArray();
+    String text = header.toString(ISO_8859_1);
+    format = HeaderMark.ofFormat(text).filter(_ -> later);
+    if (format.isPresent()
+        && !text.lines().allMatch(HeaderMark.of(format.get().prefix())::matches)) {
+      throw miscounted(format.get());
+    }
+    later = true;
     int shown = Math.min(bytes.length, SHOWN_BYTES);
     ByteBuffer described = ByteBuffer.allocate(SHOWN_FROM + shown).putInt(bytes.length);
     described.put(Sha256.of(bytes).value().toArray()).put(bytes, 0, shown);
@@ -96,6 +119,16 @@ final class KeptHeader extends OutputStream {
       output.write(bytes);
     }
     requireSame(state, Bytes.copyOf(described.array()));
+  }
+
+  private MillraceException miscounted(HeaderMark mark) {
+    return new MillraceException(
+        ErrorCode.BAD_INPUT,
+        "--keep-header: the command prints a header whose number of lines is not "
+            + lines
+            + ": use "
+            + mark.option()
+            + " instead of --header and --keep-header");
   }
 
   /// How many bytes to leave out at the beginning of each piece's output.

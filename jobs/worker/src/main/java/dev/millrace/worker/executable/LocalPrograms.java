@@ -134,6 +134,9 @@ public final class LocalPrograms implements Programs {
     if (settings.asFile() || !settings.with().isEmpty()) {
       throw invalid("--as-file, --with", "only a command opens files by name");
     }
+    if (settings.keepBraces() || !settings.headerPrefix().isEmpty()) {
+      throw invalid("--header-prefix, --keep-braces", "they work only with a command");
+    }
     if (settings.keepHeader()) {
       throw invalid("--keep-header", "it works only with a command");
     }
@@ -183,7 +186,7 @@ public final class LocalPrograms implements Programs {
 
   private Call call(Program.Executable executable, JobOptions options) {
     boolean keepHeader = executable.settings().keepHeader();
-    InputCutter cutter = new InputCutter(executable.cut(), keepHeader);
+    InputCutter cutter = new InputCutter(executable.cut(), executable.settings());
     if (keepHeader && (executable.files() || executable.settings().each())) {
       throw invalid("--keep-header", "it is for a result that is one file");
     }

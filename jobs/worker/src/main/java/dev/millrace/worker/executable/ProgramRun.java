@@ -5,6 +5,7 @@ import dev.millrace.base.ByteUnits;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Waits;
+import dev.millrace.program.RunNotes;
 import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.Running;
 import dev.millrace.sandbox.SandboxEnd;
@@ -40,6 +41,7 @@ final class ProgramRun {
   private final TaskContext context;
   private final long outputBytes;
   private final LastLine lastLine = new LastLine();
+  private final DiscardedFiles discarded = new DiscardedFiles();
   private final CountDownLatch carried = new CountDownLatch(3);
 
   /// What ended the run from our side.
@@ -70,6 +72,7 @@ final class ProgramRun {
       carry("stderr", this::listen);
       context.accompanied(new ProgramCompanion(running), this::watch);
       throwFailure();
+      discarded.names().forEach(name -> context.add(RunNotes.DISCARDED + name, 1));
       return new Ended(running.await(), tooMuch, lastLine.text());
     } catch (IOException e) {
       throw new IllegalStateException("bug: watching does no I/O", e);
@@ -175,8 +178,15 @@ final class ProgramRun {
     byte[] buffer = new byte[PIPE_BYTES];
     InputStream stderr = running.stderr();
     for (int n = stderr.read(buffer); n >= 0; n = stderr.read(buffer)) {
-      context.log(buffer, 0, n);
-      lastLine.add(buffer, n);
+      log(discarded.filter(buffer, n));
+    }
+    log(discarded.finish());
+  }
+
+  private void log(byte[] said) {
+    if (said.length > 0) {
+      context.log(said, 0, said.length);
+      lastLine.add(said, said.length);
     }
   }
 }

@@ -1,9 +1,12 @@
 package dev.millrace.worker.executable;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.millrace.base.Bytes;
 import dev.millrace.program.Stage;
 import dev.millrace.program.StageInput;
 import dev.millrace.program.TaskContext;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -11,13 +14,20 @@ import java.util.Optional;
 
 /// What follows the pieces of a command that has a second command, or keeps one header. The second
 /// command reads what all pieces wrote, in one task. Without it, each task copies one piece.
-///
-/// @param skippedBytes for each piece, the header that is left out
-record SecondStage(Optional<String> reduce, List<Integer> skippedBytes, Shell shell)
-    implements Stage {
+record SecondStage(Optional<String> reduce, List<Part> parts, Shell shell) implements Stage {
+  /// The range that is copied of a piece's output.
+  ///
+  /// @param headerBytes the length of a header that follows this range. Such headers are merged,
+  ///   and come before the first piece
+  record Part(long from, long to, int headerBytes) {
+    static Part after(int skippedBytes) {
+      return new Part(skippedBytes, Long.MAX_VALUE, 0);
+    }
+  }
+
   @Override
   public int tasks() {
-    return reduce.isPresent() ? 1 : skippedBytes.size();
+    return reduce.isPresent() ? 1 : parts.size();
   }
 
   @Override
@@ -35,7 +45,7 @@ record SecondStage(Optional<String> reduce, List<Integer> skippedBytes, Shell sh
     }
     ProgramRun.Feed feed =
         stdin -> {
-          for (int part = 0; part < skippedBytes.size(); part++) {
+          for (int part = 0; part < parts.size(); part++) {
             copy(input, part, buffer, stdin);
           }
         };
@@ -45,9 +55,31 @@ record SecondStage(Optional<String> reduce, List<Integer> skippedBytes, Shell sh
 
   private void copy(StageInput input, int part, byte[] buffer, OutputStream output)
       throws IOException {
-    long position = skippedBytes.get(part);
+    if (part == 0) {
+      output.write(header(input, buffer));
+    }
+    copyRange(input, part, parts.get(part).from(), parts.get(part).to(), buffer, output);
+  }
+
+  private byte[] header(StageInput input, byte[] buffer) throws IOException {
+    MergedHeader merged = new MergedHeader();
+    for (int i = 0; i < parts.size(); i++) {
+      Part part = parts.get(i);
+      ByteArrayOutputStream header = new ByteArrayOutputStream();
+      copyRange(input, i, part.to(), part.to() + part.headerBytes(), buffer, header);
+      merged.add(header.toString(ISO_8859_1));
+    }
+    return merged.bytes();
+  }
+
+  private static void copyRange(
+      StageInput input, int part, long from, long to, byte[] buffer, OutputStream output)
+      throws IOException {
+    long position = from;
     int n;
-    while ((n = input.read(part, position, buffer, 0, buffer.length)) > 0) {
+    while (position < to
+        && (n = input.read(part, position, buffer, 0, (int) Math.min(buffer.length, to - position)))
+            > 0) {
       output.write(buffer, 0, n);
       position += n;
     }

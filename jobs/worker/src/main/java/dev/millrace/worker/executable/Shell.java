@@ -84,7 +84,8 @@ final class Shell {
       ProgramRun.Feed feed,
       OutputStream output,
       TaskContext context) {
-    List<String> words = new ArrayList<>(BASH);
+    List<String> words = new ArrayList<>(DiscardedFiles.wrapper());
+    words.addAll(BASH);
     words.add(command);
     Map<String, String> environment = environment(input);
     run(words, environment, what(input), feed, stdout -> ProgramRun.copy(stdout, output), context);
@@ -182,7 +183,7 @@ final class Shell {
             .toList(),
         new SandboxLimits(
             limits.memoryBytes(),
-            limits.processes(),
+            limits.processes() + 1, // for the script around the command
             limits.milliCores() / MILLI,
             limits.scratchBytes(),
             limits.timeMillis()),

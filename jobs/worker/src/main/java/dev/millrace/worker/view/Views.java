@@ -7,6 +7,7 @@ import dev.millrace.base.Text;
 import dev.millrace.model.JobId;
 import dev.millrace.mount.BlockCache;
 import dev.millrace.mount.MountPoint;
+import dev.millrace.program.Placeholder;
 import dev.millrace.program.StoredFile;
 import dev.millrace.program.TaskContext;
 import dev.millrace.sandbox.Folders;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.model.Program.Cut;
 import dev.millrace.model.Program.Cut.Unit;
+import dev.millrace.model.ProgramSettings;
 import dev.millrace.program.InputKind;
 import dev.millrace.program.PieceInput;
 import dev.millrace.program.Segment;
@@ -86,7 +87,7 @@ final class InputCutterTest {
 
   /// Where the portions end. They must follow each other.
   private List<Long> ends(Cut cut, String text, List<Long> cuts) {
-    InputCutter cutter = new InputCutter(cut, false);
+    InputCutter cutter = new InputCutter(cut, ProgramSettings.NONE);
     OneInput input = new OneInput(text);
     List<Long> ends = new ArrayList<>();
     long done = 0;
@@ -208,7 +209,7 @@ final class InputCutterTest {
   void aByteOrderMarkDoesNotHideTheFirstQuote() {
     String header = "\u00ef\u00bb\u00bf\"a\nb\",c\n";
     Portion portion =
-        new InputCutter(new Cut(Unit.CSV, 1, ""), false)
+        new InputCutter(new Cut(Unit.CSV, 1, ""), ProgramSettings.NONE)
             .portion(new OneInput(header + "1,2\n"), new Segment(0, "in", 0, 1), context);
     assertThat(portion.headerBytes()).isEqualTo(header.length());
     assertThat(portion.needsRun()).isFalse();

@@ -3,6 +3,7 @@ package dev.millrace.worker.view;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.program.Placeholder;
 import dev.millrace.testkit.Tool;
 import java.util.List;
 import java.util.stream.Stream;

@@ -61,6 +61,9 @@ public final class EntryCodec {
           commit.stored().details().equals(ObjectDetails.NONE)
               ? FeatureFormat.IDS
               : FeatureFormat.RECORDS;
+      case CatalogCommand.AcceptJob accept
+          when accept.spec().program().settings().needsRelease03() ->
+          FeatureFormat.INDEXES;
       case CatalogCommand.AcceptJob accept ->
           accept.spec().program().extended() ? FeatureFormat.RECORDS : FeatureFormat.IDS;
       case CatalogCommand.SetLease _,

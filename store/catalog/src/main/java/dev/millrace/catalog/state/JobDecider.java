@@ -42,6 +42,7 @@ final class JobDecider {
   private final boolean keepHistories;
   private final boolean dissolveKeys;
   private final boolean keepSources;
+  private final boolean keepNotes;
 
   /// @param format of the log entry
   JobDecider(
@@ -50,6 +51,7 @@ final class JobDecider {
     this.keepHistories = format >= FeatureFormat.JOBS;
     this.dissolveKeys = format >= FeatureFormat.JOBS;
     this.keepSources = format >= FeatureFormat.INDEXES;
+    this.keepNotes = format >= FeatureFormat.INDEXES;
     this.versions = versions;
     this.rows = rows;
     this.timeMillis = timeMillis;
@@ -174,6 +176,7 @@ final class JobDecider {
         new CatalogRecord.JobSet(
             published(job)
                 .with(publish.volunteers())
+                .withNotes(keepNotes ? publish.notes() : List.of())
                 .succeeded(timeMillis, publish.versionId(), publish.nodes())));
     record(job, publish.nodes(), new RecordedResult.One(ObjectRef.of(version)));
     publish.parts().ifPresent(parts -> records.add(new CatalogRecord.PartsKept(job.id(), parts)));
@@ -313,6 +316,7 @@ final class JobDecider {
     Job succeeded =
         published(job)
             .with(publish.volunteers())
+            .withNotes(keepNotes ? publish.notes() : List.of())
             .succeeded(
                 timeMillis, new JobFiles(publish.files().size(), sizeBytes), publish.nodes());
     records.add(new CatalogRecord.JobSet(succeeded));

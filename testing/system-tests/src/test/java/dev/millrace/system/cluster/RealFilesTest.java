@@ -30,6 +30,11 @@ final class RealFilesTest {
               bases = "".join(random.choices("ACGT", k=200))
               reads.write(f"@r{n}\\n{bases}\\n+\\n{''.join(random.choices('@+I5', k=200))}\\n")
               genes.write(f">g{n}\\n{bases[:70]}\\n{bases[70:140]}\\n{bases[140:]}\\n")
+      with open("in/calls", "w") as out:
+          print("##fileformat=VCFv4.2", *(f"##contig=<ID=c{n}>" for n in range(3368)), sep="\\n", file=out)
+          print(*"#CHROM POS ID REF ALT QUAL FILTER INFO".split(), sep="\\t", file=out)
+          for n in range(1, 150_000):
+              print("c7", n, ".", "A", "G", n % 60, "PASS", ".", sep="\\t", file=out)
       open("in/reads.gz", "wb").write(gzip.compress(open("in/reads", "rb").read(), 1))
       """;
 
@@ -58,6 +63,10 @@ final class RealFilesTest {
       assertThat(same(cli, reverse, "reads", "")).contains("FASTQ, cut between reads");
       assertThat(same(cli, reverse, "reads", "--record-lines 4")).isEmpty();
       assertThat(same(cli, reverse, "genes", "--split fasta")).isEmpty();
+      String good = "bcftools view --no-version -i 'QUAL>30'";
+      assertThat(same(cli, good, "calls", "--header-prefix '#'")).contains("VCF");
+      assertThat(same(cli, good, "calls", "")).contains("VCF", "runs of the command");
+      assertThat(same(cli, good, "calls", "")).contains("reused", "runs of the command");
       assertThat(same(cli, "zcat", "reads.gz", "")).contains("compressed, not cut");
       assertThat(same(cli, reverse, "reads.gz", "--unpack")).isEmpty();
       assertThat(same(cli, reverse, "reads.gz", "--unpack")).contains("reused", "--fresh");

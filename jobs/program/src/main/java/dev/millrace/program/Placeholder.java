@@ -1,7 +1,10 @@
-package dev.millrace.worker.view;
+package dev.millrace.program;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /// The `{}` in a command, which stands for the path of its input. It counts wherever the shell
 /// would expand a variable, so not in single quotes and not after a backslash.
@@ -10,12 +13,21 @@ import java.util.Deque;
 /// command, even where this class misreads the command's quotes.
 public final class Placeholder {
   /// The variable that has the path.
-  static final String VARIABLE = "MILLRACE_FILE";
+  public static final String VARIABLE = "MILLRACE_FILE";
 
   /// One word, both inside and outside of double quotes.
   private static final String EXPANSION = "${" + VARIABLE + "+\"$" + VARIABLE + "\"}";
 
+  /// The other replacement strings of GNU parallel: `{.}`, `{/}`, `{//}`, `{/.}`, `{#}`, `{%}`.
+  private static final Pattern OF_PARALLEL =
+      Pattern.compile("(?<!\\$)\\{(\\d?(\\.|//?|/\\.)|[#%])}");
+
   private Placeholder() {}
+
+  /// The forms in a command that GNU parallel would replace, and Millrace does not.
+  static List<String> unsupported(String command) {
+    return OF_PARALLEL.matcher(command).results().map(MatchResult::group).distinct().toList();
+  }
 
   /// Whether a command names its input, by `{}` or by the variable.
   public static boolean isIn(String command) {

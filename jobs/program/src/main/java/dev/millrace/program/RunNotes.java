@@ -1,0 +1,136 @@
+package dev.millrace.program;
+
+import dev.millrace.base.Text;
+import dev.millrace.model.Program;
+import dev.millrace.model.TaskResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Sentences that say where the runs of a command may differ from one local run. Tasks report the
+/// facts as counters. Pure.
+public final class RunNotes {
+  /// Counts the runs over the input.
+  public static final String RUNS = "runs";
+
+  /// Counts the inputs in VCF or SAM whose header is not joined with others.
+  public static final String OWN_HEADERS = "own headers";
+
+  /// Counts the pieces of VCF or SAM that were not given the header.
+  public static final String WITHOUT_HEADER = "without header";
+
+  /// Begins the counter of a file that was thrown away. The file's name follows.
+  public static final String DISCARDED = "discarded ";
+
+  /// The most files that a note names.
+  public static final int NAMED_FILES = 5;
+
+  private RunNotes() {}
+
+  /// Whether a task with these counters keeps another one. It keeps one file more than a note
+  /// names, however many runs it has.
+  public static boolean hasRoom(Set<String> counters, String counter) {
+    return !counter.startsWith(DISCARDED)
+        || counters.stream().filter(name -> name.startsWith(DISCARDED)).count() <= NAMED_FILES;
+  }
+
+  /// The notes of the tasks, and then those that follow from the text of the command.
+  public static List<String> all(Program program, List<String> ofTasks) {
+    if (!(program instanceof Program.Executable command) || program.settings().keepBraces()) {
+      return ofTasks;
+    }
+    List<String> notes = new ArrayList<>(ofTasks);
+    String text = command.command();
+    if (program.settings().each()
+        && !program.settings().asFile()
+        && !Placeholder.replace(text).equals(text)) {
+      notes.add(
+          "standard input was empty, because {} stands for the path of the input: --keep-braces leaves {} to the command, as xargs needs");
+    }
+    List<String> forms = Placeholder.unsupported(text);
+    if (!forms.isEmpty()) {
+      notes.add(
+          String.join(", ", forms)
+              + (forms.size() == 1 ? " is" : " are")
+              + " not replaced, only {} is: make names in the shell, such as \"${MILLRACE_INPUT%.*}\"");
+    }
+    return notes;
+  }
+
+  /// What the finished tasks of a job found.
+  ///
+  /// @param pieces the results of the first stage
+  /// @param last the results of the last stage, which may be the first
+  public static List<String> ofTasks(
+      Program program, List<TaskResult> pieces, List<TaskResult> last) {
+    if (!(program instanceof Program.Executable command)) {
+      return List.of();
+    }
+    List<String> notes = kinds(command, pieces);
+    runs(command, pieces).ifPresent(notes::add);
+    if (sum(pieces, WITHOUT_HEADER) > 0) {
+      notes.add(
+          "only the first piece of a file got its header, so that the header is not taken for data again: --header-prefix gives it to each piece");
+    }
+    if (sum(pieces, OWN_HEADERS) > 1) {
+      notes.add(
+          "the output for each VCF or SAM file keeps its own header: --header-prefix '#' or '@' joins them under one");
+    }
+    discarded(Stream.concat(pieces.stream(), last.stream())).ifPresent(notes::add);
+    return notes;
+  }
+
+  private static List<String> kinds(Program.Executable command, List<TaskResult> pieces) {
+    boolean headed =
+        command.cut().headerLines() > 0 || !command.settings().headerPrefix().isEmpty();
+    List<String> notes = new ArrayList<>();
+    for (InputKind kind : InputKind.values()) {
+      long count = sum(pieces, kind.counter());
+      if (count > 0) {
+        String hint =
+            kind == InputKind.CSV && !headed ? "; --header 1 gives each piece the first row" : "";
+        notes.add(count + (count == 1 ? " input: " : " inputs: ") + kind.words() + hint);
+      }
+    }
+    return notes;
+  }
+
+  /// Tasks count an input that they cut only when no one has chosen how to cut it.
+  private static Optional<String> runs(Program.Executable command, List<TaskResult> pieces) {
+    boolean cut =
+        Stream.of(InputKind.values())
+            .anyMatch(kind -> kind.cut() && sum(pieces, kind.counter()) > 0);
+    // A worker of release 0.2 does not count its runs.
+    long runs = pieces.stream().mapToLong(piece -> piece.counters().getOrDefault(RUNS, 1L)).sum();
+    return cut && runs > 1 && command.reduce().isEmpty()
+        ? Optional.of(
+            runs
+                + " runs of the command each saw only a piece: if it needs the whole file, as sort and wc do, add --split whole, or combine what the runs print with --reduce")
+        : Optional.empty();
+  }
+
+  private static Optional<String> discarded(Stream<TaskResult> tasks) {
+    List<String> names =
+        tasks
+            .flatMap(task -> task.counters().keySet().stream().sorted())
+            .filter(counter -> counter.startsWith(DISCARDED))
+            .distinct()
+            .limit(NAMED_FILES + 1)
+            .map(counter -> "'" + Text.printable(counter.substring(DISCARDED.length())) + "'")
+            .toList();
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "files that the command wrote were thrown away ("
+                + names.stream().limit(NAMED_FILES).collect(Collectors.joining(", "))
+                + (names.size() > NAMED_FILES ? " and more" : "")
+                + "): the result is its standard output, unless you add --files");
+  }
+
+  private static long sum(List<TaskResult> tasks, String counter) {
+    return tasks.stream().mapToLong(task -> task.counters().getOrDefault(counter, 0L)).sum();
+  }
+}

@@ -1,0 +1,99 @@
+package dev.millrace.worker.executable;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.program.RunNotes;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/// Finds the files that a command leaves in its working folder when its result is standard output.
+///
+/// The folder is inside the sandbox, so a script around the command sends the names through
+/// standard error, each between [#MARK] and a zero byte. This class takes them out again. Hidden
+/// files and empty folders are left out: the folder is also the command's `HOME`. One thread.
+final class DiscardedFiles {
+  private static final byte[] MARK = "\0millrace-left:".getBytes(UTF_8);
+  private static final int NAME_BYTES = 512;
+
+  /// It starts no process except the command. Its own standard error is closed, because the shell
+  /// would report a signal there.
+  private static final String SCRIPT =
+      """
+      exec 3>&2 2> /dev/null
+      _before=
+      for _name in *; do _before=$_before//$_name//; done
+      (exec "$@" 2>&3 3>&-)
+      _status=$? _room=%d
+      for _name in * out/*; do
+        case $_before in *"//$_name//"*) continue ;; esac
+        if [ -d "$_name" ]; then
+          _name=$_name/
+          set -- "$_name"*
+          [ -e "$1" ] || continue
+        elif [ ! -f "$_name" ]; then
+          continue
+        fi
+        printf '\\0millrace-left:%%s\\0' "$_name" >&3
+        [ $((_room -= 1)) -ge 0 ] || break
+      done
+      exit $_status
+      """
+          .formatted(RunNotes.NAMED_FILES);
+
+  private final List<String> names = new ArrayList<>();
+  private final ByteArrayOutputStream name = new ByteArrayOutputStream();
+
+  /// The bytes of [#MARK] that have come and are held back.
+  private int matched;
+
+  /// The words to put before those of a command.
+  static List<String> wrapper() {
+    return List.of("/usr/bin/sh", "-c", SCRIPT, "sh");
+  }
+
+  /// Takes the next bytes of standard error, and returns those that the command wrote.
+  byte[] filter(byte[] bytes, int length) {
+    ByteBuffer rest = ByteBuffer.allocate(length + MARK.length);
+    for (int i = 0; i < length; i++) {
+      byte next = bytes[i];
+      if (matched == MARK.length) {
+        takeName(next);
+        continue;
+      }
+      if (matched > 0 && next != MARK[matched]) {
+        rest.put(MARK, 0, matched);
+        matched = 0;
+      }
+      if (next == MARK[matched]) {
+        matched++;
+      } else {
+        rest.put(next);
+      }
+    }
+    return Arrays.copyOf(rest.array(), rest.position());
+  }
+
+  /// What was held back at the end of standard error.
+  byte[] finish() {
+    return Arrays.copyOf(MARK, matched);
+  }
+
+  List<String> names() {
+    return List.copyOf(names);
+  }
+
+  private void takeName(byte next) {
+    if (next != 0 && name.size() < NAME_BYTES) {
+      name.write(next);
+      return;
+    }
+    if (names.size() <= RunNotes.NAMED_FILES) {
+      names.add(name.toString(UTF_8));
+    }
+    name.reset();
+    matched = 0;
+  }
+}

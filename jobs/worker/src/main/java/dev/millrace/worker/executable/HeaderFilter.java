@@ -1,0 +1,70 @@
+package dev.millrace.worker.executable;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import dev.millrace.worker.cut.ByteSearch;
+import dev.millrace.worker.cut.HeaderMark;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.function.Predicate;
+
+/// Takes header lines out of the output of one run, and passes all other bytes on. Not thread-safe.
+final class HeaderFilter extends OutputStream {
+  private final OutputStream output;
+  private final HeaderMark mark;
+  private final Predicate<String> takes;
+  private final boolean onlyLeading;
+
+  /// The present line, while it may be a header line.
+  private final ByteArrayOutputStream held = new ByteArrayOutputStream();
+
+  private boolean passedAny;
+  private boolean withinLine;
+
+  /// @param takes is offered each line that may have the mark, and says whether to take it out
+  /// @param onlyLeading whether the header ends with the first other line
+  HeaderFilter(OutputStream output, HeaderMark mark, Predicate<String> takes, boolean onlyLeading) {
+    this.output = output;
+    this.mark = mark;
+    this.takes = takes;
+    this.onlyLeading = onlyLeading;
+  }
+
+  @Override
+  public void write(int next) throws IOException {
+    write(new byte[] {(byte) next}, 0, 1);
+  }
+
+  @Override
+  public void write(byte[] bytes, int offset, int length) throws IOException {
+    int end = offset + length;
+    int unwritten = offset;
+    for (int at = offset; at < end && !(onlyLeading && passedAny); ) {
+      int next = Math.min(end, ByteSearch.indexOf(bytes, at, end, '\n') + 1);
+      boolean holds = held.size() > 0 || (!withinLine && mark.mayBegin(bytes[at]));
+      withinLine = bytes[next - 1] != '\n';
+      if (holds) {
+        output.write(bytes, unwritten, at - unwritten);
+        unwritten = next;
+        held.write(bytes, at, next - at);
+        if (!withinLine || held.size() > HeaderMark.MOST_BYTES) {
+          finish();
+        }
+      } else {
+        passedAny = true;
+      }
+      at = next;
+    }
+    output.write(bytes, unwritten, end - unwritten);
+  }
+
+  /// Decides on the line that is held back. The last line of a run may lack its line feed.
+  void finish() throws IOException {
+    if (held.size() > 0 && !takes.test(held.toString(ISO_8859_1))) {
+      held.writeTo(output);
+      passedAny = true;
+    }
+    held.reset();
+  }
+}

@@ -1,0 +1,107 @@
+package dev.millrace.worker.executable;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.worker.cut.HeaderMark;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// One header made of several: the first, with the lines that only later ones have. A last line
+/// that they share stays last, because it names the columns.
+///
+/// In VCF and SAM, two lines are the same when they declare the same thing, such as one contig or
+/// the command line of one tool. Text is bytes, read as ISO 8859-1. Not thread-safe.
+final class MergedHeader {
+  private static final int SHOWN_CHARACTERS = 120;
+
+  /// Its groups together say what a line of VCF or SAM declares.
+  private static final Pattern SUBJECT =
+      Pattern.compile(
+          "(##[^=]++=<ID=[^,>]*+|##[^=]++=(?!<)|#CHROM|@HD)|(@SQ|@RG|@PG).*?(\t(?:SN|ID):[^\t]*+)");
+
+  /// The parts of a declaration on which the meaning of records depends.
+  private static final Pattern MEANING =
+      Pattern.compile("^#CHROM.*|(?<=,)(length|Number|Type)=[^,>]*|(?<=\t)(LN|SM):[^\t]*");
+
+  private final List<String> lines = new ArrayList<>();
+  private final Map<String, String> bySubject = new HashMap<>();
+  private boolean knownFormat;
+  private long sizeBytes;
+
+  /// @param header whole lines
+  /// @throws MillraceException BAD_INPUT when it contradicts an earlier one
+  void add(String header) {
+    if (header.isEmpty()) {
+      return;
+    }
+    boolean first = lines.isEmpty();
+    knownFormat |= first && HeaderMark.ofFormat(header).isPresent();
+    List<String> given = List.of(header.substring(0, header.length() - 1).split("\n", -1));
+    List<String> added = new ArrayList<>();
+    for (String line : given) {
+      String plain = plain(line);
+      String earlier = bySubject.putIfAbsent(subject(plain), plain);
+      if (first || earlier == null) {
+        added.add(first ? line : line.replace(HeaderMark.BYTE_ORDER_MARK, ""));
+        sizeBytes += line.length() + 1;
+      } else if (!earlier.equals(plain)) {
+        requireSameMeaning(earlier, plain);
+      }
+    }
+    if (sizeBytes > HeaderMark.MOST_BYTES) {
+      throw HeaderMark.tooLong("the result");
+    }
+    boolean sameLast = !first && plain(lines.getLast()).equals(plain(given.getLast()));
+    lines.addAll(lines.size() - (sameLast ? 1 : 0), added);
+  }
+
+  byte[] bytes() {
+    return (lines.isEmpty() ? "" : String.join("\n", lines) + "\n").getBytes(ISO_8859_1);
+  }
+
+  private static String plain(String line) {
+    return line.replace(HeaderMark.BYTE_ORDER_MARK, "").stripTrailing();
+  }
+
+  private String subject(String line) {
+    Matcher found = SUBJECT.matcher(line);
+    if (!knownFormat || !found.lookingAt()) {
+      return line;
+    }
+    return found.group(1) != null ? found.group(1) : found.group(2) + found.group(3);
+  }
+
+  private static void requireSameMeaning(String first, String other) {
+    Set<String> ofFirst = meaning(first);
+    Set<String> ofOther = meaning(other);
+    if (!ofFirst.containsAll(ofOther) && !ofOther.containsAll(ofFirst)) {
+      throw new MillraceException(
+          ErrorCode.BAD_INPUT,
+          "--header-prefix: one header has "
+              + shown(first)
+              + ", and another "
+              + shown(other)
+              + ": their records don't fit under one header; use --each instead");
+    }
+  }
+
+  private static Set<String> meaning(String line) {
+    return MEANING.matcher(line).results().map(MatchResult::group).collect(Collectors.toSet());
+  }
+
+  private static String shown(String line) {
+    String begin = line.substring(0, Math.min(line.length(), SHOWN_CHARACTERS)).replace('\t', ' ');
+    return "'" + Text.printable(new String(begin.getBytes(ISO_8859_1), UTF_8)) + "'";
+  }
+}

@@ -1,0 +1,96 @@
+package dev.millrace.worker.executable;
+
+import dev.millrace.base.Bytes;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.model.TaskResult;
+import dev.millrace.worker.cut.HeaderMark;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+
+/// The output of a task with `--header-prefix`: the records of all its runs, and then their merged
+/// header. [SecondStage] puts the headers of all tasks in front. Not thread-safe.
+///
+/// The state of the task is `bytes of the records (8) | bytes of the header (4)`.
+final class PrefixedOutput {
+  /// Compressed data has a zero byte so early.
+  private static final int CHECKED_BYTES = 32;
+
+  private final OutputStream output;
+
+  private final MergedHeader merged = new MergedHeader();
+  private long recordBytes;
+
+  PrefixedOutput(OutputStream output) {
+    this.output = output;
+  }
+
+  /// Adds what a run writes, with a line feed at its end.
+  void add(HeaderMark mark, Consumer<OutputStream> run) throws IOException {
+
+    StringBuilder header = new StringBuilder();
+    Records records = new Records();
+    HeaderFilter filter = new HeaderFilter(records, mark, line -> take(line, mark, header), true);
+    run.accept(filter);
+    filter.finish();
+    if (records.last != '\n') {
+      records.write('\n');
+    }
+    recordBytes += records.sizeBytes;
+    merged.add(header.toString());
+  }
+
+  /// Writes the header, and returns the state of the task.
+  Bytes finish() throws IOException {
+    byte[] header = merged.bytes();
+    output.write(header);
+    return Bytes.copyOf(
+        ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
+            .putLong(recordBytes)
+            .putInt(header.length)
+            .array());
+  }
+
+  static SecondStage.Part part(TaskResult piece) {
+    ByteBuffer state = ByteBuffer.wrap(piece.state().toArray());
+    return new SecondStage.Part(0, state.getLong(), state.getInt());
+  }
+
+  private static boolean take(String line, HeaderMark mark, StringBuilder header) {
+    if (!mark.matches(line)) {
+      return false;
+    }
+    if (header.length() + line.length() > HeaderMark.MOST_BYTES) {
+      throw HeaderMark.tooLong("the output of the command");
+    }
+    header.append(line).append(line.endsWith("\n") ? "" : "\n");
+    return true;
+  }
+
+  /// What one run writes after its header.
+  private final class Records extends OutputStream {
+    private long sizeBytes;
+    private byte last = '\n';
+
+    @Override
+    public void write(int next) throws IOException {
+      write(new byte[] {(byte) next}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      for (int i = 0; i < length && sizeBytes + i < CHECKED_BYTES; i++) {
+        if (bytes[offset + i] == 0) {
+          throw new MillraceException(
+              ErrorCode.BAD_INPUT,
+              "--header-prefix: the command prints binary data, in which no header can be found: let it print text, and convert that with --reduce");
+        }
+      }
+      output.write(bytes, offset, length);
+      sizeBytes += length;
+      last = length > 0 ? bytes[offset + length - 1] : last;
+    }
+  }
+}
