@@ -33,6 +33,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,9 +99,19 @@ final class ApiListener implements AutoCloseable {
     access.volunteers().showCertificate(certificates::fingerprint);
     List<Route> further = new ArrayList<>(Console.routes(access, Clock.system()));
     further.add(volunteers.route());
-    this.s3 = new S3Listener(place, certificates, access, S3Config.USUAL_PORT);
+    var api = new CompletableFuture<ApiServer>();
+    this.s3 =
+        new S3Listener(
+            place,
+            certificates,
+            access,
+            S3Config.USUAL_PORT,
+            (operation, status) -> {
+              var _ = api.thenAccept(it -> it.answeredS3(operation, status));
+            });
     try {
       this.server = ApiServer.start(config, access, further, notReady);
+      api.complete(server);
     } catch (RuntimeException e) {
       s3.close();
       throw e;

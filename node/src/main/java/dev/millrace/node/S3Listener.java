@@ -2,7 +2,11 @@ package dev.millrace.node;
 
 import dev.millrace.base.Clock;
 import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.gateway.Availability;
+import dev.millrace.gateway.AvailabilityCheck;
 import dev.millrace.http.tls.ServerCertificates;
+import dev.millrace.s3.HealthProbe;
 import dev.millrace.s3.S3Server;
 import dev.millrace.service.Service;
 import java.net.URI;
@@ -10,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,19 +29,26 @@ final class S3Listener implements AutoCloseable {
   private final boolean moved;
 
   /// @param usualPort tried first when `s3.port` is not set
+  /// @param answered see [S3Server.Monitoring]
   /// @throws MillraceException UNAVAILABLE when `s3.port` is set and can't be bound
   S3Listener(
-      ApiListener.Place place, ServerCertificates certificates, Service service, int usualPort) {
+      ApiListener.Place place,
+      ServerCertificates certificates,
+      Service service,
+      int usualPort,
+      ObjIntConsumer<String> answered) {
+    var check = new AvailabilityCheck(service.as(Caller.HOME), Clock.system());
+    var monitoring = new S3Server.Monitoring(probe -> passes(probe, check), answered);
     this.usualPort = usualPort;
     OptionalInt port = place.web().s3().port();
     S3Server started;
     try {
-      started = start(place, port.orElse(usualPort), certificates, service);
+      started = start(place, port.orElse(usualPort), certificates, service, monitoring);
     } catch (MillraceException e) {
       if (port.isPresent()) {
         throw new MillraceException(e.code(), "s3.port: " + e.getMessage(), e);
       }
-      started = start(place, 0, certificates, service);
+      started = start(place, 0, certificates, service, monitoring);
     }
     this.server = started;
     this.moved = port.isEmpty() && server.port() != usualPort;
@@ -46,7 +58,11 @@ final class S3Listener implements AutoCloseable {
   }
 
   private static S3Server start(
-      ApiListener.Place place, int port, ServerCertificates certificates, Service service) {
+      ApiListener.Place place,
+      int port,
+      ServerCertificates certificates,
+      Service service,
+      S3Server.Monitoring monitoring) {
     var site = place.web().site();
     List<String> domains =
         Stream.of(
@@ -65,7 +81,18 @@ final class S3Listener implements AutoCloseable {
             site.proxies(),
             site.plainHttp()),
         service.s3(),
-        Clock.system());
+        Clock.system(),
+        monitoring);
+  }
+
+  private static boolean passes(HealthProbe probe, AvailabilityCheck check) {
+    return switch (probe) {
+      case LIVE -> true;
+      case READY -> check.current().atLeast(Availability.CATALOG);
+      case READ -> check.current().atLeast(Availability.READ);
+      case WRITE -> check.current().atLeast(Availability.WRITE);
+      case MAINTENANCE -> check.current().atLeast(Availability.REDUNDANT);
+    };
   }
 
   /// A line for the person who started the node.

@@ -251,7 +251,7 @@ final class S3AccessTest {
   @Test
   void badRequestsAreRefused() {
     assertThat(outcome(anna, "PUT /anna/secret?future", "")).isEqualTo("501 NotImplemented");
-    assertThat(outcome(anna, "GET /anna?website", "")).isEqualTo("501 NotImplemented");
+    assertThat(outcome(anna, "PUT /anna?website", "")).isEqualTo("501 NotImplemented");
     assertThat(outcome(anna, "PUT /.catalog/x", "")).isEqualTo("400 InvalidBucketName");
     assertThat(outcome(anna, "PUT /anna/" + "k".repeat(1025), "")).isEqualTo("400 KeyTooLongError");
     assertThat(

@@ -47,7 +47,8 @@ final class S3ListenerTest {
         new ApiListener.Place(HOST, HOST, HOST, 0, web, Optional.empty()),
         new ServerCertificates(Optional.empty(), own, own::key),
         node.service(),
-        usualPort);
+        usualPort,
+        (_, _) -> {});
   }
 
   @Test

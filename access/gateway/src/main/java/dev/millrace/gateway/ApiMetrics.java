@@ -75,6 +75,12 @@ final class ApiMetrics implements AutoCloseable {
     registry.counter("millrace.http.sent.bytes").increment((double) sentBytes);
   }
 
+  void answeredS3(String operation, int status) {
+    registry
+        .counter("millrace.s3.requests", "operation", operation, "status", Integer.toString(status))
+        .increment();
+  }
+
   /// Everything, in Prometheus' text format.
   synchronized String scrape() {
     List<NodeInfo> nodes = admin.nodes();

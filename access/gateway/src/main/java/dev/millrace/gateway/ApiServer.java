@@ -82,6 +82,11 @@ public final class ApiServer implements AutoCloseable {
     return server.port();
   }
 
+  /// Counts an answer of the node's S3 endpoint in the metrics.
+  public void answeredS3(String operation, int status) {
+    metrics.answeredS3(operation, status);
+  }
+
   /// The routes of the API, without the pages.
   public List<ApiRoute> table() {
     return routes;

@@ -10,6 +10,7 @@ import dev.millrace.http.HttpHandler;
 import dev.millrace.http.Response;
 import dev.millrace.s3.access.Cors;
 import dev.millrace.s3.auth.Payload;
+import dev.millrace.s3.auth.QueryHeaders;
 import dev.millrace.s3.auth.Signatures;
 import dev.millrace.s3.auth.Signer;
 import dev.millrace.s3.call.S3Call;
@@ -24,24 +25,28 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes each request through the same steps: decode, authenticate, route, ask the guard, handle.
-/// Thread-safe.
+/// Takes each request through the same steps: decode, authenticate, route, filter, ask the guard,
+/// handle. Thread-safe.
 final class S3Handler implements HttpHandler {
   private static final Logger LOG = LoggerFactory.getLogger(S3Handler.class);
   private static final String REQUEST_ID = "x-amz-request-id";
+  private static final String UNKNOWN_OPERATION = "Unknown";
 
   private final S3Server.Config config;
   private final S3Access access;
   private final Signatures signatures;
   private final Sts sts;
+  private final S3Server.Monitoring monitoring;
   private final Clock clock;
   private final S3Router router = new S3Router(S3Operations.ALL);
   private final AtomicLong requestIds;
 
-  S3Handler(S3Server.Config config, S3Access access, Clock clock) {
+  S3Handler(S3Server.Config config, S3Access access, Clock clock, S3Server.Monitoring monitoring) {
+    this.monitoring = monitoring;
     this.config = config;
     this.access = access;
     this.clock = clock;
@@ -57,36 +62,79 @@ final class S3Handler implements HttpHandler {
   }
 
   @Override
+  public boolean lingers() {
+    return true;
+  }
+
+  @Override
   public void handle(Exchange exchange) {
     Map<String, String> headers = new HashMap<>();
     String id = Text.hex(requestIds.incrementAndGet());
     headers.put(REQUEST_ID, id);
-    S3Exception failure;
+    Optional<S3Request> request = Optional.empty();
     try {
-      serve(exchange, headers);
-      return;
+      request = Optional.of(S3Request.of(exchange, config.domains()));
+      serve(exchange, request.get(), headers);
     } catch (S3Exception e) {
-      failure = e;
+      fail(exchange, request, e, headers);
     } catch (MillraceException e) {
-      failure = S3Exception.of(e);
+      S3Exception failure = S3Exception.of(e);
       if (failure.error() == S3Error.INTERNAL_ERROR && !exchange.committed()) {
         LOG.warn("event=s3-failed request={} reason=\"{}\"", id, e.getMessage());
       }
+      fail(exchange, request, failure, headers);
+    } finally {
+      if (exchange.committed()) {
+        monitoring
+            .answered()
+            .accept(request.map(this::operationName).orElse(UNKNOWN_OPERATION), exchange.status());
+      }
     }
+  }
+
+  private static void fail(
+      Exchange exchange,
+      Optional<S3Request> request,
+      S3Exception failure,
+      Map<String, String> headers) {
     if (exchange.committed()) {
       throw new MillraceException(ErrorCode.IO_ERROR, "answer: it broke off: ask again", failure);
     }
+    Predicate<String> shown = name -> !name.isEmpty() && Text.printable(name).equals(name);
+    XmlWriter document =
+        failure
+            .document()
+            .add("Key", request.map(S3Request::key).filter(shown))
+            .add("BucketName", request.map(S3Request::bucket).filter(shown))
+            .add("Resource", request.map(S3Request::rawPath).filter(shown))
+            .add("RequestId", headers.getOrDefault(REQUEST_ID, ""));
     headers.put("Content-Type", XmlWriter.MEDIA_TYPE);
-    exchange.respond(
-        new Response(
-            failure.error().status(), headers, failure.document().add("RequestId", id).bytes()));
+    exchange.respond(new Response(failure.error().status(), headers, document.bytes()));
   }
 
-  private void serve(Exchange exchange, Map<String, String> answerHeaders) {
+  private String operationName(S3Request request) {
+    if (HealthProbe.of(request).isPresent()) {
+      return "Health";
+    } else if (Sts.isFor(request)) {
+      return "Sts";
+    } else if (request.method().equals("OPTIONS")) {
+      return "Preflight";
+    } else if (FormUpload.isForm(request)) {
+      return "PostObject";
+    }
+    return router.find(request).map(S3Operation::name).orElse(UNKNOWN_OPERATION);
+  }
+
+  private void serve(Exchange exchange, S3Request sent, Map<String, String> answerHeaders) {
     if (!config.plainHttp() && !exchange.secure()) {
       throw S3Error.ACCESS_DENIED.exception("This endpoint answers only HTTPS");
     }
-    S3Request sent = S3Request.of(exchange, config.domains());
+    Optional<HealthProbe> probe = HealthProbe.of(sent);
+    if (probe.isPresent()) {
+      int status = probe.get().status(monitoring.health().test(probe.get()));
+      exchange.respond(new Response(status, answerHeaders, new byte[0]));
+      return;
+    }
     if (Sts.isFor(sent)) {
       sts.answer(exchange, sent, answerHeaders.getOrDefault(REQUEST_ID, ""));
       return;
@@ -97,15 +145,19 @@ final class S3Handler implements HttpHandler {
     } else if (FormUpload.isForm(sent)) {
       var form = FormUpload.read(exchange, sent, signatures, clock);
       form.signer().requireSessionToken(form.request().header(Signatures.SESSION_TOKEN));
-      var file = new Payload(form.request(), form.signer(), form::file, OptionalLong.empty(), true);
-      var call = new S3Call(exchange, form.request(), form.signer(), file, access, answerHeaders);
-      call.answerWith(form::answer);
-      run(router.find(form.request()), call);
+      S3Operation operation = router.require(form.request());
+      S3Request request = RequestFilter.apply(form.request(), operation);
+      var file = new Payload(request, form.signer(), form::file, OptionalLong.empty(), true);
+      var call = new S3Call(exchange, request, form.signer(), file, access, answerHeaders);
+      call.answerWith(headers -> form.answer(sent.url(exchange), headers));
+      run(operation, call);
     } else {
       Signer signer = signatures.verify(sent, exchange.clientAddress());
-      S3Request request = Signatures.withQueryHeaders(sent);
-      signer.requireSessionToken(request.header(Signatures.SESSION_TOKEN));
-      S3Operation operation = router.find(request);
+      S3Request whole = QueryHeaders.merge(sent);
+      signer.requireSessionToken(whole.header(Signatures.SESSION_TOKEN));
+      S3Operation operation = router.require(whole);
+      S3Request request = RequestFilter.apply(whole, operation);
+      signer.requireSigned(request);
       OptionalLong length = exchange.announcesBody() ? exchange.bodyBytes() : OptionalLong.of(0);
       var body = new Payload(request, signer, exchange::body, length, operation.checksumIsOfBody());
       run(operation, new S3Call(exchange, request, signer, body, access, answerHeaders));
@@ -128,7 +180,8 @@ final class S3Handler implements HttpHandler {
   }
 
   /// The answer to a request that the HTTP server refuses by itself.
-  static Response refusal(int status, ErrorCode code, String message) {
+  Response refusal(int status, ErrorCode code, String message) {
+    monitoring.answered().accept(UNKNOWN_OPERATION, status);
     S3Error error =
         code == ErrorCode.TOO_LARGE ? S3Error.REQUEST_HEADER_SECTION_TOO_LARGE : S3Error.of(code);
     return Response.of(status, XmlWriter.MEDIA_TYPE, error.exception(message).document().bytes());

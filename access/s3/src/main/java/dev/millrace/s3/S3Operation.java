@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param copy whether the header `x-amz-copy-source` selects it
 /// @param action what the guard must allow before the handler runs. Absent when the handler asks by
 ///   itself
-/// @param headers the `x-amz-` headers that the handler obeys, besides the common ones. A final `*`
-///   stands for any ending
+/// @param headers the `x-amz-` and `x-minio-` headers that the handler obeys, besides the common
+///   ones. A final `*` stands for any ending
 record S3Operation(
     String name,
     String method,
@@ -72,6 +72,15 @@ record S3Operation(
             it.endsWith("*")
                 ? header.startsWith(it.substring(0, it.length() - 1))
                 : it.equals(header));
+  }
+
+  boolean does(S3Action wanted) {
+    return action.orElse(null) == wanted;
+  }
+
+  /// Whether its headers give a version its metadata, encryption and lock.
+  boolean describesNewVersion() {
+    return does(S3Action.PUT_OBJECT) && !subresource.equals("uploadId");
   }
 
   /// Whether an `x-amz-checksum-` header is about the body. When an upload is completed, it is

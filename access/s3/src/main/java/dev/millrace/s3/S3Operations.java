@@ -12,7 +12,9 @@ import java.util.stream.Stream;
 /// The table of all S3 operations. Whatever is not in it answers NotImplemented.
 final class S3Operations {
   static final List<S3Operation> ALL =
-      Stream.of(StorageOperations.all(), access()).flatMap(List::stream).toList();
+      Stream.of(StorageOperations.all(), access(), AbsentFeatures.all())
+          .flatMap(List::stream)
+          .toList();
 
   private S3Operations() {}
 

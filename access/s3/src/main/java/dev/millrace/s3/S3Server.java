@@ -9,6 +9,8 @@ import dev.millrace.http.Proxies;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -37,16 +39,31 @@ public final class S3Server implements AutoCloseable {
     }
   }
 
+  /// What connects the endpoint to the monitoring of its node.
+  ///
+  /// @param health whether a probe passes
+  /// @param answered gets the name of the operation and the status of each answer. Callers can't
+  ///   choose the names
+  public record Monitoring(Predicate<HealthProbe> health, ObjIntConsumer<String> answered) {
+    /// Counts nothing, and knows only that the process answers.
+    public static final Monitoring NONE = new Monitoring(HealthProbe.LIVE::equals, (_, _) -> {});
+  }
+
   private final HttpServer server;
 
   private S3Server(HttpServer server) {
     this.server = server;
   }
 
+  /// Starts an endpoint without monitoring.
+  public static S3Server start(Config config, S3Access access, Clock clock) {
+    return start(config, access, clock, Monitoring.NONE);
+  }
+
   /// Binds and begins to answer.
   ///
   /// @throws dev.millrace.base.MillraceException UNAVAILABLE when the address cannot be bound
-  public static S3Server start(Config config, S3Access access, Clock clock) {
+  public static S3Server start(Config config, S3Access access, Clock clock, Monitoring monitoring) {
     HttpLimits usual = HttpLimits.standard();
     var limits =
         new HttpLimits(
@@ -68,9 +85,8 @@ public final class S3Server implements AutoCloseable {
             config.https(),
             config.proxies(),
             limits);
-    return new S3Server(
-        HttpServer.start(
-            http, new S3Handler(config, access, clock), S3Handler::refusal, (_, _, _, _) -> {}));
+    var handler = new S3Handler(config, access, clock, monitoring);
+    return new S3Server(HttpServer.start(http, handler, handler::refusal, (_, _, _, _) -> {}));
   }
 
   /// The port that is bound.

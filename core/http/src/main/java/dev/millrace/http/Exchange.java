@@ -110,6 +110,9 @@ public interface Exchange {
   /// Whether the head of the answer was sent, so that the answer can't be replaced any more.
   boolean committed();
 
+  /// The status of the answer, once it is [#committed].
+  int status();
+
   /// Whether the server waits for this request to end. An endless answer should end then.
   boolean stopping();
 }

@@ -10,4 +10,10 @@ public interface HttpHandler {
   default boolean takesContentEncoding() {
     return false;
   }
+
+  /// Whether the server goes on reading a body for a while after an early answer, for clients that
+  /// read only when they have sent everything. For a request with `X-Forwarded-For` it always does.
+  default boolean lingers() {
+    return false;
+  }
 }

@@ -35,12 +35,14 @@ final class JettyExchange implements Exchange {
   private final BufferShelf buffers;
   private final Proxies proxies;
   private final BooleanSupplier stopping;
+  private final boolean lingers;
   private final Map<String, String> newCookies = new HashMap<>();
   private @Nullable Sender sender;
   private @Nullable Query query;
   private @Nullable RequestBody body;
   private long sentBytes;
   private boolean answered;
+  private boolean bodyLeft;
 
   JettyExchange(
       Request request,
@@ -48,7 +50,9 @@ final class JettyExchange implements Exchange {
       HttpLimits limits,
       BufferShelf buffers,
       Proxies proxies,
-      BooleanSupplier stopping) {
+      BooleanSupplier stopping,
+      boolean lingers) {
+    this.lingers = lingers;
     this.stopping = stopping;
     this.proxies = proxies;
     this.request = request;
@@ -273,7 +277,10 @@ final class JettyExchange implements Exchange {
   @Override
   public void respond(Response answer) {
     begin(answer.status(), answer.headers());
-    if (announcesBody() && !request.consumeAvailable()) {
+    bodyLeft =
+        announcesBody()
+            && !(lingers() ? LingeringClose.discardAvailable(request) : request.consumeAvailable());
+    if (bodyLeft) {
       // Jetty closes a connection whose body is still on its way. The client must not reuse it.
       response.getHeaders().put(HttpFields.CONNECTION_CLOSE);
     }
@@ -349,9 +356,18 @@ final class JettyExchange implements Exchange {
     return request.getConnectionMetaData().getConnection().getEndPoint();
   }
 
-  /// Prepares the connection for the next request.
+  /// A client that still waits for `100 Continue` sends nothing.
+  private boolean lingers() {
+    HttpFields headers = request.getHeaders();
+    return (lingers || headers.contains(HttpHeader.X_FORWARDED_FOR))
+        && (body != null || !headers.contains(HttpHeader.EXPECT));
+  }
+
+  /// Prepares the connection for the next request, or for its end.
   void end() {
-    if (body != null) {
+    if (bodyLeft && lingers() && bodyFailure().isEmpty()) {
+      LingeringClose.discardRest(request);
+    } else if (body != null) {
       endPoint().setIdleTimeout(limits.idle().toMillis());
     }
   }
@@ -365,7 +381,8 @@ final class JettyExchange implements Exchange {
     return response.isCommitted();
   }
 
-  int status() {
+  @Override
+  public int status() {
     return response.getStatus();
   }
 

@@ -50,7 +50,8 @@ final class RequestRunner extends Handler.Abstract {
     request.addIdleTimeoutListener(_ -> false);
     long start = Clock.system().nanoTime();
     JettyExchange exchange =
-        new JettyExchange(request, response, limits, buffers, proxies, () -> stopping);
+        new JettyExchange(
+            request, response, limits, buffers, proxies, () -> stopping, handler.lingers());
     Throwable broken = null;
     if (permits.tryAcquire()) {
       running.begin();
@@ -73,8 +74,8 @@ final class RequestRunner extends Handler.Abstract {
         TimeUnit.NANOSECONDS.toMillis(nanos),
         exchange.clientAddress(),
         broken == null ? "" : " aborted=true");
-    exchange.end();
     observer.answered(exchange.method(), exchange.status(), exchange.sentBytes(), nanos);
+    exchange.end();
     if (broken == null) {
       callback.succeeded();
     } else {

@@ -4,98 +4,148 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.base.Text;
+import dev.millrace.client.serve.HttpDate;
 import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.S3Exception;
 import dev.millrace.s3.protocol.S3Request;
+import dev.millrace.s3.protocol.Subresources;
 import dev.millrace.s3.protocol.UriCoding;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Base64;
+import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Signature Version 2, for presigned URLs and forms. boto3 still makes these by default.
+/// Signature Version 2. boto3 and the SDK for JavaScript v2 still presign with it by default.
 final class SignatureV2 {
   static final String ACCESS_KEY = "AWSAccessKeyId";
+  static final String SCHEME = "AWS ";
 
   private static final String HMAC = "HmacSHA1";
 
-  /// The parameters that are signed. Further ones could change what a URL does.
-  private static final Set<String> SIGNED =
-      Set.of(
-          "partNumber",
-          "uploadId",
-          "uploads",
-          "versionId",
-          "acl",
-          "tagging",
-          "response-cache-control",
-          "response-content-disposition",
-          "response-content-encoding",
-          "response-content-language",
-          "response-content-type",
-          "response-expires");
+  /// These are signed, besides the subresources.
+  private static final Pattern SIGNED =
+      Pattern.compile(
+          "partNumber|versionId|response-(cache-control|expires|content-(disposition|encoding|language|type))");
 
   private static final Set<String> OWN = Set.of(ACCESS_KEY, "Expires", "Signature");
-  private static final Set<String> AS_HEADERS = Set.of("content-md5", "content-type");
 
   private SignatureV2() {}
 
-  /// Verifies a presigned URL of an object.
-  static void verify(S3Request sent, String secret, long nowMillis) {
-    String expires = sent.parameter("Expires").orElse("");
+  /// Verifies a presigned URL. That of a bucket can't have parameters which this version leaves
+  /// unsigned, because its holder could change the prefix of a listing.
+  static void verifyUrl(S3Request request, String secret, long nowMillis) {
+    String expires = request.parameter("Expires").orElse("");
     if (!expires.matches("\\d{1,12}") || Long.parseLong(expires) * 1000 <= nowMillis) {
       throw S3Error.ACCESS_DENIED.exception("Request has expired");
     }
-    SortedMap<String, String> signed = new TreeMap<>();
-    sent.parameters()
-        .forEach((name, value) -> {
-          // Values are signed without encoding, so one could swallow the next parameter.
-          if (SIGNED.contains(name)
-              && SIGNED.stream().noneMatch(next -> value.contains("&" + next))) {
-            signed.put(name, value.isEmpty() ? name : name + "=" + UriCoding.bytesOf(value));
-          } else if (!OWN.contains(name)
-              && !AS_HEADERS.contains(name)
-              && !name.startsWith("x-amz-")) {
-            throw S3Error.INVALID_REQUEST.exception(
-                "Sign a URL with the parameter '"
-                    + Text.printable(name)
-                    + "' with AWS4-HMAC-SHA256");
-          }
-        });
-    S3Request request = Signatures.withQueryHeaders(sent);
-    StringBuilder text = new StringBuilder(request.method()).append('\n');
-    text.append(request.header("content-md5").orElse("")).append('\n');
-    text.append(request.header("content-type").orElse(""))
-        .append('\n')
-        .append(expires)
-        .append('\n');
+    for (String name : request.parameters().keySet()) {
+      if (request.key().isEmpty()
+          && !signed(name)
+          && !OWN.contains(name)
+          && !QueryHeaders.isStandard(name)
+          && !name.startsWith("x-amz-")) {
+        throw needsVersion4(name);
+      }
+    }
+    verifyRequest(request, expires, secret, request.parameter("Signature").orElse(""));
+  }
+
+  /// Verifies the signature of an `Authorization` header. The caller checks [#millis].
+  static void verifyHeader(S3Request request, String secret, String signature) {
+    String date = request.header("x-amz-date").isPresent() ? "" : request.header("date").orElse("");
+    verifyRequest(request, date, secret, signature);
+  }
+
+  /// The time of a request that is signed in its header.
+  static long millis(S3Request request) {
+    String date = request.header("x-amz-date").or(() -> request.header("date")).orElse("");
+    return 1000
+        * HttpDate.parseSeconds(date.replaceFirst("(\\+0000|UTC)$", "GMT"))
+            .orElseThrow(() ->
+                S3Error.ACCESS_DENIED.exception(
+                    "The request needs a valid x-amz-date or Date header"));
+  }
+
+  private static void verifyRequest(S3Request sent, String time, String secret, String signature) {
+    S3Request request = QueryHeaders.merge(sent);
+    StringBuilder head = new StringBuilder(request.method()).append('\n');
+    head.append(request.header("content-md5").orElse("")).append('\n');
+    head.append(request.header("content-type").orElse("")).append('\n');
+    head.append(time).append('\n');
     new TreeMap<>(request.headers())
         .forEach((name, value) -> {
           if (name.startsWith("x-amz-")) {
-            text.append(name).append(':').append(value).append('\n');
+            head.append(name).append(':').append(value).append('\n');
           }
         });
-    text.append('/')
-        .append(UriCoding.encode(request.bucket()))
-        .append('/')
-        .append(UriCoding.encodePath(request.key()));
-    text.append(signed.isEmpty() ? "" : "?" + String.join("&", signed.values()));
-    verify(text.toString(), secret, sent.parameter("Signature").orElse(""));
+    String query = query(request);
+    if (paths(request).stream()
+        .noneMatch(path -> matches(head + path + query, secret, signature))) {
+      throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception();
+    }
+  }
+
+  /// The spellings of the resource that clients sign. Each names the bucket, because the host is
+  /// not signed.
+  private static List<String> paths(S3Request request) {
+    String bucket = "/" + UriCoding.encode(request.bucket());
+    if (request.key().isEmpty()) {
+      return List.of(bucket, bucket + "/");
+    }
+    String path = bucket + "/" + UriCoding.encodePath(request.key());
+    List<String> sent = CanonicalRequest.paths(request);
+    return sent.contains(path) ? sent : List.of(path);
+  }
+
+  private static String query(S3Request request) {
+    SortedMap<String, String> pairs = new TreeMap<>();
+    request
+        .parameters()
+        .forEach((name, value) -> {
+          if (signed(name)) {
+            // Values are signed without encoding, so one could swallow the next parameter.
+            if (Stream.of(value.split("&", -1))
+                .skip(1)
+                .anyMatch(it -> signed(it.split("=", 2)[0]))) {
+              throw needsVersion4(name);
+            }
+            pairs.put(name, value.isEmpty() ? name : name + "=" + UriCoding.bytesOf(value));
+          }
+        });
+    return pairs.isEmpty() ? "" : "?" + String.join("&", pairs.values());
+  }
+
+  private static boolean signed(String parameter) {
+    return SIGNED.matcher(parameter).matches()
+        || (Subresources.contains(parameter) && !parameter.equals("list-type"));
+  }
+
+  private static S3Exception needsVersion4(String parameter) {
+    return S3Error.INVALID_REQUEST.exception(
+        "Sign a URL with the parameter '" + Text.printable(parameter) + "' with AWS4-HMAC-SHA256");
   }
 
   /// Verifies the signature of a text whose characters are bytes.
   static void verify(String text, String secret, String signature) {
+    if (!matches(text, secret, signature)) {
+      throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception();
+    }
+  }
+
+  private static boolean matches(String text, String secret, String signature) {
     try {
       Mac mac = Mac.getInstance(HMAC);
       mac.init(new SecretKeySpec(secret.getBytes(UTF_8), HMAC));
-      if (!MessageDigest.isEqual(
+      return MessageDigest.isEqual(
           Base64.getEncoder().encode(mac.doFinal(text.getBytes(ISO_8859_1))),
-          signature.getBytes(UTF_8))) {
-        throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception();
-      }
+          signature.getBytes(UTF_8));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("bug: every JDK has " + HMAC, e);
     }

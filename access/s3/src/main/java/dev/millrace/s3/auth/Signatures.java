@@ -4,13 +4,10 @@ import dev.millrace.base.Clock;
 import dev.millrace.base.Text;
 import dev.millrace.client.s3.S3Access;
 import dev.millrace.client.serve.HttpDate;
-import dev.millrace.s3.protocol.ChecksumAlgorithm;
 import dev.millrace.s3.protocol.Hasher;
-import dev.millrace.s3.protocol.HeaderText;
 import dev.millrace.s3.protocol.S3Error;
 import dev.millrace.s3.protocol.S3Exception;
 import dev.millrace.s3.protocol.S3Request;
-import dev.millrace.s3.protocol.UriCoding;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,18 +24,22 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/// Finds who has signed a request with Signature Version 4. A request is anonymous only when it has
-/// no trace of a signature. Thread-safe.
+/// Finds who has signed a request. A request is anonymous only when it has no trace of a signature.
+/// Thread-safe.
 public final class Signatures {
   static final String SIGNATURE = "X-Amz-Signature";
   public static final String SESSION_TOKEN = "x-amz-security-token";
   static final String CONTENT_SHA256 = "x-amz-content-sha256";
   static final String UNSIGNED_PAYLOAD = "UNSIGNED-PAYLOAD";
 
+  /// curl before 8.0 signs this for a file that it uploads, and sends no header with a hash. The
+  /// body then counts as unsigned.
+  private static final String HASH_OF_NOTHING = SigningKey.sha256("");
+
   private static final Duration MOST_SKEW = Duration.ofMinutes(15);
   private static final Duration LONGEST_LIFE = Duration.ofDays(7);
   private static final int CACHED_KEYS = 10_000;
-  private static final Set<String> QUERY_PARAMETERS =
+  static final Set<String> QUERY_PARAMETERS =
       Set.of(
           "X-Amz-Algorithm",
           "X-Amz-Credential",
@@ -73,7 +74,8 @@ public final class Signatures {
     this.clock = clock;
   }
 
-  /// Verifies the signature in the header or the query of a request.
+  /// Verifies the signature in the header or the query of a request. The caller must still ask
+  /// [Signer#requireSigned] about the headers that it obeys.
   ///
   /// @param address of the client's machine
   public Signer verify(S3Request request, String address) {
@@ -82,7 +84,7 @@ public final class Signatures {
     Optional<String> oldKey = request.parameter(SignatureV2.ACCESS_KEY);
     if (oldKey.isPresent() && header.isEmpty()) {
       S3Access.Key key = access.key(oldKey.get(), address);
-      SignatureV2.verify(request, key.secret(), clock.currentMillis());
+      SignatureV2.verifyUrl(request, key.secret(), clock.currentMillis());
       return new Signer(key, Signer.Kind.QUERY, Optional.empty());
     }
     if (header.isPresent() && query) {
@@ -92,26 +94,52 @@ public final class Signatures {
     if (header.isEmpty() && !query) {
       return Signer.anonymous(address);
     }
+    if (header.orElse("").startsWith(SignatureV2.SCHEME)) {
+      return verifyV2(request, header.orElseThrow(), address);
+    }
     Claim claim =
         query
             ? inQuery(request)
             : inHeader(
-                request, header.orElseThrow(), Credential.S3, request.header(CONTENT_SHA256));
+                request,
+                header.orElseThrow(),
+                Credential.S3,
+                request.header(CONTENT_SHA256).orElse(HASH_OF_NOTHING));
     return verify(request, claim, address);
+  }
+
+  private Signer verifyV2(S3Request request, String header, String address) {
+    int colon = header.lastIndexOf(':');
+    if (colon < 0) {
+      throw S3Error.AUTHORIZATION_HEADER_MALFORMED.exception();
+    }
+    requireRecent(SignatureV2.millis(request));
+    S3Access.Key key = access.key(header.substring(SignatureV2.SCHEME.length(), colon), address);
+    SignatureV2.verifyHeader(request, key.secret(), header.substring(colon + 1));
+    return new Signer(key, Signer.Kind.HEADER, Optional.empty());
+  }
+
+  private void requireRecent(long millis) {
+    if (Math.abs(clock.currentMillis() - millis) > MOST_SKEW.toMillis()) {
+      throw S3Error.REQUEST_TIME_TOO_SKEWED.exception();
+    }
   }
 
   /// Verifies the signature of a request to STS, which covers its body without a header that says
   /// so.
   public Signer verifySts(S3Request request, byte[] body, String address) {
     String hash = Text.hex(Hasher.digest("SHA-256").finish(body));
-    return verify(
-        request,
-        inHeader(request, request.header("authorization").orElse(""), "sts", Optional.of(hash)),
-        address);
+    Signer signer =
+        verify(
+            request,
+            inHeader(request, request.header("authorization").orElse(""), "sts", hash),
+            address);
+    signer.requireSigned(request);
+    return signer;
   }
 
   private Signer verify(S3Request request, Claim claim, String address) {
-    requireSigned(request, claim);
+    List<String> unsigned = unsignedHeaders(request, claim);
     S3Access.Key key = access.key(claim.credential.accessKey(), address);
     SigningKey signing = signingKey(claim.credential, key);
     String scope = claim.credential.scope();
@@ -124,8 +152,15 @@ public final class Signatures {
         return new Signer(
             key,
             claim.kind,
-            Optional.of(new ChunkSignatures(signing, claim.time, scope, claim.signature)));
+            Optional.of(new ChunkSignatures(signing, claim.time, scope, claim.signature)),
+            unsigned);
       }
+    }
+    if (!request.reads()
+        && claim.payloadHash.equals(HASH_OF_NOTHING)
+        && request.header(CONTENT_SHA256).isEmpty()) {
+      throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception(
+          "The signature does not match: check the secret key, and send " + CONTENT_SHA256);
     }
     throw S3Error.SIGNATURE_DOES_NOT_MATCH.exception();
   }
@@ -167,35 +202,6 @@ public final class Signatures {
     return new Signer(key, Signer.Kind.FORM, Optional.empty());
   }
 
-  /// The request with the `x-amz-` parameters of its query among its headers, where presigned URLs
-  /// have them.
-  public static S3Request withQueryHeaders(S3Request request) {
-    if (request.parameters().isEmpty()) {
-      return request;
-    }
-    Map<String, String> headers = new HashMap<>(request.headers());
-    request
-        .parameters()
-        .forEach((parameter, text) -> {
-          String name = parameter.toLowerCase(Locale.ROOT);
-          if (name.startsWith("x-amz-") && !QUERY_PARAMETERS.contains(parameter)) {
-            String value = UriCoding.bytesOf(text);
-            String other = headers.put(name, value);
-            if (!HeaderText.valid(name, value) || (other != null && !other.equals(value))) {
-              throw S3Error.INVALID_ARGUMENT.exception(
-                  "The parameter '"
-                      + Text.printable(name)
-                      + "' is no valid header, or differs from the header");
-            }
-          }
-        });
-    // The SDK for JavaScript signs the checksum of an empty body into the URL for any upload.
-    if (request.parameter(ChecksumAlgorithm.CRC32.header()).equals(Optional.of("AAAAAA=="))) {
-      headers.remove(ChecksumAlgorithm.CRC32.header());
-    }
-    return request.with(headers);
-  }
-
   private SigningKey signingKey(Credential credential, S3Access.Key key) {
     if (keys.size() >= CACHED_KEYS) {
       keys.clear();
@@ -205,8 +211,7 @@ public final class Signatures {
         _ -> new SigningKey(key.secret(), credential.scope()));
   }
 
-  private Claim inHeader(
-      S3Request request, String header, String service, Optional<String> payloadHash) {
+  private Claim inHeader(S3Request request, String header, String service, String payloadHash) {
     if (!header.startsWith(SigningKey.ALGORITHM + " ")) {
       throw header.isEmpty() ? S3Error.ACCESS_DENIED.exception() : unsupported();
     }
@@ -234,9 +239,7 @@ public final class Signatures {
             .orElseThrow(() ->
                 S3Error.ACCESS_DENIED.exception(
                     "The request needs a valid x-amz-date or Date header"));
-    if (Math.abs(clock.currentMillis() - millis) > MOST_SKEW.toMillis()) {
-      throw S3Error.REQUEST_TIME_TOO_SKEWED.exception();
-    }
+    requireRecent(millis);
     String time = stamp.orElseGet(() -> TIME.format(Instant.ofEpochMilli(millis)));
     return new Claim(
         Signer.Kind.HEADER,
@@ -244,8 +247,7 @@ public final class Signatures {
             field.apply("Credential"), time, service, S3Error.AUTHORIZATION_HEADER_MALFORMED),
         time,
         field.apply("SignedHeaders"),
-        payloadHash.orElseThrow(
-            () -> S3Error.INVALID_REQUEST.exception("The header x-amz-content-sha256 is missing")),
+        payloadHash,
         field.apply("Signature"));
   }
 
@@ -284,20 +286,20 @@ public final class Signatures {
         field.apply(SIGNATURE));
   }
 
-  /// Otherwise the holder of a presigned URL could add a header that turns the upload into a copy.
-  private static void requireSigned(S3Request request, Claim claim) {
+  /// The `x-amz-` headers that the signature covers neither by their names nor in the query.
+  private static List<String> unsignedHeaders(S3Request request, Claim claim) {
     List<String> signed = List.of(claim.signedHeaders.split(";", -1));
     if (!signed.contains("host")) {
       throw S3Error.ACCESS_DENIED.exception("The header host must be signed");
     }
-    for (String name : request.headers().keySet()) {
-      // The payload's hash is a part of the signed text anyway, or only adds a check.
-      if (name.startsWith("x-amz-") && !signed.contains(name) && !name.equals(CONTENT_SHA256)) {
-        throw S3Error.ACCESS_DENIED.exception(
-            "There were headers present in the request which were not signed: "
-                + Text.printable(name));
-      }
-    }
+    // The payload's hash is a part of the signed text anyway, or only adds a check.
+    return request.headers().keySet().stream()
+        .filter(name ->
+            name.startsWith("x-amz-") && !signed.contains(name) && !name.equals(CONTENT_SHA256))
+        .filter(name ->
+            request.parameters().keySet().stream()
+                .noneMatch(it -> it.toLowerCase(Locale.ROOT).equals(name)))
+        .toList();
   }
 
   private static Optional<Long> millis(String time) {

@@ -2,10 +2,13 @@ package dev.millrace.s3.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.base.Text;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.s3.S3Access;
 import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.S3Request;
 import java.security.MessageDigest;
+import java.util.List;
 import java.util.Optional;
 
 /// Who has sent a request, and how that is known.
@@ -32,8 +35,15 @@ public final class Signer {
   private final S3Access.Key key;
   private final Kind kind;
   private final Optional<ChunkSignatures> chunks;
+  private final List<String> unsignedHeaders;
 
   Signer(S3Access.Key key, Kind kind, Optional<ChunkSignatures> chunks) {
+    this(key, kind, chunks, List.of());
+  }
+
+  Signer(
+      S3Access.Key key, Kind kind, Optional<ChunkSignatures> chunks, List<String> unsignedHeaders) {
+    this.unsignedHeaders = unsignedHeaders;
     this.key = key;
     this.kind = kind;
     this.chunks = chunks;
@@ -62,6 +72,18 @@ public final class Signer {
     if (!MessageDigest.isEqual(
         token.orElse("").getBytes(UTF_8), key.sessionToken().getBytes(UTF_8))) {
       throw S3Error.INVALID_TOKEN.exception();
+    }
+  }
+
+  /// Refuses a request that still has an `x-amz-` header which was not signed. Otherwise the holder
+  /// of a presigned URL could add a header that turns the upload into a copy.
+  public void requireSigned(S3Request request) {
+    for (String name : unsignedHeaders) {
+      if (request.header(name).isPresent()) {
+        throw S3Error.ACCESS_DENIED.exception(
+            "There were headers present in the request which were not signed: "
+                + Text.printable(name));
+      }
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.millrace.s3.call;
 
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
 import dev.millrace.client.Files;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
@@ -116,6 +118,11 @@ public final class S3Call {
     return exchange.confidential();
   }
 
+  /// See [S3Request#url].
+  public String url() {
+    return request.url(exchange);
+  }
+
   public Payload body() {
     return body;
   }
@@ -185,6 +192,20 @@ public final class S3Call {
     permit(action, bucket, key, version, Optional.empty());
   }
 
+  /// Asks as [#permit] does, in the request's bucket, for an action that the request can do
+  /// without.
+  public boolean may(S3Action action, String key, Optional<String> version) {
+    try {
+      permit(action, bucket(), key, version);
+      return true;
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.ACCESS_DENIED) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
   /// Asks the guard again, about the version that was read. The key may have got a version with
   /// another ACL or other tags since the guard looked.
   public void confirm(ObjectDetails found) {
@@ -231,7 +252,9 @@ public final class S3Call {
         new CopySource(
             S3Request.bucketName(names[0]),
             S3Request.objectKey(names[1]),
-            parts.length == 2 ? Optional.of(UriCoding.decode(parts[1])) : Optional.empty());
+            (parts.length == 2 && !parts[1].isEmpty())
+                ? Optional.of(UriCoding.decode(parts[1]))
+                : Optional.empty());
     permit(S3Action.GET_OBJECT, source.bucket, source.key.value(), source.version);
     return source;
   }

@@ -10,7 +10,9 @@ import dev.millrace.s3.auth.Signatures;
 import dev.millrace.s3.auth.Signer;
 import dev.millrace.s3.protocol.HeaderText;
 import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.S3Exception;
 import dev.millrace.s3.protocol.S3Request;
+import dev.millrace.s3.protocol.Subresources;
 import dev.millrace.s3.protocol.UriCoding;
 import dev.millrace.s3.protocol.XmlElement;
 import dev.millrace.s3.protocol.XmlWriter;
@@ -49,7 +51,7 @@ public final class FormUpload {
     return request.method().equals("POST")
         && !request.bucket().isEmpty()
         && request.key().isEmpty()
-        && request.parameters().isEmpty();
+        && request.parameters().keySet().stream().noneMatch(Subresources::contains);
   }
 
   /// Reads the fields, and verifies their signature and their policy.
@@ -88,6 +90,9 @@ public final class FormUpload {
               .next()
               .orElseThrow(
                   () -> S3Error.INVALID_ARGUMENT.exception("The form needs the field file"));
+      if (head.name().equals("x-minio-fanout-list")) {
+        throw S3Exception.notImplemented("An upload to several keys (fan-out)");
+      }
       if (head.name().equals("file")) {
         fields.computeIfPresent("key", (_, key) -> key.replace("${filename}", head.fileName()));
         return fields;
@@ -146,8 +151,9 @@ public final class FormUpload {
 
   /// The answer that the form asks for, after the object is stored.
   ///
+  /// @param bucketUrl to which the form was sent
   /// @param headers of the answer to the PutObject
-  public Response answer(Map<String, String> headers) {
+  public Response answer(String bucketUrl, Map<String, String> headers) {
     String etag = headers.getOrDefault("ETag", "");
     String redirect =
         fields.getOrDefault("success_action_redirect", fields.getOrDefault("redirect", ""));
@@ -164,8 +170,7 @@ public final class FormUpload {
               + UriCoding.encode(etag));
       return new Response(303, headers, new byte[0]);
     }
-    String location =
-        request.rawPath().replaceFirst("/?$", "/") + UriCoding.encodePath(request.key());
+    String location = bucketUrl.replaceFirst("/?$", "/") + UriCoding.encodePath(request.key());
     headers.put("Location", location);
     String status = fields.getOrDefault("success_action_status", "");
     if (!status.equals("201")) {

@@ -3,13 +3,16 @@ package dev.millrace.s3.objects;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.Limits;
 import dev.millrace.base.MillraceException;
+import dev.millrace.client.BucketRules;
 import dev.millrace.client.s3.Acl;
+import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ListRequest;
 import dev.millrace.s3.access.Acls;
 import dev.millrace.s3.call.S3Call;
 import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.S3Exception;
 import dev.millrace.s3.protocol.XmlElement;
 import dev.millrace.s3.protocol.XmlWriter;
 import java.util.List;
@@ -17,6 +20,8 @@ import java.util.Optional;
 
 /// Makes, lists, configures and removes buckets.
 public final class Buckets {
+  private static final String REGION = "us-east-1";
+
   private Buckets() {}
 
   public static void list(S3Call call) {
@@ -51,18 +56,14 @@ public final class Buckets {
     call.answer(xml);
   }
 
-  /// As in the first region of AWS, making one's own bucket again succeeds and changes nothing.
+  /// As in the first region of AWS, making one's own bucket again succeeds and changes nothing. It
+  /// fails when the request names another region, or asks for a lock, tags or grants.
   public static void create(S3Call call) {
     if (call.bucket().value().matches("(\\d+\\.){3}\\d+")) {
       throw S3Error.INVALID_BUCKET_NAME.exception("The name of a bucket can't be an IP address");
     }
-    byte[] body = call.bytes(Limits.FRAME_BYTES);
-    if (body.length > 0
-        && !XmlElement.parse(body, "CreateBucketConfiguration").children().stream()
-            .allMatch(it -> it.name().equals("LocationConstraint"))) {
-      throw S3Error.NOT_IMPLEMENTED.exception(
-          "CreateBucketConfiguration can have only LocationConstraint");
-    }
+    XmlElement configuration = configuration(call);
+    List<BucketRules.Tag> tags = Tags.ofNewBucket(call, configuration);
     Acl acl = Acls.ofNewBucket(call);
     boolean lock =
         call.header("x-amz-bucket-object-lock-enabled").orElse("").equalsIgnoreCase("true");
@@ -81,21 +82,32 @@ public final class Buckets {
       if (e.code() != ErrorCode.BUCKET_EXISTS || !call.access().owns()) {
         throw e;
       }
-      if (lock) {
+      String region = configuration.text("LocationConstraint").orElse("");
+      if (lock || !tags.isEmpty() || !List.of("", REGION).contains(region)) {
         throw S3Error.BUCKET_ALREADY_OWNED_BY_YOU.exception();
       }
       if (acl.grantsToOthers() || call.access().rules().acl().grantsToOthers()) {
         throw S3Error.BUCKET_ALREADY_EXISTS.exception("The bucket exists, and keeps its ACL");
       }
     }
+    if (!tags.isEmpty()) {
+      call.permit(S3Action.PUT_BUCKET_TAGGING, call.bucket(), "", Optional.empty());
+      call.millrace().bucketRules().setTags(call.bucket(), tags);
+    }
     call.answerHeader("Location", "/" + call.bucket());
     call.answer(200);
+  }
+
+  private static XmlElement configuration(S3Call call) {
+    String root = "CreateBucketConfiguration";
+    byte[] body = call.bytes(Limits.FRAME_BYTES);
+    return body.length == 0 ? new XmlElement(root, "", List.of()) : XmlElement.parse(body, root);
   }
 
   public static void head(S3Call call) {
     String prefix = call.parameter("prefix").orElse("");
     var _ = call.files().list(ListRequest.all(call.bucket(), prefix).limitedTo(1));
-    call.answerHeader("x-amz-bucket-region", "us-east-1");
+    call.answerHeader("x-amz-bucket-region", REGION);
     call.answer(200);
   }
 
@@ -106,7 +118,14 @@ public final class Buckets {
   }
 
   public static void delete(S3Call call) {
-    call.files().deleteBucket(call.bucket());
+    try {
+      call.files().deleteBucket(call.bucket());
+    } catch (MillraceException e) {
+      if (e.code() == ErrorCode.BUCKET_NOT_EMPTY && call.request().flag("x-minio-force-delete")) {
+        throw S3Exception.notImplemented("A forced delete of a bucket with objects");
+      }
+      throw e;
+    }
     call.access().changed();
     call.answer(204);
   }
@@ -122,7 +141,10 @@ public final class Buckets {
   }
 
   public static void putVersioning(S3Call call) {
-    XmlElement xml = call.xml("VersioningConfiguration").only("Status", "MfaDelete", "MFADelete");
+    XmlElement xml =
+        call.xml("VersioningConfiguration")
+            .withoutFeatures("ExcludedPrefixes", "ExcludeFolders")
+            .only("Status", "MfaDelete", "MFADelete");
     if (xml.children().stream()
         .anyMatch(it -> !it.name().equals("Status") && it.text().equals("Enabled"))) {
       throw S3Error.NOT_IMPLEMENTED.exception("MFA delete is not implemented");

@@ -8,6 +8,7 @@ import dev.millrace.s3.call.S3Call;
 import dev.millrace.s3.protocol.S3Error;
 import dev.millrace.s3.protocol.XmlElement;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The conditions of requests (RFC 9110 section 13). Those of changes go to the catalog.
@@ -25,6 +26,22 @@ final class Conditions {
         call.header("if-none-match").map(Conditions::single),
         Optional.empty(),
         Optional.empty());
+  }
+
+  /// Checks the condition of a request that begins an upload, where MinIO's clients send it. Only a
+  /// condition of the completion is decided in the commit.
+  static void checkAtStart(S3Call call) {
+    Optional<String> match = call.header("if-match");
+    Optional<String> noneMatch = call.header("if-none-match");
+    if (match.isEmpty() && noneMatch.isEmpty()) {
+      return;
+    }
+    NewObjects.permit(call, S3Action.GET_OBJECT);
+    Optional<ObjectInfo> current = Versions.ifStored(call.files().objects(), Versions.ref(call));
+    Predicate<String> stored = tags -> current.filter(it -> names(tags, it)).isPresent();
+    if (!match.stream().allMatch(stored) || noneMatch.filter(stored).isPresent()) {
+      throw S3Error.PRECONDITION_FAILED.exception();
+    }
   }
 
   static ObjectCondition ofDelete(S3Call call) {

@@ -100,7 +100,8 @@ public final class Lifecycles {
   }
 
   public static void put(S3Call call) {
-    List<XmlElement> elements = call.xml("LifecycleConfiguration").only("Rule").all("Rule");
+    List<XmlElement> elements =
+        call.xml("LifecycleConfiguration").only("Rule", "ExpiryUpdatedAt").all("Rule");
     if (elements.isEmpty() || elements.size() > MOST_RULES) {
       throw S3Error.MALFORMED_XML.exception("A configuration needs 1 to " + MOST_RULES + " rules");
     }
@@ -132,7 +133,8 @@ public final class Lifecycles {
           "Transitions are not implemented: there is one storage class");
     }
     String status =
-        xml.only(
+        xml.withoutFeatures("DelMarkerExpiration", "AllVersionsExpiration")
+            .only(
                 "ID",
                 "Status",
                 "Prefix",
@@ -150,7 +152,9 @@ public final class Lifecycles {
             xml.text("ID").filter(id -> !id.isEmpty()).orElse(unnamed),
             status.equals("Enabled"),
             filter(xml),
-            xml.optional("Expiration").map(Lifecycles::expiration),
+            xml.optional("Expiration")
+                .map(it -> it.withoutFeatures("ExpiredObjectAllVersions"))
+                .map(Lifecycles::expiration),
             xml.optional("NoncurrentVersionExpiration")
                 .map(it ->
                     new LifecycleRule.Noncurrent(

@@ -162,6 +162,9 @@ public final class Listings {
         xml.add("ETag", Versions.quoted(lost ? LOST_ETAG : entry.etag()))
             .add("Size", entry.sizeBytes() + (lost ? 1 : 0))
             .add("StorageClass", "STANDARD");
+        if (call.parameter("metadata").orElse("").equals("true")) {
+          ListedMetadata.add(call, entry, xml);
+        }
       }
       if (owner) {
         ObjectAcls.owner(call, xml, "Owner", "");

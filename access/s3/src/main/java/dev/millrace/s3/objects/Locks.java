@@ -1,8 +1,6 @@
 package dev.millrace.s3.objects;
 
 import dev.millrace.base.Clock;
-import dev.millrace.base.ErrorCode;
-import dev.millrace.base.MillraceException;
 import dev.millrace.client.s3.S3Action;
 import dev.millrace.model.BucketSettings;
 import dev.millrace.model.ObjectLock;
@@ -81,29 +79,27 @@ public final class Locks {
   /// Whether the request asks to bypass governance for a key, and the caller may do so.
   static boolean bypasses(S3Call call, String key) {
     return call.header(BYPASS).orElse("").equalsIgnoreCase("true")
-        && may(call, S3Action.BYPASS_GOVERNANCE_RETENTION, key);
+        && call.may(S3Action.BYPASS_GOVERNANCE_RETENTION, key, Optional.empty());
   }
 
-  private static boolean may(S3Call call, S3Action action, String key) {
-    try {
-      call.permit(action, call.bucket(), key, Optional.empty());
-      return true;
-    } catch (MillraceException e) {
-      if (e.code() != ErrorCode.ACCESS_DENIED) {
-        throw e;
-      }
-      return false;
+  /// Refuses a completion that asks for a lock which its upload did not begin with.
+  static void requireSame(S3Call call, ObjectLock begun) {
+    ObjectLock asked = of(call);
+    if ((asked.legalHold() && !begun.legalHold())
+        || (asked.retention().isPresent() && !asked.retention().equals(begun.retention()))) {
+      throw S3Error.INVALID_REQUEST.exception("Ask for the lock when the upload begins");
     }
   }
 
   /// Adds the headers of a lock, as far as the caller may know it.
   static void describe(S3Call call, ObjectLock lock, Map<String, String> headers) {
     if (lock.retention().isPresent()
-        && may(call, S3Action.GET_OBJECT_RETENTION, call.key().value())) {
+        && call.may(S3Action.GET_OBJECT_RETENTION, call.key().value(), Optional.empty())) {
       headers.put(MODE, lock.retention().get().mode().name());
       headers.put(UNTIL, XmlWriter.time(lock.retention().get().untilMillis()));
     }
-    if (lock.legalHold() && may(call, S3Action.GET_OBJECT_LEGAL_HOLD, call.key().value())) {
+    if (lock.legalHold()
+        && call.may(S3Action.GET_OBJECT_LEGAL_HOLD, call.key().value(), Optional.empty())) {
       headers.put(HOLD, "ON");
     }
   }

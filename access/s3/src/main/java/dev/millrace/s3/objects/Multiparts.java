@@ -45,6 +45,7 @@ public final class Multiparts {
   public static void create(S3Call call) {
     ObjectStore.NewObject asked = NewObjects.of(call);
     Optional<Checksum> kind = Checksums.ofUpload(call);
+    Conditions.checkAtStart(call);
     MultipartUpload upload =
         call.files()
             .objects()
@@ -170,6 +171,7 @@ public final class Multiparts {
         with(
             call,
             upload -> {
+              Locks.requireSame(call, upload.details().lock());
               return upload.complete(
                   List.copyOf(listed.keySet()),
                   parts -> check(call, upload, listed, parts),
@@ -179,7 +181,7 @@ public final class Multiparts {
     NewObjects.announce(call, stored);
     XmlWriter xml =
         named(call, "CompleteMultipartUploadResult")
-            .add("Location", call.request().rawPath())
+            .add("Location", call.url())
             .add("ETag", Versions.quoted(stored.etag()));
     Checksums.add(xml, stored.details().checksum());
     call.answer(xml.add("ChecksumType", stored.details().checksum().map(Checksums::type)));

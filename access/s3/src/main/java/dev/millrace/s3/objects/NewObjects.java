@@ -50,9 +50,7 @@ public final class NewObjects {
 
   /// Asks the guard for tags and locks, which are actions of their own.
   public static ObjectStore.NewObject of(S3Call call) {
-    if (!call.header("x-amz-storage-class").orElse("STANDARD").equals("STANDARD")) {
-      throw S3Error.NOT_IMPLEMENTED.exception("The only storage class is STANDARD");
-    }
+    call.header("x-amz-storage-class").ifPresent(NewObjects::checkClass);
     Map<String, String> tags = call.header("x-amz-tagging").map(Tags::ofHeader).orElse(Map.of());
     if (!tags.isEmpty()) {
       permit(call, S3Action.TAG_NEW_OBJECT);
@@ -72,6 +70,21 @@ public final class NewObjects {
         metadata(call),
         details,
         Encryptions.customerKey(call, Encryptions.CUSTOMER));
+  }
+
+  /// The bucket's policy decides the copies. Who asks for fewer loses nothing by that.
+  private static void checkClass(String name) {
+    switch (name) {
+      case "STANDARD", "REDUCED_REDUNDANCY" -> {}
+      case "STANDARD_IA",
+          "ONEZONE_IA",
+          "INTELLIGENT_TIERING",
+          "GLACIER",
+          "GLACIER_IR",
+          "DEEP_ARCHIVE" ->
+          throw S3Error.NOT_IMPLEMENTED.exception("The only storage class is STANDARD");
+      default -> throw S3Error.INVALID_STORAGE_CLASS.exception();
+    }
   }
 
   static void permit(S3Call call, S3Action action) {

@@ -26,6 +26,8 @@ import java.util.stream.Stream;
 
 /// Reads objects.
 public final class ObjectReads {
+  static final String DEFAULT_TYPE = "binary/octet-stream";
+
   private ObjectReads() {}
 
   /// What is sent of a version.
@@ -137,7 +139,7 @@ public final class ObjectReads {
   private static Map<String, String> describe(S3Call call, ObjectInfo info) {
     ObjectDetails details = info.details();
     Map<String, String> headers = new HashMap<>(details.headers());
-    headers.putIfAbsent("content-type", "binary/octet-stream");
+    headers.putIfAbsent("content-type", DEFAULT_TYPE);
     for (String name : NewObjects.CONTENT_HEADERS) {
       call.parameter("response-" + name)
           .ifPresent(value -> {

@@ -9,6 +9,7 @@ import dev.millrace.s3.protocol.S3Request;
 import dev.millrace.s3.protocol.UriCoding;
 import dev.millrace.s3.protocol.XmlElement;
 import dev.millrace.s3.protocol.XmlWriter;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,12 +83,24 @@ public final class Tags {
 
   /// Shows policies the tags that a version gets, where they are not those of `x-amz-tagging`.
   static void judgeBy(S3Call call, Map<String, String> tags) {
-    call.judgeBy(
-        "x-amz-tagging",
-        Optional.of(
-            tags.entrySet().stream()
-                .map(tag -> UriCoding.encode(tag.getKey()) + "=" + UriCoding.encode(tag.getValue()))
-                .collect(Collectors.joining("&"))));
+    call.judgeBy("x-amz-tagging", Optional.of(asHeader(tags)));
+  }
+
+  static String asHeader(Map<String, String> tags) {
+    return new TreeMap<>(tags)
+        .entrySet().stream()
+            .map(tag -> UriCoding.encode(tag.getKey()) + "=" + UriCoding.encode(tag.getValue()))
+            .collect(Collectors.joining("&"));
+  }
+
+  /// The tags of CreateBucket, from its configuration and its header.
+  static List<BucketRules.Tag> ofNewBucket(S3Call call, XmlElement configuration) {
+    List<BucketRules.Tag> tags = new ArrayList<>();
+    configuration.optional("Tags").map(Tags::read).ifPresent(tags::addAll);
+    ofHeader(call.header("x-amz-tagging").orElse(""))
+        .forEach((key, value) -> tags.add(new BucketRules.Tag(key, value)));
+    var _ = check(tags, OF_BUCKET);
+    return tags;
   }
 
   /// The guard decides after the body, because a policy can limit the tags.
@@ -121,7 +134,7 @@ public final class Tags {
     List<BucketRules.Tag> tags = body(call);
     var _ = check(tags, OF_BUCKET);
     call.millrace().bucketRules().setTags(call.bucket(), tags);
-    call.answer(204);
+    call.answer(200);
   }
 
   public static void deleteOfBucket(S3Call call) {

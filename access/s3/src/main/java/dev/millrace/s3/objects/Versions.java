@@ -10,6 +10,7 @@ import dev.millrace.model.VersionId;
 import dev.millrace.model.VersionInfo;
 import dev.millrace.s3.call.S3Call;
 import dev.millrace.s3.protocol.S3Error;
+import java.util.Optional;
 
 /// Version ids and ETags as S3 writes them.
 public final class Versions {
@@ -65,6 +66,20 @@ public final class Versions {
   /// Finds the version as [#find] does, for a request that reads no bytes.
   public static ObjectInfo stat(S3Call call) {
     return (ObjectInfo) find(call).info();
+  }
+
+  /// The version, unless it is missing or a delete marker.
+  static Optional<ObjectInfo> ifStored(ObjectStore objects, ObjectRef ref) {
+    try {
+      return objects.find(ref).info() instanceof ObjectInfo info
+          ? Optional.of(info)
+          : Optional.empty();
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_KEY && e.code() != ErrorCode.NO_SUCH_VERSION) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
   static String quoted(String etag) {

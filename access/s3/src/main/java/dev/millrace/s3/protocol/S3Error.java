@@ -39,6 +39,7 @@ public enum S3Error {
   INVALID_REQUEST(400, "InvalidRequest", "The request is not valid"),
   INVALID_RETENTION_PERIOD(
       400, "InvalidRetentionPeriod", "The retention must last 1 day to 100 years"),
+  INVALID_STORAGE_CLASS(400, "InvalidStorageClass", "The storage class is unknown"),
   INVALID_TAG(400, "InvalidTag", "A tag is not valid"),
   INVALID_ACTION(400, "InvalidAction", "STS has only AssumeRole and AssumeRoleWithWebIdentity"),
   INVALID_CLIENT_TOKEN_ID(403, "InvalidClientTokenId", "The access key is unknown"),
@@ -75,10 +76,13 @@ public enum S3Error {
   NO_SUCH_LIFECYCLE(404, "NoSuchLifecycleConfiguration", "The bucket has no lifecycle rules"),
   NO_SUCH_LOCK_CONFIGURATION(
       404, "ObjectLockConfigurationNotFoundError", "The bucket has no object lock"),
+  NO_SUCH_REPLICATION(
+      404, "ReplicationConfigurationNotFoundError", "The bucket has no replication rules"),
   NO_SUCH_RETENTION(404, "NoSuchObjectLockConfiguration", "The object has no retention"),
   NO_SUCH_TAG_SET(404, "NoSuchTagSet", "The bucket has no tags"),
   NO_SUCH_UPLOAD(404, "NoSuchUpload", "The multipart upload does not exist"),
   NO_SUCH_VERSION(404, "NoSuchVersion", "The specified version does not exist"),
+  NO_SUCH_WEBSITE(404, "NoSuchWebsiteConfiguration", "The bucket is no website"),
   PRECONDITION_FAILED(412, "PreconditionFailed", "A condition of the request does not hold"),
   REQUEST_HEADER_SECTION_TOO_LARGE(
       400, "RequestHeaderSectionTooLarge", "The headers are too large"),

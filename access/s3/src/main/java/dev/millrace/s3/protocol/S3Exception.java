@@ -24,6 +24,11 @@ public final class S3Exception extends RuntimeException {
     };
   }
 
+  /// The refusal of a feature, which `what` names as the subject of a sentence.
+  public static S3Exception notImplemented(String what) {
+    return S3Error.NOT_IMPLEMENTED.exception(what + " is not implemented");
+  }
+
   public S3Error error() {
     return error;
   }

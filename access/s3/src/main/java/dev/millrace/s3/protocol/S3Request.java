@@ -48,6 +48,10 @@ public record S3Request(
     if (bucket.isEmpty() && !key.isEmpty()) {
       throw S3Error.INVALID_BUCKET_NAME.exception();
     }
+    // MinIO's clients repeat this parameter, and must hear that the feature is missing.
+    if (key.isEmpty() && exchange.rawQuery().contains("&events=")) {
+      throw S3Exception.notImplemented("Listening to events");
+    }
     return new S3Request(
         exchange.method(),
         path,
@@ -97,8 +101,25 @@ public record S3Request(
     return Optional.ofNullable(headers.get(name));
   }
 
+  /// Whether a header turns something on.
+  public boolean flag(String name) {
+    return header(name).filter(value -> value.matches("(?i)true|t|1")).isPresent();
+  }
+
   public Optional<String> parameter(String name) {
     return Optional.ofNullable(parameters.get(name));
+  }
+
+  /// Whether the request changes nothing.
+  public boolean reads() {
+    return method.equals("GET") || method.equals("HEAD");
+  }
+
+  /// The URL that the client has called, without its query. It only goes back to that client, so
+  /// any proxy may name the scheme.
+  public String url(Exchange exchange) {
+    boolean https = exchange.secure() || header("x-forwarded-proto").orElse("").startsWith("https");
+    return (https ? "https://" : "http://") + header("host").orElse("localhost") + rawPath;
   }
 
   /// The same request with other headers.

@@ -16,7 +16,7 @@ import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
-/// An element of a request's XML, without namespaces and attributes. Every failure is MalformedXML.
+/// An element of a request's XML, without namespaces and attributes. Wrong XML is MalformedXML.
 ///
 /// @param text exactly as it was sent, with its white space
 public record XmlElement(String name, String text, List<XmlElement> children) {
@@ -132,6 +132,20 @@ public record XmlElement(String name, String text, List<XmlElement> children) {
       }
     }
     return this;
+  }
+
+  /// Answers NotImplemented when one of these children asks for a feature, and drops those that are
+  /// empty or `false`.
+  public XmlElement withoutFeatures(String... names) {
+    List<XmlElement> rest = new ArrayList<>();
+    for (XmlElement child : children) {
+      if (!List.of(names).contains(child.name)) {
+        rest.add(child);
+      } else if (!child.children.isEmpty() || !child.text.strip().matches("(?i)(false)?")) {
+        throw S3Exception.notImplemented(child.name);
+      }
+    }
+    return new XmlElement(name, text, rest);
   }
 
   private static S3Exception malformed(String message) {

@@ -119,6 +119,11 @@ record Policy(List<Statement> statements) {
                 text -> resource(bucket, text)));
   }
 
+  /// Spells MinIO's field `ID` as AWS does. A node of release 0.2 can read only that.
+  static String withStandardId(String json) {
+    return json.replaceFirst("([{,]\\s*)\"ID\"(?=\\s*:)", "$1\"Id\"");
+  }
+
   /// Reads the policy of an access key, which has no principals and can name any bucket.
   static Policy ofKey(String json) {
     if (json.length() > KEY_POLICY_CHARS) {
@@ -146,7 +151,7 @@ record Policy(List<Statement> statements) {
     } catch (JsonProcessingException _) {
       throw invalid("it is not JSON, or has a field twice");
     }
-    requireFields(root, Set.of("Version", "Id", "Statement"));
+    requireFields(root, Set.of("Version", "Id", "ID", "Statement"));
     if (!Set.of("2012-10-17", "2008-10-17").contains(root.path("Version").asText("2012-10-17"))) {
       throw invalid("its Version is not 2012-10-17");
     }

@@ -264,7 +264,8 @@ public final class S3Guard implements S3Access {
   }
 
   @Override
-  public BucketAccess.Policy policy(BucketName bucket, String json) {
+  public BucketAccess.Policy policy(BucketName bucket, String sent) {
+    String json = Policy.withStandardId(sent);
     Map<String, Optional<Acl.Grantee>> named = new TreeMap<>();
     Policy policy =
         Policy.parse(

@@ -1,0 +1,68 @@
+package dev.millrace.gateway;
+
+import dev.millrace.model.DiskInfo;
+import dev.millrace.model.cluster.ClusterStatus;
+import dev.millrace.model.cluster.Liveness;
+import dev.millrace.model.cluster.MasterStatus;
+import dev.millrace.model.cluster.NodeStatus;
+import dev.millrace.model.cluster.Redundancy;
+import dev.millrace.model.cluster.Role;
+import dev.millrace.model.cluster.Standing;
+import java.util.List;
+
+/// What a store can do at one moment. Each level includes those before it.
+public enum Availability {
+  /// The gateway does not reach the catalog.
+  NONE,
+  /// The catalog answers, but files are out of reach with their disks or nodes.
+  CATALOG,
+  /// Files can be read, but no disk takes writes.
+  READ,
+  WRITE,
+  /// All nodes and copies are there, and the masters keep their majority without one of them.
+  REDUNDANT;
+
+  private static final int MASTERS_TO_SPARE_ONE = 3;
+
+  public boolean atLeast(Availability other) {
+    return compareTo(other) >= 0;
+  }
+
+  static Availability ofMachine(List<DiskInfo> disks, Redundancy ledger) {
+    return of(disks, disks.stream().anyMatch(DiskInfo::absent), ledger);
+  }
+
+  static Availability ofCluster(ClusterStatus status) {
+    List<NodeStatus> storage =
+        status.nodes().stream().filter(it -> it.member().has(Role.STORAGE)).toList();
+    List<DiskInfo> disks =
+        storage.stream()
+            .filter(it -> open(it) && it.member().standing() == Standing.SERVING)
+            .flatMap(it -> it.usage().disks().stream())
+            .toList();
+    boolean partMissing =
+        !storage.stream().allMatch(Availability::open) || disks.stream().anyMatch(DiskInfo::absent);
+    Availability level = of(disks, partMissing, status.redundancy());
+    boolean redundant =
+        !partMissing
+            && status.redundancy().complete()
+            && status.domains() > 1
+            && status.masters().size() >= MASTERS_TO_SPARE_ONE
+            && status.masters().stream().allMatch(MasterStatus::answers);
+    return (level == WRITE && redundant) ? REDUNDANT : level;
+  }
+
+  private static boolean open(NodeStatus node) {
+    return node.member().liveness() == Liveness.OPEN;
+  }
+
+  /// A file that is lost for good must not keep all others out of service.
+  private static Availability of(List<DiskInfo> disks, boolean partMissing, Redundancy ledger) {
+    if (disks.stream().allMatch(DiskInfo::absent) || (partMissing && ledger.lost() > 0)) {
+      return CATALOG;
+    }
+    return disks.stream().anyMatch(it -> it.writable() && it.freeBytes() > it.headRoomBytes())
+        ? WRITE
+        : READ;
+  }
+}

@@ -1,0 +1,63 @@
+package dev.millrace.gateway;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.client.Admin;
+import dev.millrace.client.Millrace;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the [Availability] for health probes. Anyone can send those, so they share one look at the
+/// store per second. Thread-safe.
+public final class AvailabilityCheck {
+  private static final Duration FRESH = Duration.ofSeconds(1);
+
+  /// A call without a leading master fails much later than a prober gives up.
+  private static final Duration LONGEST_WAIT = Duration.ofSeconds(3);
+
+  private final Millrace millrace;
+  private final Clock clock;
+
+  @GuardedBy("this")
+  private @Nullable CompletableFuture<Availability> latest;
+
+  @GuardedBy("this")
+  private long startNanos;
+
+  /// @param millrace with the rights of an administrator
+  public AvailabilityCheck(Millrace millrace, Clock clock) {
+    this.millrace = millrace;
+    this.clock = clock;
+  }
+
+  /// The level, which is `NONE` when the store fails to answer in time.
+  public Availability current() {
+    return shared()
+        .exceptionally(_ -> Availability.NONE)
+        .completeOnTimeout(Availability.NONE, LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  private synchronized CompletableFuture<Availability> shared() {
+    if (latest == null || (latest.isDone() && clock.nanoTime() - startNanos >= FRESH.toNanos())) {
+      startNanos = clock.nanoTime();
+      latest =
+          CompletableFuture.supplyAsync(this::look, Thread.ofVirtual().name("availability")::start);
+    }
+    return latest;
+  }
+
+  private Availability look() {
+    Admin admin = millrace.admin();
+    var _ = millrace.files().buckets();
+    return admin
+        .cluster()
+        .status()
+        .map(Availability::ofCluster)
+        .orElseGet(() ->
+            Availability.ofMachine(
+                admin.nodes().getFirst().disks(), admin.ledger(false).redundancy()));
+  }
+}

@@ -1,0 +1,68 @@
+package dev.millrace.s3;
+
+import dev.millrace.client.s3.S3Action;
+import dev.millrace.s3.call.S3Call;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.S3Exception;
+import dev.millrace.s3.protocol.XmlWriter;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// The part of [S3Operations] for settings that no bucket has. Tools that read all settings learn
+/// that these are off. To turn one on answers NotImplemented.
+final class AbsentFeatures {
+  private static final String NOTIFICATIONS = "NotificationConfiguration";
+
+  private AbsentFeatures() {}
+
+  static List<S3Operation> all() {
+    return List.of(
+        operation(
+            "GetBucketNotificationConfiguration", "GET /bucket?notification", empty(NOTIFICATIONS)),
+        operation(
+            "PutBucketNotificationConfiguration",
+            "PUT /bucket?notification",
+            AbsentFeatures::clearNotifications),
+        operation("GetBucketLogging", "GET /bucket?logging", empty("BucketLoggingStatus")),
+        operation(
+            "GetBucketAccelerateConfiguration",
+            "GET /bucket?accelerate",
+            empty("AccelerateConfiguration")),
+        operation(
+            "GetBucketRequestPayment",
+            "GET /bucket?requestPayment",
+            call ->
+                call.answer(
+                    new XmlWriter("RequestPaymentConfiguration").add("Payer", "BucketOwner"))),
+        operation(
+            "GetBucketReplication",
+            "GET /bucket?replication",
+            missing(S3Error.NO_SUCH_REPLICATION)),
+        operation(
+            "DeleteBucketReplication", "DELETE /bucket?replication", call -> call.answer(204)),
+        operation("GetBucketWebsite", "GET /bucket?website", missing(S3Error.NO_SUCH_WEBSITE)),
+        operation("DeleteBucketWebsite", "DELETE /bucket?website", call -> call.answer(204)));
+  }
+
+  /// Like the location, these answers tell only that the bucket exists.
+  private static S3Operation operation(String name, String route, Consumer<S3Call> handler) {
+    return S3Operation.operation(name, route, S3Action.GET_BUCKET_LOCATION, handler);
+  }
+
+  private static Consumer<S3Call> empty(String root) {
+    return call -> call.answer(new XmlWriter(root));
+  }
+
+  private static Consumer<S3Call> missing(S3Error error) {
+    return _ -> {
+      throw error.exception();
+    };
+  }
+
+  private static void clearNotifications(S3Call call) {
+    if (!call.xml(NOTIFICATIONS).children().isEmpty()) {
+      throw S3Exception.notImplemented("Sending notifications");
+    }
+    call.answer(200);
+  }
+}

@@ -1,0 +1,147 @@
+package dev.millrace.s3;
+
+import dev.millrace.base.Text;
+import dev.millrace.client.s3.S3Action;
+import dev.millrace.s3.auth.QueryHeaders;
+import dev.millrace.s3.protocol.ChecksumAlgorithm;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.S3Exception;
+import dev.millrace.s3.protocol.S3Request;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Reduces a request to what its operation obeys. A header or a parameter is refused only when
+/// ignoring it would break what the caller asked for (decision 111). Other `x-amz-` headers are
+/// removed, so that they can't meet a condition of a policy. Pure.
+final class RequestFilter {
+  /// Signatures, bodies and the guard obey these for all operations.
+  private static final Set<String> COMMON_HEADERS =
+      Stream.concat(
+              Stream.of(ChecksumAlgorithm.values()).map(ChecksumAlgorithm::header),
+              Stream.of(
+                  "x-amz-date",
+                  "x-amz-security-token",
+                  "x-amz-content-sha256",
+                  "x-amz-decoded-content-length",
+                  "x-amz-trailer",
+                  "x-amz-expected-bucket-owner"))
+          .collect(Collectors.toUnmodifiableSet());
+
+  /// Empty metadata is stored. An empty source or key is a mistake, which the handler reports.
+  private static final Pattern KEPT_WHEN_EMPTY =
+      Pattern.compile("x-amz-(meta-.*|copy-source|.*-customer-key)");
+
+  /// Conditions, checksums by unknown algorithms, appends, renames, and the dates and ETags that
+  /// MinIO's replication sets.
+  private static final Pattern ESSENTIAL_TO_CHANGES =
+      Pattern.compile(
+          "x-amz-(if-.*|source-expected-bucket-owner|checksum-(?!(mode|type|algorithm)$).*"
+              + "|write-offset-bytes|rename-source.*)|x-minio-source-(?!proxy-request).*");
+
+  private static final Pattern ESSENTIAL_TO_NEW_VERSIONS =
+      Pattern.compile("x-amz-(server-side-encryption.*|object-lock-.*|copy-source-range)");
+
+  private static final Set<String> ABSENT_WHEN_EMPTY =
+      Set.of(
+          "versionId",
+          "partNumber",
+          "encoding-type",
+          "max-buckets",
+          "max-keys",
+          "max-parts",
+          "max-uploads");
+
+  /// S3 names each new operation by such a parameter without a value.
+  private static final Pattern OPERATION_NAME = Pattern.compile("(?!x-)[a-z][-A-Za-z]+");
+
+  private RequestFilter() {}
+
+  /// The request as the guard and the handler see it.
+  ///
+  /// @throws S3Exception NotImplemented, InvalidArgument
+  static S3Request apply(S3Request sent, S3Operation operation) {
+    refuseExtensions(sent, operation);
+    var request =
+        new S3Request(
+            sent.method(),
+            sent.rawPath(),
+            sent.bucket(),
+            sent.key(),
+            parameters(sent),
+            headers(sent, operation));
+    if (!request.reads()) {
+      checkParametersOfChange(request, operation);
+    }
+    return request;
+  }
+
+  private static Map<String, String> parameters(S3Request request) {
+    Map<String, String> kept = new HashMap<>(request.parameters());
+    kept.entrySet()
+        .removeIf(it -> it.getValue().isEmpty() && ABSENT_WHEN_EMPTY.contains(it.getKey()));
+    return kept;
+  }
+
+  private static Map<String, String> headers(S3Request request, S3Operation operation) {
+    Map<String, String> kept = new HashMap<>(request.headers());
+    request
+        .headers()
+        .forEach((name, value) -> {
+          if (!name.startsWith("x-amz-") && !name.startsWith("x-minio-")) {
+            return;
+          }
+          if (value.isEmpty() && !KEPT_WHEN_EMPTY.matcher(name).matches()) {
+            kept.remove(name);
+          } else if (!COMMON_HEADERS.contains(name) && !operation.obeys(name)) {
+            if ((!request.reads() && ESSENTIAL_TO_CHANGES.matcher(name).matches())
+                || (operation.describesNewVersion()
+                    && ESSENTIAL_TO_NEW_VERSIONS.matcher(name).matches())) {
+              throw S3Exception.notImplemented(
+                  "The header " + Text.printable(name) + " of " + operation.name());
+            }
+            kept.remove(name);
+          }
+        });
+    return kept;
+  }
+
+  /// With these headers MinIO does something else than the operation.
+  private static void refuseExtensions(S3Request request, S3Operation operation) {
+    if (operation.describesNewVersion() && request.flag("x-amz-meta-snowball-auto-extract")) {
+      throw S3Exception.notImplemented("Unpacking an uploaded archive (snowball)");
+    }
+    if (operation.does(S3Action.DELETE_OBJECT) && request.flag("x-minio-force-delete")) {
+      throw S3Exception.notImplemented("A forced delete of all versions");
+    }
+    if (request.reads()
+        && request.flag("x-minio-extract")
+        && (request.key() + request.parameter("prefix").orElse("")).contains(".zip/")) {
+      throw S3Exception.notImplemented("Reading inside a ZIP archive");
+    }
+  }
+
+  private static void checkParametersOfChange(S3Request request, S3Operation operation) {
+    if (request.parameter("versionId").isPresent() && operation.does(S3Action.PUT_OBJECT)) {
+      throw S3Error.INVALID_ARGUMENT.exception(operation.name() + " takes no versionId");
+    }
+    if (!operation.subresource().isEmpty()) {
+      return;
+    }
+    if (request.parameter("partNumber").isPresent()) {
+      throw S3Error.INVALID_ARGUMENT.exception("partNumber needs an uploadId");
+    }
+    request
+        .parameters()
+        .forEach((name, value) -> {
+          if (value.isEmpty()
+              && OPERATION_NAME.matcher(name).matches()
+              && !QueryHeaders.isStandard(name)) {
+            throw S3Exception.notImplemented("The operation '?" + name + "'");
+          }
+        });
+  }
+}

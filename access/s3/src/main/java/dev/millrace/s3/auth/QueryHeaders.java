@@ -1,0 +1,67 @@
+package dev.millrace.s3.auth;
+
+import dev.millrace.base.Text;
+import dev.millrace.client.S3Attributes;
+import dev.millrace.s3.protocol.ChecksumAlgorithm;
+import dev.millrace.s3.protocol.HeaderText;
+import dev.millrace.s3.protocol.S3Error;
+import dev.millrace.s3.protocol.S3Request;
+import dev.millrace.s3.protocol.UriCoding;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// The headers that a presigned URL carries in its query.
+public final class QueryHeaders {
+  private static final Set<String> CHECKS = Set.of("content-md5", "if-match", "if-none-match");
+
+  private QueryHeaders() {}
+
+  /// Whether this is a header of HTTP, in lower case, that a change takes from its query.
+  public static boolean isStandard(String name) {
+    return S3Attributes.HEADERS.contains(name) || CHECKS.contains(name);
+  }
+
+  /// The request with these parameters among its headers. As at MinIO, a content header that is
+  /// sent replaces that of the URL. Any other must agree with the URL.
+  public static S3Request merge(S3Request request) {
+    if (request.parameters().isEmpty()) {
+      return request;
+    }
+    Map<String, String> headers = new HashMap<>(request.headers());
+    request
+        .parameters()
+        .forEach((parameter, text) -> {
+          String name = parameter.toLowerCase(Locale.ROOT);
+          boolean header =
+              name.startsWith("x-amz-")
+                  || (!request.reads() && !text.isEmpty() && isStandard(name));
+          if (header && !ofSignature(request, parameter)) {
+            add(headers, name, UriCoding.bytesOf(text));
+          }
+        });
+    // The SDK for JavaScript signs the checksum of an empty body into the URL for any upload.
+    if (request.parameter(ChecksumAlgorithm.CRC32.header()).equals(Optional.of("AAAAAA=="))) {
+      headers.remove(ChecksumAlgorithm.CRC32.header());
+    }
+    return request.with(headers);
+  }
+
+  private static boolean ofSignature(S3Request request, String parameter) {
+    return Signatures.QUERY_PARAMETERS.contains(parameter)
+        || (parameter.equals("Expires") && request.parameter(SignatureV2.ACCESS_KEY).isPresent());
+  }
+
+  private static void add(Map<String, String> headers, String name, String value) {
+    String sent = headers.putIfAbsent(name, value);
+    boolean differs = sent != null && !sent.equals(value) && !S3Attributes.HEADERS.contains(name);
+    if (differs || !HeaderText.valid(name, value)) {
+      throw S3Error.INVALID_ARGUMENT.exception(
+          "The parameter '"
+              + Text.printable(name)
+              + "' is no valid header, or differs from the header");
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package dev.millrace.http;
+
+import dev.millrace.base.Clock;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Request;
+
+/// Discards the rest of a body after an early answer (RFC 9112 section 9.6). A socket that is
+/// closed with unread bytes is reset, and the sender can then lose the answer: nginx reports 502.
+final class LingeringClose {
+  private static final Duration LONGEST = Duration.ofSeconds(10);
+  private static final Duration IDLE = Duration.ofSeconds(2);
+  private static final int READS_BEFORE_ANSWER = 16;
+  private static final int BUFFER_BYTES = 16 << 10;
+
+  private LingeringClose() {}
+
+  /// Discards what has arrived, and returns whether the body has ended. Unlike
+  /// [Request#consumeAvailable], it leaves the rest readable.
+  static boolean discardAvailable(Request request) {
+    for (int i = 0; i < READS_BEFORE_ANSWER; i++) {
+      Content.Chunk chunk = request.read();
+      if (chunk == null || Content.Chunk.isFailure(chunk)) {
+        return false;
+      }
+      chunk.release();
+      if (chunk.isLast()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Reads until the body ends, its sender pauses or leaves, or the time is over.
+  static void discardRest(Request request) {
+    request.getConnectionMetaData().getConnection().getEndPoint().setIdleTimeout(IDLE.toMillis());
+    long start = Clock.system().nanoTime();
+    byte[] buffer = new byte[BUFFER_BYTES];
+    try (InputStream rest = Content.Source.asInputStream(request)) {
+      boolean more = true;
+      while (more && Clock.system().nanoTime() - start < LONGEST.toNanos()) {
+        more = rest.read(buffer) >= 0;
+      }
+    } catch (IOException | RuntimeException _) {
+      // The answer was sent, and the connection ends either way.
+    }
+  }
+}

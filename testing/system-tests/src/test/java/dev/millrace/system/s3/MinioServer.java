@@ -1,0 +1,55 @@
+package dev.millrace.system.s3;
+
+import dev.millrace.system.cluster.Await;
+import dev.millrace.testkit.FreePorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/// A real MinIO on a free port of this machine.
+final class MinioServer implements AutoCloseable {
+  static final String USER = "importer";
+  static final String PASSWORD = "only-for-this-test";
+
+  private final String address = "127.0.0.1:" + FreePorts.next();
+  private final Process process;
+
+  /// Starts it with its data and its log in `folder`, and waits until it answers.
+  MinioServer(Path folder) throws Exception {
+    Path log = folder.resolve("minio.log");
+    Map<String, String> variables =
+        Map.of(
+            "MINIO_ROOT_USER", USER,
+            "MINIO_ROOT_PASSWORD", PASSWORD,
+            "MINIO_UPDATE", "off",
+            "MINIO_BROWSER", "off",
+            "MINIO_CI_CD", "on");
+    List<String> command =
+        List.of(
+            OutsideTools.conda().resolve("minio").toString(),
+            "server",
+            "--address=" + address,
+            "minio-data");
+    process =
+        OutsideTools.isolated(folder, variables, command)
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try {
+      Await.until("MinIO", () -> Files.readString(log), text -> text.contains("API:"));
+    } catch (Exception | AssertionError e) {
+      close();
+      throw e;
+    }
+  }
+
+  String url() {
+    return "http://" + address;
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly().onExit().join();
+  }
+}
