@@ -54,7 +54,9 @@ final class PieceFeed implements ProgramRun.Feed {
     // An input may be its header alone, whose last line has no line feed.
     int last = '\n';
     for (int at = 0; at < portion.headerBytes(); ) {
-      int n = input.readInput(segment, at, buffer, 0, portion.headerBytes() - at);
+      int n =
+          input.readInput(
+              segment, at, buffer, 0, Math.min(buffer.length, portion.headerBytes() - at));
       stdin.write(buffer, 0, n);
       last = buffer[n - 1];
       at += n;

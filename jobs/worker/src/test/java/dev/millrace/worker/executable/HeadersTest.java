@@ -96,6 +96,12 @@ final class HeadersTest {
   }
 
   @Test
+  void aHeaderMayBeLongerThanTheBufferOfATask() throws Exception {
+    String text = ("#" + "x".repeat(999) + "\n").repeat(1500) + "1\n".repeat(500_000);
+    assertThat(answer(program("cat", Cut.AUTO, HASH), text)).isEqualTo(text);
+  }
+
+  @Test
   void aCommentAmongTheRecordsStaysInItsPlace() throws Exception {
     String text = "#h\n" + "1\n#comment\n#h\n".repeat(20);
     assertThat(answer(program("cat", Cut.AUTO, HASH), text)).isEqualTo(text);
