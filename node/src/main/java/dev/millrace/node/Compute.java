@@ -26,6 +26,8 @@ import dev.millrace.worker.executable.LocalPrograms;
 import dev.millrace.worker.executable.ShippedFiles;
 import dev.millrace.worker.plugin.Plugins;
 import dev.millrace.worker.reserve.MachineReservations;
+import dev.millrace.worker.scratch.EncryptedScratch;
+import dev.millrace.worker.scratch.ScratchDisk;
 import dev.millrace.worker.view.Views;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,12 +58,21 @@ final class Compute implements AutoCloseable {
     List<Path> secret = Stream.concat(Stream.of(home.folder()), config.disks().stream()).toList();
     this.sandbox =
         new BubblewrapSandbox(
-            home.sandbox(), clock, new SharedFolders(config.sandboxFolders(), secret));
+            home.sandbox(),
+            clock,
+            new SharedFolders(config.sandboxFolders(), secret),
+            new EncryptedScratch(scratchDisk(home, config), clock));
     this.views = new Views(sandbox);
     if (sandbox.removeRemains()) {
       views.removeRemains();
     }
     this.plugins = Plugins.load(home.plugins(), Instructions.load());
+  }
+
+  private static ScratchDisk scratchDisk(Home home, NodeConfig config) {
+    Path parent = config.scratchFolder().orElse(home.folder()).toAbsolutePath();
+    return new ScratchDisk(
+        parent.resolve("scratch-" + home.node()), DiskSet.options(config)::headRoomOf);
   }
 
   int slots() {

@@ -247,6 +247,10 @@ final class DiskSet {
   }
 
   private StoreOptions options() {
+    return options(config);
+  }
+
+  static StoreOptions options(NodeConfig config) {
     long headRoomBytes =
         config.headRoomBytes() > 0 ? config.headRoomBytes() : StoreOptions.DEFAULT_HEAD_ROOM;
     return new StoreOptions(

@@ -8,10 +8,11 @@ import java.util.concurrent.TimeUnit;
 /// The resources that an executable may use in one task. A task that reaches a limit is tried once
 /// more with twice as much. An instruction has only the limit on its output.
 ///
-/// @param memoryBytes of all its processes, including the files in its scratch folder
+/// @param memoryBytes of all its processes, including scratch files that are in memory
 /// @param processes at the same time, including threads
 /// @param milliCores processor time a second, in thousandths of a core
-/// @param scratchBytes files in its scratch folder
+/// @param scratchBytes files in its scratch folder. They lie on a disk when this is more than
+///   `memoryBytes`
 /// @param outputBytes the size of its output
 /// @param timeMillis from its start to its end, without the time in which it has no slot
 public record TaskLimits(

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -46,13 +47,25 @@ final class Attempt implements Running {
   /// @param ran says after the end whether the program was executed
   /// @param killGroup kills processes that the control group does not reach
   /// @param cleanUp releases everything that was created for the attempt
+  /// @param scratch present when its `/tmp` is on a disk
   record Parts(
       Process process,
       ControlGroup group,
       SandboxLimits limits,
       BooleanSupplier ran,
       Runnable killGroup,
-      Runnable cleanUp) {}
+      Runnable cleanUp,
+      Optional<DiskScratch.Folder> scratch) {
+    Parts(
+        Process process,
+        ControlGroup group,
+        SandboxLimits limits,
+        BooleanSupplier ran,
+        Runnable killGroup,
+        Runnable cleanUp) {
+      this(process, group, limits, ran, killGroup, cleanUp, Optional.empty());
+    }
+  }
 
   private final Parts parts;
   private final Clock clock;
@@ -193,7 +206,13 @@ final class Attempt implements Running {
   @Override
   public SandboxEnd await() {
     try {
-      return end.get();
+      SandboxEnd how = end.get();
+      Optional<MillraceException> failure =
+          parts.scratch().flatMap(folder -> folder.failure().get());
+      if (failure.isPresent()) {
+        throw failure.get();
+      }
+      return how;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new MillraceException(
@@ -201,6 +220,11 @@ final class Attempt implements Running {
     } catch (ExecutionException e) {
       throw new MillraceException(ErrorCode.BUG, "watch over a program: " + e + ": report this", e);
     }
+  }
+
+  @Override
+  public boolean scratchOnDisk() {
+    return parts.scratch().isPresent();
   }
 
   @Override

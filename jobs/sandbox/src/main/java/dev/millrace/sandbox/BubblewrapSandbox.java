@@ -31,6 +31,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
   private final Clock clock;
   private final MachineFacts facts;
   private final SharedFolders shared;
+  private final DiskScratch disk;
   private final UnaryOperator<List<String>> weakened;
 
   @GuardedBy("this")
@@ -58,13 +59,18 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
 
   /// A sandbox whose programs can read further folders.
   public BubblewrapSandbox(Path folder, Clock clock, SharedFolders shared) {
-    this(folder, clock, new SystemFacts(), UnaryOperator.identity(), shared);
+    this(folder, clock, shared, DiskScratch.NONE);
+  }
+
+  /// The same, and its programs can have more scratch than memory.
+  public BubblewrapSandbox(Path folder, Clock clock, SharedFolders shared, DiskScratch disk) {
+    this(folder, clock, new SystemFacts(), UnaryOperator.identity(), shared, disk);
   }
 
   /// @param weakened changes bubblewrap's options, so that a test can see the self-test fail
   BubblewrapSandbox(
       Path folder, Clock clock, MachineFacts facts, UnaryOperator<List<String>> weakened) {
-    this(folder, clock, facts, weakened, SharedFolders.NONE);
+    this(folder, clock, facts, weakened, SharedFolders.NONE, DiskScratch.NONE);
   }
 
   private BubblewrapSandbox(
@@ -72,7 +78,9 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
       Clock clock,
       MachineFacts facts,
       UnaryOperator<List<String>> weakened,
-      SharedFolders shared) {
+      SharedFolders shared,
+      DiskScratch disk) {
+    this.disk = disk;
     this.shared = shared;
     this.folder = folder;
     this.clock = clock;
@@ -190,7 +198,7 @@ public final class BubblewrapSandbox implements Sandbox, AutoCloseable {
     }
     Site open = site;
     if (open == null) {
-      open = Site.open(folder, clock, facts);
+      open = Site.open(folder, clock, facts, disk);
       site = open;
     }
     return open;

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// The options with which bubblewrap sets up one attempt, in the order in which it does so.
@@ -28,7 +29,13 @@ final class BwrapOptions {
 
   /// @param view the machine's own files
   /// @param files the paths at which bubblewrap can open the files of `order`, in the same order
-  static List<String> of(HostView view, ShownFiles shown, SandboxOrder order, List<Path> files) {
+  /// @param onDisk the folder for `/tmp`, unless that is in memory
+  static List<String> of(
+      HostView view,
+      ShownFiles shown,
+      SandboxOrder order,
+      List<Path> files,
+      Optional<Path> onDisk) {
     List<String> options = new ArrayList<>();
     add(options, "--unshare-user --disable-userns --unshare-ipc --unshare-pid --unshare-net");
     add(options, "--unshare-uts --unshare-cgroup --die-with-parent --new-session --cap-drop ALL");
@@ -40,7 +47,9 @@ final class BwrapOptions {
     add(options, "--proc /proc --dev /dev");
     long scratch = order.limits().scratchBytes();
     add(options, temporary("/dev/shm", Math.min(scratch, MOST_SHARED_MEMORY_BYTES)));
-    add(options, temporary("/tmp", scratch));
+    onDisk.ifPresentOrElse(
+        folder -> options.addAll(List.of("--bind", folder.toString(), "/tmp")),
+        () -> add(options, temporary("/tmp", scratch)));
     add(options, "--dir /tmp/out --symlink tmp/out /out");
     view.shared()
         .forEach(

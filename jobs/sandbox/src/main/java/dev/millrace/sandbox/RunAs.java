@@ -1,7 +1,7 @@
 package dev.millrace.sandbox;
 
 /// The users that sandboxed programs run as.
-final class RunAs {
+public final class RunAs {
   /// The user and group that programs see inside.
   static final int INSIDE = 1000;
 
@@ -9,7 +9,7 @@ final class RunAs {
   /// distribution assigns this number: it is between Debian's reserved range and the range of
   /// systemd's dynamic users. It also exists in a container that maps only 65,536 users. When this
   /// process runs as another user, programs run as that user.
-  static final int OUTSIDE = 61_000;
+  public static final int OUTSIDE = 61_000;
 
   private RunAs() {}
 }

@@ -16,8 +16,14 @@ public interface Running extends AutoCloseable {
 
   /// Waits for the end. When this returns, no process of the program is left.
   ///
-  /// @throws dev.millrace.base.MillraceException INTERRUPTED when this thread is interrupted
+  /// @throws dev.millrace.base.MillraceException INTERRUPTED when this thread is interrupted; what
+  ///   its scratch on a disk has failed with
   SandboxEnd await();
+
+  /// Whether its `/tmp` is a [DiskScratch.Folder].
+  default boolean scratchOnDisk() {
+    return false;
+  }
 
   /// Kills all processes of the program immediately, whatever they did to escape. Does nothing when
   /// the program has ended.

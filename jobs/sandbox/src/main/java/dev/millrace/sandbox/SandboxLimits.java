@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 /// The resources that one attempt may use.
 ///
 /// @param memoryBytes the memory of all its processes together, at least 8 MiB. It includes the
-///   scratch files, because they are in memory
+///   scratch files, unless they are in a [DiskScratch]
 /// @param processes the number of processes and threads at the same time; at least 1
 /// @param cores processor time for each second, over all cores; 0.01 to 4096
 /// @param scratchBytes the size of `/tmp` and `/out` together, at least 64 KiB. `/dev/shm` has up

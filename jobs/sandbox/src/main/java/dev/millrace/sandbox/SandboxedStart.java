@@ -62,7 +62,12 @@ final class SandboxedStart {
             shell.undo().add(() -> shown.release(open));
             files.add(open);
           }
-          List<String> options = weakened.apply(BwrapOptions.of(view, shown, order, files));
+          Optional<DiskScratch.Folder> scratch = site.scratch().orElseThrow().open(order.limits());
+          scratch.ifPresent(folder -> shell.undo().add(folder.remove()));
+          List<String> options =
+              weakened.apply(
+                  BwrapOptions.of(
+                      view, shown, order, files, scratch.map(DiskScratch.Folder::path)));
           if (tools.setpriv().isPresent()) {
             handOverStreams(shell.process());
           }
@@ -74,7 +79,8 @@ final class SandboxedStart {
                   order.limits(),
                   () -> ran(shell.files().status()),
                   () -> {},
-                  shell.undo()));
+                  shell.undo(),
+                  scratch));
         });
   }
 

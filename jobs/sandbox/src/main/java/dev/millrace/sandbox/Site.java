@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 /// <folder>/attempts/…         of attempts that are under way
 /// <folder>/shown              what programs see; for root <a public folder>/TAG
 /// <shown>-views               stored files that programs see
+/// <shown>-scratch             the mount of scratch that lies on a disk
 /// ```
 ///
 /// If the process is killed, the next start removes what it left.
@@ -44,6 +45,7 @@ final class Site implements AutoCloseable {
   private final GroupsFinder finder;
   private final Scopes scopes;
   private final Optional<ShownFiles> shown;
+  private final Optional<ScratchPlace> scratch;
   private final Starter starter = new Starter();
   private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
   private final AtomicLong names = new AtomicLong();
@@ -54,7 +56,7 @@ final class Site implements AutoCloseable {
   @GuardedBy("this")
   private @Nullable ControlGroups groups;
 
-  private Site(Path folder, Clock clock, MachineFacts facts) throws IOException {
+  private Site(Path folder, Clock clock, MachineFacts facts, DiskScratch disk) throws IOException {
     this.folder = folder;
     this.clock = clock;
     this.facts = facts;
@@ -67,6 +69,8 @@ final class Site implements AutoCloseable {
     this.finder = new GroupsFinder(facts, scopes, folder.resolve("groups"), name);
     finder.removeRemains();
     this.shown = openShown();
+    this.scratch = shown.map(files -> new ScratchPlace(files, disk));
+    scratch.ifPresent(ScratchPlace::clear);
     Optional<Architecture> architecture = architecture();
     if (architecture.isPresent()) {
       Files.write(filter(), SeccompFilter.bytes(architecture.get()));
@@ -76,9 +80,9 @@ final class Site implements AutoCloseable {
   /// @param folder the folder for the sandbox's own files. It is created when it is missing. Only
   ///   one sandbox may use it at a time
   /// @throws MillraceException IO_ERROR when the folder cannot be written
-  static Site open(Path folder, Clock clock, MachineFacts facts) {
+  static Site open(Path folder, Clock clock, MachineFacts facts, DiskScratch disk) {
     try {
-      return new Site(folder.toAbsolutePath().normalize(), clock, facts);
+      return new Site(folder.toAbsolutePath().normalize(), clock, facts, disk);
     } catch (IOException e) {
       throw new MillraceException(
           ErrorCode.IO_ERROR,
@@ -173,6 +177,11 @@ final class Site implements AutoCloseable {
     return shown;
   }
 
+  /// Present together with [#shown].
+  Optional<ScratchPlace> scratch() {
+    return scratch;
+  }
+
   /// See [Sandbox#viewFolder].
   Path viewFolder() {
     try {
@@ -259,6 +268,7 @@ final class Site implements AutoCloseable {
     closeShells();
     attempts.forEach(Attempt::close);
     starter.close();
+    scratch.ifPresent(ScratchPlace::clear);
     shown.ifPresent(ShownFiles::close);
     try {
       closeGroups();

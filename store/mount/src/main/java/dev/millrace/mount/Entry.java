@@ -5,11 +5,18 @@ import java.time.Instant;
 /// What `stat` shows of a name.
 ///
 /// @param mode the permission bits
-public record Entry(Kind kind, long sizeBytes, Instant modified, int mode) {
+/// @param links how many names it has
+public record Entry(Kind kind, long sizeBytes, Instant modified, int mode, int links) {
+  public Entry(Kind kind, long sizeBytes, Instant modified, int mode) {
+    this(kind, sizeBytes, modified, mode, 1);
+  }
+
   /// What a name stands for.
   public enum Kind {
     FILE,
     FOLDER,
-    LINK
+    LINK,
+    PIPE,
+    SOCKET
   }
 }

@@ -56,6 +56,14 @@ public interface FileTree {
     throw EROFS.refusal();
   }
 
+  /// Makes a folder, a named pipe or a socket. By default there are only folders, without a mode.
+  default void make(String path, Entry.Kind kind, int mode) {
+    if (kind != Entry.Kind.FOLDER) {
+      throw Errno.EPERM.refusal();
+    }
+    makeFolder(path);
+  }
+
   default void makeFolder(String path) {
     throw EROFS.refusal();
   }
@@ -80,6 +88,11 @@ public interface FileTree {
   /// The room for files that are being written.
   default long freeBytes() {
     return 0;
+  }
+
+  /// The same at one path, for a tree whose folders have limits of their own.
+  default long freeBytesAt(String path) {
+    return freeBytes();
   }
 
   /// One `open` of a file.

@@ -58,21 +58,23 @@ final class FuseAdapter implements FuseOperations {
 
   private final FileTree tree;
   private final boolean writable;
-  private final InodeNumbers inodes;
+  private final Inodes inodes;
   private final org.cryptomator.jfuse.api.Errno numbers;
   private final Consumer<MillraceException> failures;
-  private final Owner owner = Owner.ofThisProcess();
+  private final Owner owner;
   private final Map<Long, Handle> handles = new ConcurrentHashMap<>();
   private final AtomicLong lastHandle = new AtomicLong();
 
   FuseAdapter(
       FileTree tree,
       boolean writable,
+      Owner owner,
       org.cryptomator.jfuse.api.Errno numbers,
       Consumer<MillraceException> failures) {
     this.tree = tree;
     this.writable = writable;
-    this.inodes = new InodeNumbers(tree);
+    this.owner = owner;
+    this.inodes = tree instanceof Inodes own ? own : new InodeNumbers(tree);
     this.numbers = numbers;
     this.failures = failures;
   }
@@ -124,7 +126,7 @@ final class FuseAdapter implements FuseOperations {
             NativeFields.setInode(stat, inodes.of(inner(path)));
           }
           stat.setMode(type(entry.kind()) | entry.mode());
-          stat.setNLink((short) 1);
+          stat.setNLink((short) Math.min(Short.MAX_VALUE, entry.links()));
           stat.setUid(owner.user());
           stat.setGid(owner.group());
           stat.setSize(entry.sizeBytes());
@@ -140,6 +142,8 @@ final class FuseAdapter implements FuseOperations {
       case FILE -> Stat.S_IFREG;
       case FOLDER -> Stat.S_IFDIR;
       case LINK -> Stat.S_IFLNK;
+      case PIPE -> Stat.S_IFIFO;
+      case SOCKET -> Stat.S_IFSOCK;
     };
   }
 
@@ -272,7 +276,8 @@ final class FuseAdapter implements FuseOperations {
           long sizeBytes = file.stat().sizeBytes();
           long end = offset + length;
           int action = mode & ~FALLOC_FL_KEEP_SIZE;
-          if (action != FALLOC_FL_PUNCH_HOLE && end - sizeBytes > tree.freeBytes()) {
+          if (action != FALLOC_FL_PUNCH_HOLE
+              && end - sizeBytes > tree.freeBytesAt(path.equals(NO_PATH) ? "" : inner(path))) {
             throw ENOSPC.refusal();
           }
           if (action == FALLOC_FL_PUNCH_HOLE || action == FALLOC_FL_ZERO_RANGE) {
@@ -329,7 +334,20 @@ final class FuseAdapter implements FuseOperations {
 
   @Override
   public int mkdir(String path, int mode) {
-    return run(path, () -> tree.makeFolder(inner(path)));
+    return make(path, Entry.Kind.FOLDER, mode);
+  }
+
+  /// libfuse makes regular files with [#create].
+  int mknod(String path, int mode) {
+    return switch (mode & Stat.S_IFMT) {
+      case Stat.S_IFIFO -> make(path, Entry.Kind.PIPE, mode);
+      case Stat.S_IFSOCK -> make(path, Entry.Kind.SOCKET, mode);
+      default -> -EPERM.number();
+    };
+  }
+
+  private int make(String path, Entry.Kind kind, int mode) {
+    return run(path, () -> tree.make(inner(path), kind, mode & FileAttributes.MODE_BITS));
   }
 
   @Override
@@ -374,7 +392,7 @@ final class FuseAdapter implements FuseOperations {
     return run(
         path,
         () -> {
-          long blocks = tree.freeBytes() / STATFS_BLOCK_BYTES;
+          long blocks = tree.freeBytesAt(inner(path)) / STATFS_BLOCK_BYTES;
           facts.setBsize(STATFS_BLOCK_BYTES);
           facts.setFrsize(STATFS_BLOCK_BYTES);
           facts.setBlocks(blocks);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.cryptomator.jfuse.api.Fuse;
 import org.cryptomator.jfuse.api.FuseBuilder;
 import org.cryptomator.jfuse.api.FuseMountFailedException;
@@ -28,7 +29,11 @@ public final class Mount implements AutoCloseable {
     WRITING("rw,attr_timeout=0,entry_timeout=0"),
     /// Commands of jobs read files that never change. Under root they run as another user, so the
     /// folder above the mount must keep all others out.
-    COMMANDS("ro,kernel_cache,attr_timeout=60,entry_timeout=60");
+    COMMANDS("ro,kernel_cache,attr_timeout=60,entry_timeout=60"),
+
+    /// Commands keep their temporary files, with the same rule for the folder above. The kernel
+    /// takes the names of a hard link for two files, so it must keep no attributes.
+    SCRATCH("rw,default_permissions,attr_timeout=0,entry_timeout=60");
 
     private final String options;
 
@@ -56,13 +61,24 @@ public final class Mount implements AutoCloseable {
   ///   IO_ERROR for the folder
   public static Mount start(
       FileTree tree, MountPoint point, Use use, Consumer<MillraceException> failures) {
+    return start(tree, point, use, Owner::ofThisProcess, failures);
+  }
+
+  /// The same, with files that belong to `owner`, which is asked only where FUSE exists.
+  public static Mount start(
+      FileTree tree,
+      MountPoint point,
+      Use use,
+      Supplier<Owner> owner,
+      Consumer<MillraceException> failures) {
     FuseBuilder builder = FuseLibrary.builder();
     point.prepare();
-    FuseAdapter adapter = new FuseAdapter(tree, use == Use.WRITING, builder.errno(), failures);
+    boolean writable = use == Use.WRITING || use == Use.SCRATCH;
+    FuseAdapter adapter = new FuseAdapter(tree, writable, owner.get(), builder.errno(), failures);
     Process guard = point.startGuard();
     try {
       Fuse fuse = builder.build(adapter);
-      if (use == Use.WRITING) {
+      if (writable) {
         OperationTable.complete(fuse, adapter);
       }
       fuse.mount("millrace", point.path(), "-o", options(use));
@@ -79,7 +95,7 @@ public final class Mount implements AutoCloseable {
     List<String> options = new ArrayList<>(FuseLibrary.threadOptions());
     options.add("fsname=millrace,subtype=" + MountPoint.SUBTYPE);
     options.add(use.options);
-    if (use == Use.COMMANDS && ProcessUser.isRoot()) {
+    if ((use == Use.COMMANDS || use == Use.SCRATCH) && ProcessUser.isRoot()) {
       options.add("allow_other");
     }
     return String.join(",", options);

@@ -17,8 +17,9 @@ import org.cryptomator.jfuse.api.Fuse;
 
 /// Completes the `struct fuse_operations` that jFUSE has filled, before it is mounted.
 ///
-/// jFUSE has no `link` and no `fallocate`. It also crashes on a null path, which libfuse passes for
-/// an open file whose folder was removed. Such calls get [FuseAdapter#NO_PATH] instead.
+/// jFUSE has no `mknod`, no `link` and no `fallocate`. It also crashes on a null path, which
+/// libfuse passes for an open file whose folder was removed. Such calls get [FuseAdapter#NO_PATH]
+/// instead.
 @SuppressWarnings("restricted") // the launcher allows native access
 final class OperationTable {
   /// A function of the structure, whose order is a part of libfuse's binary interface.
@@ -30,6 +31,7 @@ final class OperationTable {
     }
   }
 
+  private static final Slot MKNOD = Slot.of(2, JAVA_INT, JAVA_LONG);
   private static final Slot LINK = Slot.of(8, ADDRESS);
   private static final Slot FALLOCATE = Slot.of(39, JAVA_INT, JAVA_LONG, JAVA_LONG, ADDRESS);
 
@@ -75,6 +77,7 @@ final class OperationTable {
 
   private void fill() throws ReflectiveOperationException {
     var own = MethodHandles.lookup();
+    set(MKNOD, own.bind(this, "mknod", MKNOD.signature().toMethodType()));
     set(LINK, own.bind(this, "link", LINK.signature().toMethodType()));
     set(FALLOCATE, own.bind(this, "fallocate", FALLOCATE.signature().toMethodType()));
     MethodHandle orNoPath =
@@ -94,6 +97,10 @@ final class OperationTable {
 
   MemorySegment orNoPath(MemorySegment path) {
     return path.address() == 0 ? noPath : path;
+  }
+
+  int mknod(MemorySegment path, int mode, long device) {
+    return adapter.mknod(text(path), mode);
   }
 
   int link(MemorySegment from, MemorySegment to) {

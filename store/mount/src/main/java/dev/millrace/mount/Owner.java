@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// The numbers of the user and the group that own all files of a mount.
-record Owner(int user, int group) {
-  static Owner ofThisProcess() {
+public record Owner(int user, int group) {
+  public static Owner ofThisProcess() {
     Path self = Path.of("/proc/self");
     try {
       return new Owner(

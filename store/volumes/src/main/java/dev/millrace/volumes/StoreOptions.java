@@ -34,7 +34,7 @@ public record StoreOptions(long volumeBytes, long segmentBytes, long headRoomByt
   }
 
   /// The head-room of a disk of this size.
-  long headRoomOf(long capacityBytes) {
+  public long headRoomOf(long capacityBytes) {
     long wanted =
         headRoomBytes == DEFAULT_HEAD_ROOM
             ? Math.max(LEAST_HEAD_ROOM_BYTES, capacityBytes / HEAD_ROOM_FRACTION)

@@ -96,11 +96,17 @@ public final class ExecutableOptions {
             "--ship")
         .values("NAME=VALUE", "Set a variable for the command", "--env")
         .value("LIST", "The exit statuses that mean success, such as 0,1 for grep", "--ok-status")
-        .value(
-            "SIZE", "Memory of each run, including its files in /tmp (default: 1GiB)", "--memory")
+        .value("SIZE", "Memory that is reserved for each run (default: 1GiB)", "--memory")
         .value("N", "Processes and threads of each run (default: 64)", "--processes")
-        .value("N", "Processor time of each run, in cores (default: 1)", "--cores")
-        .value("SIZE", "Total size of the files in /tmp of each run (default: 512MiB)", "--scratch")
+        .value(
+            "N",
+            "Processor time of each run, in cores (default: 1). More than one are reserved",
+            "--cores")
+        .value(
+            "SIZE",
+            "Total size of the files in /tmp of each run (default: 512MiB). They count as memory;"
+                + " with a size above --memory they lie encrypted on a disk",
+            "--scratch")
         .value(
             "SIZE",
             "Output of each run (default: 4GiB; for an instruction also up to 100 times its input)",

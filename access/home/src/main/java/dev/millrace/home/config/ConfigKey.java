@@ -131,6 +131,13 @@ enum ConfigKey {
       0,
       4096,
       "The cores that all commands on this machine may reserve together; 0 for all its processors."),
+  SCRATCH_FOLDER(
+      "compute.scratch-folder",
+      Unit.TEXT,
+      "home",
+      0,
+      0,
+      "An existing folder for the [scratch of commands](sandbox.md#scratch-on-a-disk), by its absolute path; `home` for the home."),
   SANDBOX_FOLDERS(
       "compute.sandbox-folders",
       Unit.PATHS,

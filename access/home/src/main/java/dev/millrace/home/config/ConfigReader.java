@@ -182,6 +182,7 @@ public final class ConfigReader {
         new Resources(
             number(ConfigKey.COMMAND_MEMORY),
             (int) number(ConfigKey.COMMAND_CORES) * Resources.ONE_CORE),
+        scratchFolder(),
         paths(ConfigKey.SANDBOX_FOLDERS),
         Duration.ofDays(number(ConfigKey.SCRUB_EVERY)),
         number(ConfigKey.SCRUB_RATE),
@@ -190,6 +191,18 @@ public final class ConfigReader {
         cluster(),
         site(),
         alerts());
+  }
+
+  private Optional<Path> scratchFolder() {
+    String folder = text(ConfigKey.SCRATCH_FOLDER);
+    if (folder.equals("home")) {
+      return Optional.empty();
+    }
+    if (!isAbsolutePath(folder)) {
+      throw wrong(
+          "compute.scratch-folder is not an absolute path", "write one such as \"/mnt/fast\"");
+    }
+    return Optional.of(Path.of(folder));
   }
 
   private List<AlertChannel> alerts() {

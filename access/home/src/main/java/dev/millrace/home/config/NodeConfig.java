@@ -6,6 +6,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// The settings of a node, as [ConfigKey] lists them.
 ///
@@ -16,6 +17,7 @@ import java.util.List;
 /// @param volumeBytes a volume is sealed at this size
 /// @param slots tasks that run at the same time; 0 for as many as suit the machine
 /// @param capacity what commands may reserve; 0 for what the machine has
+/// @param scratchFolder absent for the home
 /// @param sandboxFolders folders that commands can read
 /// @param scrubEvery every chunk is verified once in this time
 /// @param scrubBytesPerSecond the rate of scrubbing
@@ -30,6 +32,7 @@ public record NodeConfig(
     long volumeBytes,
     int slots,
     Resources capacity,
+    Optional<Path> scratchFolder,
     List<Path> sandboxFolders,
     Duration scrubEvery,
     long scrubBytesPerSecond,

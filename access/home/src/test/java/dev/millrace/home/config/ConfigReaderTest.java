@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,7 @@ final class ConfigReaderTest {
                 128 * ByteUnits.MIB,
                 4,
                 new Resources(0, 0),
+                Optional.empty(),
                 List.of(),
                 Duration.ofDays(3),
                 64 * ByteUnits.MIB,

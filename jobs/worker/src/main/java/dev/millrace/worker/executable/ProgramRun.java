@@ -60,7 +60,7 @@ final class ProgramRun {
   ///
   /// @param wroteTooMuch whether it was ended because it wrote more than it may
   /// @param lastLine the last thing that it said on standard error
-  record Ended(SandboxEnd end, boolean wroteTooMuch, String lastLine) {}
+  record Ended(SandboxEnd end, boolean wroteTooMuch, String lastLine, boolean scratchOnDisk) {}
 
   /// Runs to the end.
   ///
@@ -73,7 +73,7 @@ final class ProgramRun {
       context.accompanied(new ProgramCompanion(running), this::watch);
       throwFailure();
       discarded.names().forEach(name -> context.add(RunNotes.DISCARDED + name, 1));
-      return new Ended(running.await(), tooMuch, lastLine.text());
+      return new Ended(running.await(), tooMuch, lastLine.text(), running.scratchOnDisk());
     } catch (IOException e) {
       throw new IllegalStateException("bug: watching does no I/O", e);
     } finally {

@@ -208,7 +208,9 @@ final class Shell {
       case SandboxEnd.OutOfMemory _ ->
           throw limit(
               what,
-              "it used more than its memory of " + ByteUnits.format(limits.memoryBytes()),
+              "it used more than its memory of "
+                  + ByteUnits.format(limits.memoryBytes())
+                  + scratchHint(ended, limits),
               "--memory");
       case SandboxEnd.OutOfTime _ -> {
         String why = "it took longer than " + limits.timeMillis() + " ms";
@@ -221,6 +223,16 @@ final class Shell {
               ErrorCode.SANDBOX_INCOMPLETE,
               what + ": its sandbox refused: " + refused.why() + ": see 'millrace doctor'");
     }
+  }
+
+  /// Says how files in `/tmp` can be kept out of the memory, where they were in it.
+  private String scratchHint(ProgramRun.Ended ended, TaskLimits limits) {
+    if (options.unsandboxed() || ended.scratchOnDisk()) {
+      return "";
+    }
+    return limits.scratchBytes() > limits.memoryBytes()
+        ? " (files in /tmp count, because scratch on a disk needs FUSE; see 'millrace doctor')"
+        : " (files in /tmp count, unless --scratch is larger than --memory)";
   }
 
   private static String said(String end, ProgramRun.Ended ended) {

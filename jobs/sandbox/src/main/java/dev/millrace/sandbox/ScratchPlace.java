@@ -1,0 +1,48 @@
+package dev.millrace.sandbox;
+
+import dev.millrace.base.MillraceException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Decides where the scratch of a program lies, and keeps the mount point for that on a disk.
+
+final class ScratchPlace {
+  private static final Logger LOG = LoggerFactory.getLogger(ScratchPlace.class);
+  private static final String SUFFIX = "-scratch";
+
+  private final ShownFiles shown;
+  private final DiskScratch disk;
+  private final Path parent;
+  private final Path mountPoint;
+
+  ScratchPlace(ShownFiles shown, DiskScratch disk) {
+    this.shown = shown;
+    this.disk = disk;
+    this.parent = Path.of(shown.folder() + SUFFIX);
+    this.mountPoint = parent.resolve("mount");
+  }
+
+  /// Absent when the scratch is in memory.
+  Optional<DiskScratch.Folder> open(SandboxLimits limits) throws IOException {
+    if (limits.scratchBytes() <= limits.memoryBytes()) {
+      return Optional.empty();
+    }
+    var _ = shown.sibling(SUFFIX);
+    return disk.open(mountPoint, limits.scratchBytes());
+  }
+
+  /// See [DiskScratch#clear].
+  void clear() {
+    try {
+      disk.clear(mountPoint);
+      Files.deleteIfExists(mountPoint);
+      Files.deleteIfExists(parent);
+    } catch (IOException | MillraceException e) {
+      LOG.warn("event=sandbox-file-stays folder={} reason=\"{}\"", parent, e.getMessage());
+    }
+  }
+}

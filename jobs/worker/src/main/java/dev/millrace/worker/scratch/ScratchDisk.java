@@ -1,0 +1,42 @@
+package dev.millrace.worker.scratch;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.LongUnaryOperator;
+
+/// The folder in which a worker keeps the encrypted scratch files of its commands.
+///
+/// @param folder used for nothing else; it is made and removed as needed
+/// @param headRoom the bytes that the store keeps free, for a disk of a given size
+
+public record ScratchDisk(Path folder, LongUnaryOperator headRoom) {
+  /// The bytes that scratch may still take. It leaves twice the head-room, so that the store can
+  /// still write when scratch can't.
+  long freeBytes() {
+    return Math.max(
+        0,
+        folder.toFile().getUsableSpace()
+            - 2 * headRoom.applyAsLong(folder.toFile().getTotalSpace()));
+  }
+
+  MillraceException full() {
+    return new MillraceException(
+        ErrorCode.DISK_FULL,
+        "scratch in "
+            + folder
+            + ": the rest of this disk is kept for the store: make room, or name another disk in compute.scratch-folder");
+  }
+
+  MillraceException failed(IOException cause) {
+    return new MillraceException(
+        ErrorCode.IO_ERROR,
+        "scratch in "
+            + folder
+            + ": "
+            + cause
+            + ": check this disk, or name another one in compute.scratch-folder",
+        cause);
+  }
+}

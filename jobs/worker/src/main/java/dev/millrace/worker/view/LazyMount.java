@@ -1,0 +1,92 @@
+package dev.millrace.worker.view;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.millrace.base.Clock;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.mount.FileTree;
+import dev.millrace.mount.Mount;
+import dev.millrace.mount.MountPoint;
+import dev.millrace.mount.Owner;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A FUSE mount of a worker that is made when a command first needs it. Thread-safe.
+public final class LazyMount implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LazyMount.class);
+
+  /// How long a mount that was refused is not tried again.
+  private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
+
+  private final FileTree tree;
+  private final MountPoint point;
+  private final Mount.Use use;
+  private final Supplier<Owner> owner;
+
+  @GuardedBy("this")
+  private @Nullable Mount mount;
+
+  @GuardedBy("this")
+  private long nextTryNanos = Clock.system().nanoTime();
+
+  public LazyMount(FileTree tree, MountPoint point, Mount.Use use, Supplier<Owner> owner) {
+    this.tree = tree;
+    this.point = point;
+    this.use = use;
+    this.owner = owner;
+  }
+
+  /// Mounts unless it is mounted. Returns false when FUSE does not work.
+  public synchronized boolean ensure() {
+    return mounted() || (Clock.system().nanoTime() - nextTryNanos >= 0 && mount().isEmpty());
+  }
+
+  /// Tries whether FUSE works, and returns the reason when it does not.
+  synchronized Optional<MillraceException> test() {
+    if (mounted()) {
+      return Optional.empty();
+    }
+    Optional<MillraceException> refusal = mount();
+    close();
+    return refusal;
+  }
+
+  @GuardedBy("this")
+  private boolean mounted() {
+    return mount != null && mount.mounted();
+  }
+
+  @GuardedBy("this")
+  private Optional<MillraceException> mount() {
+    close();
+    try {
+      mount = Mount.start(tree, point, use, owner, LazyMount::log);
+      nextTryNanos = Clock.system().nanoTime();
+      return Optional.empty();
+    } catch (MillraceException e) {
+      LOG.warn("event=fuse-unavailable reason=\"{}\"", e.getMessage());
+      nextTryNanos = Clock.system().nanoTime() + RETRY_AFTER.toNanos();
+      return Optional.of(e);
+    }
+  }
+
+  /// The tasks report all other failures.
+  private static void log(MillraceException failure) {
+    if (failure.code() == ErrorCode.BUG) {
+      LOG.error("event=view-failed reason=\"{}\"", failure.getMessage(), failure);
+    }
+  }
+
+  /// Unmounts, until the next call of [#ensure].
+  @Override
+  public synchronized void close() {
+    if (mount != null) {
+      mount.close();
+      mount = null;
+    }
+  }
+}
