@@ -17,6 +17,7 @@ import dev.millrace.home.GatewayList;
 import dev.millrace.model.ChunkId;
 import dev.millrace.model.cluster.Addresses;
 import dev.millrace.model.cluster.ClientUsage;
+import dev.millrace.model.cluster.Liveness;
 import dev.millrace.model.cluster.Role;
 import dev.millrace.net.Periodic;
 import dev.millrace.net.member.ConnectionChecks;
@@ -223,7 +224,15 @@ final class ClusterNode implements AutoCloseable {
     volunteers.advertise(basis.home().node());
     admin.reachableAt(listener.address().toString());
     serveClients(keys, service.guard().clientFiles());
+    gateway.add(service.runRules(this::isFirstGateway));
     return listener;
+  }
+
+  private boolean isFirstGateway() {
+    return membership().map().with(Role.GATEWAY).stream()
+        .filter(member -> member.liveness() == Liveness.OPEN)
+        .limit(1)
+        .anyMatch(member -> member.id().equals(basis.home().node()));
   }
 
   /// Lets programs with client keys use the control port.

@@ -9,6 +9,7 @@ import dev.millrace.content.SealedContentStore;
 import dev.millrace.home.Home;
 import dev.millrace.home.HomeTime;
 import dev.millrace.home.config.NodeConfig;
+import dev.millrace.model.VersionId;
 import dev.millrace.net.Catalog;
 import dev.millrace.net.GarbageHold;
 import dev.millrace.net.Periodic;
@@ -25,6 +26,7 @@ import dev.millrace.service.quotas.StoredQuotas;
 import dev.millrace.service.records.Records;
 import dev.millrace.service.retention.Expiry;
 import dev.millrace.service.retention.LifecycleExpiry;
+import dev.millrace.service.rules.RuleRecords;
 import dev.millrace.service.uploads.UploadExpiry;
 import dev.millrace.storage.upkeep.GarbageCollector;
 import dev.millrace.storage.upkeep.MemberRepair;
@@ -37,6 +39,10 @@ import dev.millrace.wire.seal.MasterKeys;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -165,8 +171,13 @@ final class NodeUpkeep {
   /// @return false when the catalog can't keep the index of expiry yet
   private static boolean expire(Catalog catalog, HomeTime time, NodeConfig config, IdSource ids) {
     Duration period = config.keepResults();
-    return new Expiry(catalog, time, ids, period, new Retention(catalog, time, period)::inputsInUse)
-        .step();
+    Supplier<Set<VersionId>> inUse =
+        () ->
+            Stream.concat(
+                    new Retention(catalog, time, period).inputsInUse().stream(),
+                    new RuleRecords(new Records(catalog)).shippedFiles())
+                .collect(Collectors.toSet());
+    return new Expiry(catalog, time, ids, period, inUse).step();
   }
 
   private static void retain(Catalog catalog, HomeTime time, NodeConfig config, IdSource ids) {

@@ -17,6 +17,9 @@ import dev.millrace.client.operation.LinkOperations;
 import dev.millrace.client.operation.Operation;
 import dev.millrace.client.operation.Operations;
 import dev.millrace.client.operation.RetentionOperations;
+import dev.millrace.client.operation.RuleOperations;
+import dev.millrace.client.operation.RuleOperations.RuleDefinition;
+import dev.millrace.client.operation.RuleOperations.RuleFilter;
 import dev.millrace.client.operation.UploadOperations;
 import dev.millrace.model.Bucket;
 import dev.millrace.model.BucketName;
@@ -95,6 +98,7 @@ final class RouteRightsTest {
           "GET /shares",
           "GET /analyses",
           "GET /templates",
+          "GET /rules",
           "GET /uploads");
 
   private static final String REF = "{'bucket':'{bucket}','key':'{key}'}";
@@ -195,6 +199,14 @@ final class RouteRightsTest {
           "DELETE /analyses/{bucket}?path={key}",
           "POST /analysis-summaries {'results':[{'bucket':'{bucket}','path':'{key}'}]}",
           "DELETE /templates/{name}",
+          "POST /rules {'name':'new','bucket':'{bucket}','path':'{key}/','outputBucket':'bert','outputFolder':'out/','template':'vitals'}",
+          "POST /rules {'name':'new','bucket':'bert','path':'in/','outputBucket':'{bucket}','outputFolder':'{key}/','template':'vitals'}",
+          "GET /rules/{name}",
+          "DELETE /rules/{name}",
+          "POST /rules/{name}/pause {}",
+          "POST /rules/{name}/resume {}",
+          "POST /rules/{name}/retry {}",
+          "POST /rules/{name}/advance {}",
           "POST /uploads",
           "GET /uploads/{upload}",
           "PATCH /uploads/{upload} text",
@@ -215,6 +227,18 @@ final class RouteRightsTest {
     lab.grant("bert", "bert", Right.values());
     ObjectInfo file = put(anna, "anna/diagnosis", "text");
     JobInfo job = Lab.run(anna, Lab.job(new Program.Instruction("count", List.of()), file.ref()));
+    anna.call(
+        RuleOperations.ADD_RULE,
+        new RuleDefinition(
+            "anna",
+            file.bucket(),
+            "in/",
+            List.of(),
+            List.of(),
+            file.bucket(),
+            "out/",
+            Optional.of("vitals"),
+            Optional.empty()));
     var credentials = anna.call(AccountOperations.LIST_CREDENTIALS, new OfUser(Optional.empty()));
     var accessKey =
         anna.call(
@@ -278,6 +302,7 @@ final class RouteRightsTest {
         .map(bucket -> new ListRequest(bucket, "", "", true, Optional.empty(), 1000))
         .forEach(request -> state.add(node.files().list(request)));
     node.jobs().list().forEach(job -> state.add(job.job()));
+    state.add(node.call(RuleOperations.LIST_RULES, new RuleFilter(Optional.empty())));
     state.add(node.call(AccountOperations.LIST_USERS, Operation.NONE));
     state.add(node.call(AccountOperations.LIST_GROUPS, Operation.NONE));
     state.add(node.call(AccountOperations.LIST_CREDENTIALS, new OfUser(Optional.of("anna"))));

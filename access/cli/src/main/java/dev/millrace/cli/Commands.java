@@ -55,6 +55,7 @@ import dev.millrace.cli.jobs.JobCommand;
 import dev.millrace.cli.jobs.JobsCommand;
 import dev.millrace.cli.jobs.LogsCommand;
 import dev.millrace.cli.jobs.RetryCommand;
+import dev.millrace.cli.jobs.RulesCommand;
 import dev.millrace.cli.jobs.RunCommand;
 import dev.millrace.cli.jobs.VerifyCommand;
 import dev.millrace.cli.process.DoctorCommand;
@@ -124,6 +125,7 @@ final class Commands {
               "Jobs",
               List.of(
                   new Summary("run", "PROGRAM INPUT…", "Run a program over files or objects"),
+                  new Summary("rules", "[add|show …]", "Run a program for every file that arrives"),
                   new Summary("jobs", "", "List jobs, newest first"),
                   new Summary("job", "ID", "Show one job"),
                   new Summary("logs", "ID", "Show the standard error of a job's program"),
@@ -263,6 +265,7 @@ final class Commands {
       case "why" -> new WhyCommand();
       case "share" -> new ShareCommand();
       case "run" -> new RunCommand(() -> HelpCommand.page("run"));
+      case "rules" -> new RulesCommand();
       case "inputs" -> new InputsCommand();
       case "analyse", "analyze" -> new AnalyseCommand();
       case "templates" -> new TemplatesCommand();

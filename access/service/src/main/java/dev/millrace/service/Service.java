@@ -50,6 +50,9 @@ import dev.millrace.service.retention.Requests;
 import dev.millrace.service.retention.StoredBucketRules;
 import dev.millrace.service.review.AccessReviews;
 import dev.millrace.service.review.CredentialReset;
+import dev.millrace.service.rules.RuleAdmin;
+import dev.millrace.service.rules.RuleParts;
+import dev.millrace.service.rules.RuleRunner;
 import dev.millrace.service.s3.AccessRules;
 import dev.millrace.service.s3.BucketFindings;
 import dev.millrace.service.s3.Imports;
@@ -62,6 +65,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// Millrace for people: the engine with accounts, rights and an audit log. There is one for a
@@ -110,6 +114,7 @@ public final class Service implements Access, AutoCloseable {
   private final Accounts accounts;
   private final Guard guard;
   private final Erasures erasures;
+  private final RuleRunner rules;
   private final StoredBucketRules bucketRules;
   private final PublicLinks publicLinks;
   private final VolunteerAdmin volunteers;
@@ -181,7 +186,9 @@ public final class Service implements Access, AutoCloseable {
     addShares(links);
     new FirstDayRecords(records, parts.keys(), audit, parts.publicUrl()).addTo(handlers);
     this.publicLinks = new LinkVisits(links, throttle, parts.requests()::count, shared);
-    addFileOperations(parts, records, links);
+    var analyses = new AnalysisRecords(records, new FileAnalyses(parts.catalog()), guard, engine);
+    addFileOperations(parts, analyses, links);
+    this.rules = addRules(parts, records, analyses);
     this.erasures =
         new Erasures(
             new EraseParts(
@@ -203,6 +210,21 @@ public final class Service implements Access, AutoCloseable {
     volunteers.addTo(handlers);
   }
 
+  private RuleRunner addRules(Parts parts, Records records, AnalysisRecords analyses) {
+    var own =
+        new RuleParts(
+            parts.catalog(),
+            parts.engine(),
+            guard,
+            analyses,
+            accounts::caller,
+            () -> Erasures.anyPending(records),
+            parts.ids());
+    var runner = new RuleRunner(own);
+    new RuleAdmin(own, runner, audit).addTo(handlers);
+    return runner;
+  }
+
   private void addShares(Links links) {
     var shares = new AccountShares(links, accounts::bySignInName);
     shares.addTo(handlers);
@@ -220,11 +242,9 @@ public final class Service implements Access, AutoCloseable {
         .addTo(handlers);
   }
 
-  private void addFileOperations(Parts parts, Records records, Links links) {
-    Millrace engine = parts.engine();
+  private void addFileOperations(Parts parts, AnalysisRecords analyses, Links links) {
     RightCheck rights = guard;
     new KeepRules(parts.catalog(), rights, audit, parts.requests(), parts.clock()).addTo(handlers);
-    var analyses = new AnalysisRecords(records, new FileAnalyses(parts.catalog()), guard, engine);
     analyses.addTo(handlers);
     new FileUses(parts.catalog(), rights, links, analyses).addTo(handlers);
     new FileMoves(parts.catalog(), guard, links, audit).addTo(handlers);
@@ -250,6 +270,11 @@ public final class Service implements Access, AutoCloseable {
   @Override
   public Caller authenticateInBackground(String token, String address, boolean confidential) {
     return accounts.authenticateInBackground(token, address, confidential);
+  }
+
+  /// As [RuleRunner#start].
+  public Registration runRules(BooleanSupplier preferred) {
+    return rules.start(preferred);
   }
 
   /// As [Accounts#keepSignIn].

@@ -5,6 +5,7 @@ import dev.millrace.net.Catalog;
 import dev.millrace.service.accounts.DepartureCheck;
 import dev.millrace.service.quotas.StoredQuotas;
 import dev.millrace.service.records.Records;
+import dev.millrace.service.rules.RuleRecords;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -21,6 +22,7 @@ public final class ServiceAlerts {
       Map<String, String> alerts = new TreeMap<>(rules.apply(told));
       try {
         alerts.putAll(new StoredQuotas(catalog).alerts(told));
+        alerts.putAll(new RuleRecords(new Records(catalog)).alerts());
         alerts.putAll(DepartureCheck.alerts(new Records(catalog)));
       } catch (MillraceException _) {
         told.forEach(alerts::putIfAbsent);

@@ -13,6 +13,7 @@ import dev.millrace.service.links.Links;
 import dev.millrace.service.records.Kind;
 import dev.millrace.service.retention.KeepRules;
 import dev.millrace.service.retention.StoredBucketRules;
+import dev.millrace.service.rules.RuleRecords;
 import dev.millrace.service.s3.AccessRules;
 import dev.millrace.service.uploads.ResumableUploads;
 import dev.millrace.service.volunteers.VolunteerRecords;
@@ -38,6 +39,7 @@ public final class StoredKinds {
             FirstDayRecords.kinds(),
             FolderDeletions.kinds(),
             KeepRules.kinds(),
+            RuleRecords.kinds(),
             StoredBucketRules.kinds(),
             AccessRules.kinds(),
             ResumableUploads.kinds(),

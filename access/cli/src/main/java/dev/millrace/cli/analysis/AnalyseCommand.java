@@ -11,6 +11,7 @@ import dev.millrace.analysis.report.Totals;
 import dev.millrace.analysis.run.Recordings;
 import dev.millrace.analysis.run.StoredSource;
 import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.template.TemplateJson;
 import dev.millrace.base.Clock;
 import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
@@ -84,9 +85,7 @@ public final class AnalyseCommand implements Command {
             .filter(typed -> !typed.isEmpty())
             .orElseThrow(() -> new UsageException("no folder for the results: add -o DIR"));
     VolunteerUse volunteers = VolunteerOptions.of(arguments);
-    Template given = AnalysisWords.template(arguments, session);
-    Template template =
-        arguments.flag("--no-cleaned") ? given.answer("algorithm.cleaned", "false") : given;
+    Template template = template(arguments, session);
     Recordings files = AnalysisWords.recordings(arguments.words(), session);
     List<Recordings.Found> recordings = files.found();
     AnalysisWords.checkAnswers(arguments, recordings);
@@ -138,6 +137,16 @@ public final class AnalyseCommand implements Command {
     cohort.write(recordings, folder, session);
     print(totals, session);
     volunteered.ifPresent(work -> session.remark(work.describe()));
+  }
+
+  /// The template of `--template`, `--answer` and `--no-cleaned`, in the form that the API takes.
+  public static String templateArgument(Arguments arguments, Session session) {
+    return TemplateJson.argument(template(arguments, session));
+  }
+
+  private static Template template(Arguments arguments, Session session) {
+    Template given = AnalysisWords.template(arguments, session);
+    return arguments.flag("--no-cleaned") ? given.answer("algorithm.cleaned", "false") : given;
   }
 
   /// Reports the questions. A table without a clock may be no recording at all, so among other

@@ -6,18 +6,30 @@ import dev.millrace.base.Text;
 import dev.millrace.model.VersionId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The arguments after the name of a command.
 public final class Arguments {
   private final org.apache.commons.cli.CommandLine parsed;
+  private final Set<String> implied;
 
   Arguments(org.apache.commons.cli.CommandLine parsed) {
+    this(parsed, Set.of());
+  }
+
+  private Arguments(org.apache.commons.cli.CommandLine parsed, Set<String> implied) {
     this.parsed = parsed;
+    this.implied = implied;
+  }
+
+  /// The typed arguments, as if a flag were among them.
+  public Arguments implying(String flag) {
+    return new Arguments(parsed, Set.of(flag));
   }
 
   public boolean flag(String name) {
-    return parsed.hasOption(name);
+    return implied.contains(name) || parsed.hasOption(name);
   }
 
   public Optional<String> value(String name) {

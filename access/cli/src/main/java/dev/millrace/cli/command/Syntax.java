@@ -44,6 +44,7 @@ public final class Syntax {
   private int mostWords;
   private boolean verbatimAfterFirst;
   private String notVerbatim = "";
+  private int ownWords = ANY;
 
   public Syntax(String name, String summary) {
     this.name = name;
@@ -119,6 +120,12 @@ public final class Syntax {
     return this;
   }
 
+  /// After so many arguments, an option that the command does not have is an argument too.
+  public Syntax unknownOptionsAreWordsAfter(int words) {
+    ownWords = words;
+    return this;
+  }
+
   /// Adds a heading for the options that follow.
   public Syntax group(String heading) {
     this.group = heading;
@@ -168,7 +175,11 @@ public final class Syntax {
             .get();
     org.apache.commons.cli.CommandLine parsed;
     try {
-      parsed = parser.parse(options, args.toArray(String[]::new), verbatim);
+      parsed =
+          parser.parse(
+              options,
+              (ownWords == ANY ? args : optionsFirst(args)).toArray(String[]::new),
+              verbatim);
     } catch (UnrecognizedOptionException e) {
       throw unknown(e.getOption());
     } catch (MissingArgumentException e) {
@@ -187,6 +198,29 @@ public final class Syntax {
     }
     check(words);
     return arguments;
+  }
+
+  /// The command's options, `--`, and all other words.
+  private List<String> optionsFirst(List<String> args) {
+    List<String> own = new ArrayList<>();
+    List<String> words = new ArrayList<>();
+    for (var rest = args.iterator(); rest.hasNext(); ) {
+      String word = rest.next();
+      if (word.equals("--")) {
+        rest.forEachRemaining(words::add);
+      } else if (looksLikeOption(word)
+          && (words.size() < ownWords || options.hasOption(word.split("=", 2)[0]))) {
+        own.add(word);
+        if (options.hasOption(word) && options.getOption(word).hasArg() && rest.hasNext()) {
+          own.add(rest.next());
+        }
+      } else {
+        words.add(word);
+      }
+    }
+    own.add("--");
+    own.addAll(words);
+    return own;
   }
 
   private static boolean looksLikeOption(String word) {

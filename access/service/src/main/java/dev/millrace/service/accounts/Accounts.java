@@ -198,6 +198,14 @@ public final class Accounts {
     return withheld;
   }
 
+  /// The caller that an account is at present, for work that the store does in its name. Empty when
+  /// it is disabled or removed.
+  public Optional<Caller> caller(String id) {
+    return id.equals(Caller.HOME.id())
+        ? Optional.of(Caller.HOME)
+        : directory.caller(id, "").map(caller -> policies.outsideS3(caller, true));
+  }
+
   /// The caller that an account is at present, without what others have shared with it. Only these
   /// rights can be passed on. Empty when it is disabled or removed.
   ///

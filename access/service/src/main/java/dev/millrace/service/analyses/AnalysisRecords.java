@@ -12,6 +12,7 @@ import dev.millrace.base.ErrorCode;
 import dev.millrace.base.MillraceException;
 import dev.millrace.base.Text;
 import dev.millrace.client.Files;
+import dev.millrace.client.Jobs;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Right;
@@ -68,12 +69,17 @@ public final class AnalysisRecords {
   }
 
   public void addTo(Handlers handlers) {
-    handlers.add(AnalysisOperations.START_ANALYSIS, this::start);
+    handlers.add(
+        AnalysisOperations.START_ANALYSIS,
+        (caller, request) -> start(caller, request, guard.jobs(caller)));
     handlers.add(AnalysisOperations.LIST_ANALYSES, this::list);
     handlers.addAction(AnalysisOperations.DELETE_ANALYSIS, this::delete);
   }
 
-  private Analysis start(Caller caller, AnalysisOperations.Start request) {
+  /// Starts an analysis.
+  ///
+  /// @param jobs of the caller
+  public Analysis start(Caller caller, AnalysisOperations.Start request, Jobs jobs) {
     if (request.inputs().isEmpty() || request.path().value().endsWith("/")) {
       throw new MillraceException(
           ErrorCode.INVALID_ARGUMENT,
@@ -82,15 +88,13 @@ public final class AnalysisRecords {
     Template template = BuiltIn.orJson(request.template());
 
     JobProgress progress =
-        guard
-            .jobs(caller)
-            .submit(
-                Analyses.job(
-                    request.inputs(),
-                    template,
-                    Optional.of(request.bucket()),
-                    Optional.of(request.path()),
-                    request.volunteers().orElse(VolunteerUse.NONE)));
+        jobs.submit(
+            Analyses.job(
+                request.inputs(),
+                template,
+                Optional.of(request.bucket()),
+                Optional.of(request.path()),
+                request.volunteers().orElse(VolunteerUse.NONE)));
     var started =
         new StoredAnalysis(
             request.bucket(),
@@ -102,7 +106,7 @@ public final class AnalysisRecords {
             List.of());
     Optional<StoredAnalysis> earlier = byFile.put(started);
     if (earlier.isPresent() && may(caller, Right.DELETE, started)) {
-      cancel(earlier.get());
+      earlier.filter(it -> !it.job().equals(started.job())).ifPresent(this::cancel);
       // The new result need not have all the files of the earlier one.
       Set<JobId> current = new HashSet<>(List.of(started.job()));
       progress.job().reusedFrom().ifPresent(current::add);

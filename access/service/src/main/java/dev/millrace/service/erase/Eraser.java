@@ -187,7 +187,7 @@ final class Eraser {
     new FolderDeletions(parts.catalog()).forget(order.target());
     Set<KeyScope> names = new HashSet<>(Set.of(order.target()));
     records.stream(TracedVersion.KIND, keyPrefix).forEach(row -> names.add(row.value().name()));
-    new NameRemoval(parts.catalog()).run(names);
+    new NameRemoval(parts.catalog(), parts.ids()).run(names);
     change(
         records.stream(TracedVersion.KIND, keyPrefix)
             .filter(row -> versions.find(row.value().ref()).isEmpty())

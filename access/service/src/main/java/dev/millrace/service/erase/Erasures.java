@@ -78,6 +78,11 @@ public final class Erasures implements AutoCloseable {
     return List.of(EraseOrder.KIND, TracedVersion.KIND);
   }
 
+  /// Whether an erasure has begun and not ended.
+  public static boolean anyPending(Records records) {
+    return records.any(EraseOrder.KIND, "");
+  }
+
   public void addTo(Handlers handlers) {
     handlers.add(EraseOperations.ERASE, this::answer);
   }

@@ -6,18 +6,23 @@ import dev.millrace.base.MillraceException;
 import dev.millrace.client.Admin;
 import dev.millrace.client.Files;
 import dev.millrace.client.Jobs;
+import dev.millrace.client.Jobs.JobRequest;
 import dev.millrace.client.Millrace;
 import dev.millrace.client.Plans;
+import dev.millrace.client.PrimaryJobs;
 import dev.millrace.client.access.Caller;
 import dev.millrace.client.access.Permission;
 import dev.millrace.client.access.Right;
 import dev.millrace.client.operation.HealthOperations;
 import dev.millrace.model.BucketName;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobProgress;
 import dev.millrace.net.Catalog;
 import dev.millrace.service.accounts.RightCheck;
 import dev.millrace.service.audit.Audit;
 import dev.millrace.service.quotas.StoredQuotas;
 import dev.millrace.service.records.Handlers;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /// Gives each caller the files, jobs and administration that the caller may use. Thread-safe.
@@ -71,9 +76,18 @@ public final class Guard implements RightCheck {
 
   /// Fails with UNAUTHENTICATED for a caller that is not signed in.
   public Jobs jobs(Caller caller) {
+    return jobs(caller, Jobs::submit);
+  }
+
+  /// The same, but a submitted job gets this id, so that it is accepted only once.
+  public Jobs jobs(Caller caller, JobId id) {
+    return jobs(caller, (jobs, request) -> ((PrimaryJobs) jobs).submit(id, request));
+  }
+
+  private Jobs jobs(Caller caller, BiFunction<Jobs, JobRequest, JobProgress> submission) {
     Permission.SIGNED_IN.check(caller, "jobs");
     caller.requireUnlimited("jobs");
-    Jobs jobs = new OwnedJobs(backend.jobs(), trail(caller), facts);
+    Jobs jobs = new OwnedJobs(backend.jobs(), submission, trail(caller), facts);
     return caller.administrator() ? jobs : new UserJobs(jobs, new Rights(trail(caller), owners));
   }
 

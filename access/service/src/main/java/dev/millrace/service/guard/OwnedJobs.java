@@ -20,6 +20,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,10 +30,16 @@ final class OwnedJobs implements Jobs {
   private static final int AUDITED_INPUTS = 10;
 
   private final Jobs jobs;
+  private final BiFunction<Jobs, JobRequest, JobProgress> submission;
   private final Trail trail;
   private final AuditFacts facts;
 
-  OwnedJobs(Jobs jobs, Trail trail, AuditFacts facts) {
+  OwnedJobs(
+      Jobs jobs,
+      BiFunction<Jobs, JobRequest, JobProgress> submission,
+      Trail trail,
+      AuditFacts facts) {
+    this.submission = submission;
     this.jobs = jobs;
     this.trail = trail;
     this.facts = facts;
@@ -45,7 +52,7 @@ final class OwnedJobs implements Jobs {
 
   @Override
   public JobProgress submit(JobRequest request) {
-    return started(jobs.submit(request.ownedBy(owner())), "from " + inputs(request));
+    return started(submission.apply(jobs, request.ownedBy(owner())), "from " + inputs(request));
   }
 
   private JobProgress started(JobProgress progress, String origin) {

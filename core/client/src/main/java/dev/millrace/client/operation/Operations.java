@@ -25,6 +25,7 @@ public final class Operations {
     all.addAll(MoveOperations.ALL);
     all.addAll(QuotaOperations.ALL);
     all.addAll(RetentionOperations.ALL);
+    all.addAll(RuleOperations.ALL);
     all.addAll(TrashOperations.ALL);
     all.addAll(SignInOperations.ALL);
     all.addAll(SignInAdminOperations.ALL);

@@ -2,6 +2,7 @@ package dev.millrace.client.remote;
 
 import dev.millrace.base.IdSource;
 import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.client.PrimaryJobs;
 import dev.millrace.client.api.JobJson;
 import dev.millrace.http.client.Call;
 import dev.millrace.model.JobId;
@@ -12,7 +13,7 @@ import java.util.function.BiConsumer;
 
 /// `Jobs` as a gateway passes them on to the primary balancer. Only `retryFailed` is not repeated
 /// when its answer is lost.
-final class ForwardedJobs extends RemoteJobs {
+final class ForwardedJobs extends RemoteJobs implements PrimaryJobs {
   private final Dispatch primary;
   private final RemoteJobs waiting;
   private final IdSource ids;
@@ -30,12 +31,22 @@ final class ForwardedJobs extends RemoteJobs {
 
   @Override
   public JobProgress submit(JobRequest request) {
-    return JobJson.progress(primary.idempotent(Call.of("PUT", job(newId())), JobJson.of(request)));
+    return submit(newId(), request);
+  }
+
+  @Override
+  public JobProgress submit(JobId id, JobRequest request) {
+    return JobJson.progress(primary.idempotent(Call.of("PUT", job(id)), JobJson.of(request)));
   }
 
   @Override
   public JobProgress again(JobId id) {
-    return idempotent(Call.of("PUT", job(id).segment("again").with("as", newId().toString())));
+    return again(id, newId());
+  }
+
+  @Override
+  public JobProgress again(JobId earlier, JobId id) {
+    return idempotent(Call.of("PUT", job(earlier).segment("again").with("as", id.toString())));
   }
 
   @Override

@@ -1,0 +1,211 @@
+package dev.millrace.cli.jobs;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Waits;
+import dev.millrace.cli.command.Arguments;
+import dev.millrace.cli.command.Command;
+import dev.millrace.cli.command.RecordList;
+import dev.millrace.cli.command.Session;
+import dev.millrace.cli.command.SubWords;
+import dev.millrace.cli.command.Syntax;
+import dev.millrace.cli.show.JsonOut;
+import dev.millrace.cli.show.Printable;
+import dev.millrace.cli.show.Table;
+import dev.millrace.client.operation.Operation;
+import dev.millrace.client.operation.RecordJson;
+import dev.millrace.client.operation.RuleOperations;
+import dev.millrace.client.operation.RuleOperations.RuleDefinition;
+import dev.millrace.client.operation.RuleOperations.RuleDetails;
+import dev.millrace.client.operation.RuleOperations.RuleFilter;
+import dev.millrace.client.operation.RuleOperations.RuleName;
+import dev.millrace.client.operation.RuleOperations.RuleState;
+import dev.millrace.client.operation.RuleOperations.RuleStatus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/// Lists and changes rules. Without a running node, the command does the work of the rules itself.
+public final class RulesCommand implements Command {
+  private static final List<String> USAGES =
+      List.of(
+          "ls",
+          "add NAME INPUT [PROGRAM…] --output --exec --template --answer --include --exclude",
+          "show NAME",
+          "pause NAME",
+          "resume NAME",
+          "retry NAME",
+          "wait [NAME]",
+          "rm NAME");
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  @Override
+  public void define(Syntax syntax) {
+    RuleWords.define(syntax)
+        .words("[ACTION …]", 0, Syntax.ANY, SubWords.describe(USAGES))
+        .example("millrace rules add beds mr://ward/in/ -o mr://ward/out/ analyse")
+        .example("millrace rules add pack 'mr://lab/raw/**.log' -o mr://lab/packed/ compress")
+        .example("millrace rules show beds");
+  }
+
+  @Override
+  public void run(Arguments arguments, Session session) {
+    switch (SubWords.action("rules", USAGES, arguments)) {
+      case "add" -> {
+        RuleDefinition definition = RuleWords.definition(arguments, session);
+        changed("added", session.millrace().call(RuleOperations.ADD_RULE, definition), session);
+      }
+      case "show" -> show(call(RuleOperations.GET_RULE, arguments.word(1), session), session);
+      case "pause" ->
+          changed("paused", call(RuleOperations.PAUSE_RULE, arguments.word(1), session), session);
+      case "resume" ->
+          changed("resumed", call(RuleOperations.RESUME_RULE, arguments.word(1), session), session);
+      case "retry" ->
+          changed("retried", call(RuleOperations.RETRY_RULE, arguments.word(1), session), session);
+      case "wait" -> await(arguments.words().stream().skip(1).findFirst(), session);
+      case "rm" -> {
+        var _ = call(RuleOperations.REMOVE_RULE, arguments.word(1), session);
+        session.answer(
+            Map.of("removed", arguments.word(1)),
+            "removed rule " + arguments.word(1) + "; its outputs stay");
+      }
+      default -> print(list(Optional.empty(), session), session);
+    }
+  }
+
+  private static <A extends Record> A call(
+      Operation<RuleName, A> operation, String name, Session session) {
+    return session.millrace().call(operation, new RuleName(name));
+  }
+
+  private static List<RuleStatus> list(Optional<String> name, Session session) {
+    return name.isPresent()
+        ? List.of(call(RuleOperations.GET_RULE, name.get(), session).rule())
+        : session
+            .millrace()
+            .call(RuleOperations.LIST_RULES, new RuleFilter(Optional.empty()))
+            .rules();
+  }
+
+  private static void changed(String verb, RuleStatus answer, Session session) {
+    RuleStatus rule = answer;
+    if (!session.millrace().remote() && rule.state() == RuleState.WORKING) {
+      var _ = settle(Optional.empty(), session);
+      rule = list(Optional.of(rule.name()), session).getFirst();
+      session.remark(
+          rule.done()
+              + " done, "
+              + rule.failed()
+              + " failed. No node is running, so later files wait for 'millrace up' or 'millrace rules wait'");
+    }
+    session.answer(RecordJson.fields(rule), verb + " rule " + rule.name());
+    rule.problem().ifPresent(problem -> session.remark(Printable.of(problem)));
+  }
+
+  /// Waits until no rule works. Rules are not read at one moment, and one can give work to another,
+  /// so two answers in a row must agree.
+  private static List<RuleStatus> settle(Optional<String> name, Session session) {
+    List<RuleStatus> before = List.of();
+    while (true) {
+      session.stop().check();
+      List<RuleStatus> rules =
+          list(name, session).stream()
+              .map(rule ->
+                  session.millrace().remote() && rule.state() != RuleState.BLOCKED
+                      ? rule
+                      : call(RuleOperations.ADVANCE_RULE, rule.name(), session))
+              .toList();
+      if (rules.stream().anyMatch(rule -> rule.state() == RuleState.WORKING)) {
+        Waits.pause("rules", POLL);
+      } else if (rules.equals(before)) {
+        return rules;
+      }
+      before = rules;
+    }
+  }
+
+  private static void await(Optional<String> name, Session session) {
+    List<RuleStatus> rules = settle(name, session);
+    print(rules, session);
+    for (RuleStatus rule : rules) {
+      if (rule.failed() + rule.waiting() + rule.running() > 0 || rule.problem().isPresent()) {
+        session.report(
+            new MillraceException(
+                ErrorCode.JOB_FAILED,
+                "rule "
+                    + rule.name()
+                    + ": not all is done: see 'millrace rules show "
+                    + rule.name()
+                    + "'"));
+      }
+    }
+  }
+
+  private static void print(List<RuleStatus> rules, Session session) {
+    RecordList.print(
+        session,
+        rules,
+        new Table(
+            "NAME",
+            "STATE",
+            ">WAITING",
+            ">RUNNING",
+            ">DONE",
+            ">FAILED",
+            "OWNER",
+            "INPUT",
+            "OUTPUT",
+            "PROGRAM"),
+        rule ->
+            List.of(
+                rule.name(),
+                rule.state().name().toLowerCase(Locale.ROOT),
+                rule.waiting(),
+                rule.running(),
+                rule.done(),
+                rule.failed(),
+                rule.owner(),
+                rule.input(),
+                rule.output(),
+                rule.program()));
+    rules.forEach(rule ->
+        rule.problem()
+            .ifPresent(
+                problem -> session.remark(Printable.of("rule " + rule.name() + ": " + problem))));
+    if (!session.millrace().remote()
+        && rules.stream().anyMatch(rule -> rule.state() == RuleState.WORKING)) {
+      session.remark(
+          "no node is running, so files wait for 'millrace up' or 'millrace rules wait'");
+    }
+  }
+
+  private static void show(RuleDetails details, Session session) {
+    if (session.json()) {
+      Map<String, Object> fields = RecordJson.fields(details.rule());
+      fields.putAll(RecordJson.fields(details));
+      fields.remove("rule");
+      JsonOut.object(session.out(), fields);
+      return;
+    }
+    print(List.of(details.rule()), session);
+    details.jobs().forEach(job -> session.out().line("running: job " + job));
+    details
+        .incomplete()
+        .forEach(file ->
+            session.out().line(Printable.of("waiting: " + file.key() + ": " + file.reason())));
+    details
+        .failures()
+        .forEach(file ->
+            session
+                .out()
+                .line(
+                    Printable.of(
+                        "failed: "
+                            + file.key()
+                            + ": "
+                            + file.reason()
+                            + file.job().map(job -> " (job " + job + ")").orElse(""))));
+  }
+}

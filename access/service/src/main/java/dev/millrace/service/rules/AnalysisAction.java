@@ -1,0 +1,180 @@
+package dev.millrace.service.rules;
+
+import static dev.millrace.service.records.Versions.unlessMissing;
+
+import dev.millrace.analysis.io.Recording;
+import dev.millrace.analysis.job.AnalyseInstruction;
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.run.Analyses;
+import dev.millrace.analysis.run.Recordings;
+import dev.millrace.analysis.run.StoredSource;
+import dev.millrace.analysis.signal.Signals;
+import dev.millrace.analysis.template.Template;
+import dev.millrace.analysis.template.TemplateJson;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.operation.AnalysisOperations;
+import dev.millrace.model.Job;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobState;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogQuery;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Analyses each recording in a job of its own, as `analyse` does.
+record AnalysisAction(RuleParts parts, RuleScope scope, Caller owner, Template template)
+    implements RuleAction {
+  /// A node refuses more than 4 MiB of templates at once.
+  private static final int JOBS = 32;
+
+  @Override
+  public int mostFiles() {
+    return 1;
+  }
+
+  @Override
+  public int mostJobs() {
+    return JOBS;
+  }
+
+  @Override
+  public boolean takes(ObjectKey key) {
+    return scope.selects(key) && Recordings.isMain(KeyPaths.name(key.value()));
+  }
+
+  @Override
+  public boolean hasSets() {
+    return true;
+  }
+
+  @Override
+  public void check() {
+    // The template was checked when it was read.
+  }
+
+  @Override
+  public TrackedFile plan(TrackedFile queued, StoredVersion current) {
+    var main = new StoredSource(parts.engine().files(), ObjectRef.of(current), current.sizeBytes());
+    String folder = KeyPaths.parent(current.key().value());
+    List<ObjectKey> companions =
+        Signals.parts(new Recording(main, main::sibling)).stream()
+            .filter(name -> !name.equals(main.name()))
+            .map(name -> new ObjectKey(folder + name))
+            .toList();
+    TrackedFile file =
+        queued.planned(
+            companions, queued.output().isEmpty() ? outputName(queued.key()) : queued.output());
+    List<ObjectRef> inputs = new ArrayList<>(List.of(main.ref()));
+    for (ObjectKey companion : companions) {
+      Optional<StoredVersion> found = parts.versions().find(scope.current(companion));
+      if (found.isEmpty()) {
+        return file.waitingFor(companion);
+      }
+      inputs.add(ObjectRef.of(found.get()));
+    }
+    if (isUpToDate(file, inputs)) {
+      return reportedFailure(file).map(file::failed).orElseGet(file::done);
+    }
+    return new Recordings.Found(file.output(), place(file), List.of(main))
+        .doubts(template).stream()
+            .findFirst()
+            .map(doubt -> file.failed(doubt.message()))
+            .orElse(file);
+  }
+
+  /// A recording keeps its ending in the name when another one has the same name without it.
+  private String outputName(ObjectKey key) {
+    String stem = Recordings.nameOf(key.value());
+    boolean shared =
+        StoredSource.under(parts.engine().files(), scope.bucket(), stem + ".").stream()
+            .map(other -> other.ref().key())
+            .anyMatch(other ->
+                !other.equals(key)
+                    && takes(other)
+                    && Recordings.nameOf(other.value()).equals(stem));
+    return shared ? scope.path(key) : Recordings.nameOf(scope.path(key));
+  }
+
+  /// Whether the present report was made from these versions with this template.
+  private boolean isUpToDate(TrackedFile file, List<ObjectRef> inputs) {
+    var report =
+        ObjectRef.current(scope.output().bucket(), new ObjectKey(result(file) + "/" + Report.FILE));
+    Program program = AnalyseInstruction.program(templateOf(file));
+    return parts
+        .versions()
+        .find(report)
+        .flatMap(version -> version.stored().producer())
+        .flatMap(this::job)
+        .map(job -> job.reusedFrom().flatMap(this::job).orElse(job).spec())
+        .filter(spec -> spec.program().equals(program) && spec.inputs().equals(inputs))
+        .isPresent();
+  }
+
+  private Optional<Job> job(JobId id) {
+    return unlessMissing(() -> parts.catalog().query(new CatalogQuery.GetJob(id)));
+  }
+
+  @Override
+  public void submit(JobId id, List<TrackedFile> files) {
+    TrackedFile file = files.getFirst();
+    var inputs =
+        Stream.concat(Stream.of(file.key()), file.companions().stream())
+            .map(key ->
+                new AnalysisOperations.Input(
+                    scope.bucket(), key, Optional.empty(), Optional.empty()))
+            .toList();
+    var request =
+        new AnalysisOperations.Start(
+            scope.output().bucket(), new ObjectKey(result(file)), inputs, templateOf(file));
+    var _ = parts.analyses().start(owner, request, parts.guard().jobs(owner, id));
+  }
+
+  @Override
+  public Map<ObjectKey, String> failures(JobInfo job, List<TrackedFile> files) {
+    TrackedFile file = files.getFirst();
+    Optional<String> failure =
+        job.state() == JobState.SUCCEEDED ? reportedFailure(file) : Optional.empty();
+    return failure.map(why -> Map.of(file.key(), why)).orElse(Map.of());
+  }
+
+  private Optional<String> reportedFailure(TrackedFile file) {
+    return report(file)
+        .map(Report::failure)
+        .orElse(Optional.of(Report.FILE + ": it was deleted or replaced: retry the rule"));
+  }
+
+  /// Absent when it is gone, or another file has its place.
+  Optional<Report> report(TrackedFile file) {
+    try {
+      return Optional.of(
+          Analyses.report(parts.engine().files(), scope.output().bucket(), result(file)));
+    } catch (MillraceException e) {
+      if (e.code().kind() != ErrorCode.Kind.USER) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private String templateOf(TrackedFile file) {
+    return TemplateJson.argument(template.forFile(place(file)));
+  }
+
+  private String place(TrackedFile file) {
+    return scope.bucket() + "/" + file.key();
+  }
+
+  private String result(TrackedFile file) {
+    return scope.output().path() + file.output();
+  }
+}

@@ -1,0 +1,136 @@
+package dev.millrace.service.rules;
+
+import static dev.millrace.service.records.Versions.unlessMissing;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.analysis.cohort.CohortTable;
+import dev.millrace.analysis.cohort.Summaries;
+import dev.millrace.analysis.io.Json;
+import dev.millrace.analysis.io.Source;
+import dev.millrace.analysis.report.Report;
+import dev.millrace.analysis.report.Totals;
+import dev.millrace.analysis.run.StoredSource;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Files;
+import dev.millrace.client.access.Caller;
+import dev.millrace.model.KeyPaths;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.net.Catalog;
+import dev.millrace.service.records.Kind;
+import dev.millrace.service.records.Row;
+import java.io.ByteArrayInputStream;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Keeps `cohort.csv` and `report.json` beside the results of a rule that analyses. Thread-safe.
+record CohortWriter(RuleParts parts, StoredRule rule) {
+  /// @param outcomes of the [RuleProgress] that the files show
+  /// @param failure why they could not be written
+  record Written(long outcomes, Optional<String> failure) {}
+
+  /// Under the rule's id.
+  static final Kind<Written> KIND = new Kind<>("rule-cohort", Written.class, Kind.Access.NONE);
+
+  /// The table is made in memory, from all reports.
+  private static final int MOST_RECORDINGS = 50_000;
+
+  Written written() {
+    return parts
+        .records()
+        .get(KIND, rule.id())
+        .map(Row::value)
+        .orElse(new Written(0, Optional.empty()));
+  }
+
+  boolean isDue(RuleProgress progress) {
+    return rule.definition().template().isPresent() && written().outcomes() != progress.outcomes();
+  }
+
+  /// Writes both files if they are out of date, and no file of the rule is queued.
+  void run() {
+    RuleLedger ledger = parts.ledger(rule);
+    RuleProgress progress = ledger.progress();
+    if (progress.busy()
+        || progress.problem().isPresent()
+        || !isDue(progress)
+        || !(parts.action(rule, parts.owner(rule)) instanceof AnalysisAction action)) {
+      return;
+    }
+    Optional<String> failure = Optional.empty();
+    try {
+      write(ledger, action);
+    } catch (MillraceException e) {
+      if (e.code().kind() == ErrorCode.Kind.RETRYABLE || Catalog.inDoubt(e)) {
+        throw e;
+      }
+      failure = Optional.of(CohortTable.FILE + " is out of date: " + e.getMessage());
+    }
+    parts.records().change(KIND.put(rule.id(), new Written(progress.outcomes(), failure)));
+  }
+
+  private void write(RuleLedger ledger, AnalysisAction action) {
+    if (ledger.progress().count(TrackedFile.State.DONE)
+            + ledger.progress().count(TrackedFile.State.FAILED)
+        > MOST_RECORDINGS) {
+      throw new MillraceException(
+          ErrorCode.TOO_LARGE,
+          "more than " + MOST_RECORDINGS + " recordings: move old ones to another folder");
+    }
+    long outcomes = ledger.progress().outcomes();
+    var table = new CohortTable();
+    var sum = new Totals.Sum();
+    ledger.filesAfter("").forEach(file -> add(file, action, table, sum));
+    // A file may have been erased meanwhile. The next run has it right.
+    if (parts.ledger(rule).progress().outcomes() == outcomes && !parts.erasing().getAsBoolean()) {
+      put(action.owner(), CohortTable.FILE, table.toCsv(), CohortTable::isTable);
+      put(action.owner(), Report.FILE, Json.indented(sum.totals()).getBytes(UTF_8), _ -> true);
+    } else {
+      throw new MillraceException(ErrorCode.UNAVAILABLE, "rule: its files have changed: try again");
+    }
+  }
+
+  private static void add(
+      TrackedFile file, AnalysisAction action, CohortTable table, Totals.Sum sum) {
+    String name = file.output().isEmpty() ? action.scope().path(file.key()) : file.output();
+    String fileName = KeyPaths.name(file.key().value());
+    String folder = KeyPaths.name(KeyPaths.parent(action.scope().bucket() + "/" + file.key()));
+    if (file.state() == TrackedFile.State.FAILED) {
+      sum.addFailure(name, file.reason());
+      table.add(name, folder, fileName, Summaries.failed(fileName, file.reason()));
+    } else if (file.state() == TrackedFile.State.DONE) {
+      action
+          .report(file)
+          .ifPresent(report -> {
+            sum.add(name, report);
+            table.add(name, folder, fileName, Summaries.of(report));
+          });
+    }
+  }
+
+  private void put(Caller owner, String name, byte[] content, Predicate<Source> replaceable) {
+    KeyScope output = rule.scope().output();
+    var key = new ObjectKey(output.path() + name);
+    Optional<StoredSource> present =
+        unlessMissing(
+            () -> StoredSource.of(parts.engine().files(), ObjectRef.current(output.bucket(), key)));
+    if (present.filter(replaceable.negate()).isPresent()) {
+      throw new MillraceException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the folder has another file of this name: rename it, and retry the rule");
+    }
+    if (present
+        .filter(file ->
+            file.sizeBytes() == content.length
+                && Arrays.equals(file.bytes(0, content.length), content))
+        .isEmpty()) {
+      parts
+          .guard()
+          .files(owner)
+          .put(Files.PutRequest.of(output.bucket(), key), new ByteArrayInputStream(content));
+    }
+  }
+}

@@ -1,0 +1,206 @@
+package dev.millrace.service.rules;
+
+import static dev.millrace.service.records.Versions.unlessMissing;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.content.QuotaCheck;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobState;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.quota.StorageUse;
+import dev.millrace.net.Catalog;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/// Gives the queued files of a rule to jobs, and notes how these end. The id of a job is committed
+/// with its files before it is submitted, so a process that takes over submits the same job. Not
+/// thread-safe.
+record Dispatcher(
+    RuleParts parts, RuleScope scope, RuleLedger ledger, RuleAction action, Caller owner) {
+  /// Bounds one step when many queued files need no job.
+  private static final int ROUNDS = 200;
+
+  /// A file fails when so many of its jobs have failed for no reason of a file, the last one with
+  /// this file alone.
+  private static final int SETBACKS = 3;
+
+  /// After each setback, a file's next job is smaller by this factor. That finds a file which makes
+  /// a whole job fail.
+  private static final int SHRINKING = 10;
+
+  /// @param planned absent for a file that is no input any more
+  private record Plan(TrackedFile queued, Optional<TrackedFile> planned, boolean empty) {
+    boolean needsJob() {
+      return planned.filter(file -> file.state() == TrackedFile.State.QUEUED).isPresent();
+    }
+  }
+
+  /// Notes the outcomes of the jobs that have ended.
+  void collect() {
+    for (RuleProgress.Batch batch : ledger.progress().jobs()) {
+      if (batch.submitted()) {
+        Optional<JobInfo> job =
+            unlessMissing(
+                () -> parts.guard().jobs(owner).await(batch.job(), 0, Duration.ZERO).job());
+        if (job.isEmpty()) {
+          settle(batch.job(), ledger.files(batch.job()), file -> file.queued(0));
+        } else if (job.get().state().ended()) {
+          collect(job.get());
+        }
+      }
+    }
+  }
+
+  private void collect(JobInfo job) {
+    List<TrackedFile> files = ledger.files(job.id());
+    Map<ObjectKey, String> failures = files.isEmpty() ? Map.of() : action.failures(job, files);
+    settle(
+        job.id(),
+        files,
+        file -> {
+          String failure = failures.get(file.key());
+          if (failure != null) {
+            return file.failed(failure);
+          }
+          if (job.state() == JobState.SUCCEEDED) {
+            return file.done();
+          }
+          // The next job finds out which of the other files have got their outputs.
+          return failures.isEmpty()
+              ? setBack(file, files.size(), job.failure().orElse(""))
+              : file.queued(file.setbacks());
+        });
+  }
+
+  private static TrackedFile setBack(TrackedFile file, int filesOfJob, String why) {
+    return filesOfJob == 1 && file.setbacks() + 1 >= SETBACKS
+        ? file.failed(why)
+        : file.queued(file.setbacks() + 1);
+  }
+
+  private void settle(JobId job, List<TrackedFile> files, UnaryOperator<TrackedFile> outcome) {
+    ledger.apply(
+        files.stream()
+            .map(file ->
+                new RuleLedger.Transition(
+                    file,
+                    file.state() == TrackedFile.State.OUTDATED
+                        ? file.queued(0)
+                        : outcome.apply(file)))
+            .toList());
+    ledger.commit(ledger.progress().without(job));
+  }
+
+  /// Starts jobs while there are queued files and room.
+  void dispatch() {
+    for (RuleProgress.Batch batch : ledger.progress().jobs()) {
+      if (!batch.submitted()) {
+        action.check();
+        ledger.commit(ledger.progress()); // Stops a process that still adds files to the job.
+        submit(batch.job(), ledger.files(batch.job()));
+      }
+    }
+    for (int round = 0;
+        round < ROUNDS && ledger.progress().jobs().size() < action.mostJobs();
+        round++) {
+      List<TrackedFile> next = nextFiles();
+      if (next.isEmpty()) {
+        return;
+      }
+      List<Plan> plans = RuleParts.lookUp(next, this::plan);
+      ledger.apply(
+          plans.stream()
+              .filter(plan -> !plan.needsJob())
+              .map(plan -> new RuleLedger.Transition(Optional.of(plan.queued()), plan.planned()))
+              .toList());
+      // An empty file would share the task of another file, and make that fail too.
+      plans.stream()
+          .filter(Plan::needsJob)
+          .collect(Collectors.groupingBy(Plan::empty))
+          .values()
+          .forEach(this::start);
+    }
+  }
+
+  private List<TrackedFile> nextFiles() {
+    int setbacks = ledger.firstQueued().map(TrackedFile::setbacks).orElse(0);
+    long most = Math.max(1, (long) (action.mostFiles() / Math.pow(SHRINKING, setbacks)));
+    return most == 1
+        ? ledger.firstQueued().stream().toList()
+        : ledger
+            .files(TrackedFile.State.QUEUED)
+            .limit(most)
+            .filter(file -> file.setbacks() == setbacks)
+            .toList();
+  }
+
+  private Plan plan(TrackedFile file) {
+    Optional<StoredVersion> current = parts.versions().find(scope.current(file.key()));
+    if (current.isEmpty()
+        || (action.hasSets() && ledger.dependents(file.key()).findAny().isPresent())) {
+      return new Plan(file, Optional.empty(), false);
+    }
+    return new Plan(file, Optional.of(plan(file, current.get())), current.get().sizeBytes() == 0);
+  }
+
+  private TrackedFile plan(TrackedFile file, StoredVersion current) {
+    try {
+      TrackedFile planned = action.plan(file, current);
+      return RuleLedger.fits(planned)
+          ? planned
+          : file.failed("its set has too many files for a rule: run its job by hand");
+    } catch (MillraceException e) {
+      if (mayPass(e)) {
+        throw e;
+      }
+      return file.failed(String.valueOf(e.getMessage()));
+    } catch (UncheckedIOException e) {
+      return file.failed(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void start(List<Plan> plans) {
+    QuotaCheck.requireRoom(
+        parts.catalog(), scope.output().bucket(), () -> StorageUse.ofVersions(1, 1));
+    var job = new JobId(parts.ids().timeOrdered());
+    ledger.commit(ledger.progress().with(new RuleProgress.Batch(job, false)));
+    var transitions =
+        plans.stream()
+            .map(plan ->
+                new RuleLedger.Transition(plan.queued(), plan.planned().orElseThrow().running(job)))
+            .toList();
+    ledger.apply(transitions);
+    submit(job, transitions.stream().flatMap(it -> it.after().stream()).toList());
+  }
+
+  private void submit(JobId job, List<TrackedFile> files) {
+    try {
+      if (!files.isEmpty()) {
+        action.submit(job, files);
+      }
+    } catch (MillraceException e) {
+      if (mayPass(e)) {
+        throw e;
+      }
+      action.check();
+      settle(job, files, file -> setBack(file, files.size(), String.valueOf(e.getMessage())));
+      return;
+    }
+    ledger.commit(ledger.progress().with(new RuleProgress.Batch(job, true)));
+  }
+
+  private static boolean mayPass(MillraceException failure) {
+    ErrorCode.Kind kind = failure.code().kind();
+    return Catalog.inDoubt(failure)
+        || (kind != ErrorCode.Kind.USER && kind != ErrorCode.Kind.CORRUPT);
+  }
+}

@@ -1,0 +1,136 @@
+package dev.millrace.service.rules;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.Jobs;
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.client.access.Caller;
+import dev.millrace.model.FailureKind;
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.JobState;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import dev.millrace.model.Program;
+import dev.millrace.model.StoredVersion;
+import dev.millrace.model.catalog.CatalogCommand;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.model.task.JobHistory;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Runs a program as `run --each` does. The balancer leaves out the inputs whose outputs are up to
+/// date.
+///
+/// @param pattern has the program and the options
+record EachAction(RuleParts parts, RuleScope scope, Caller owner, JobRequest pattern)
+    implements RuleAction {
+  private static final int JOBS = 8;
+
+  @Override
+  public int mostFiles() {
+    return CatalogCommand.PublishFiles.FILES;
+  }
+
+  @Override
+  public int mostJobs() {
+    return JOBS;
+  }
+
+  @Override
+  public boolean takes(ObjectKey key) {
+    return scope.selects(key);
+  }
+
+  @Override
+  public boolean hasSets() {
+    return false;
+  }
+
+  /// A job's inputs are looked up after its program was checked. So a job over a file that does not
+  /// exist tests the program, and is never accepted.
+  @Override
+  public void check() {
+    String absent = parts.ids().timeOrdered().toString();
+    try {
+      var _ =
+          parts
+              .guard()
+              .jobs(owner)
+              .submit(request(List.of(new ObjectKey(scope.input().path() + absent))));
+    } catch (MillraceException e) {
+      if (e.code() != ErrorCode.NO_SUCH_KEY || String.valueOf(e.getMessage()).contains("--with")) {
+        throw e;
+      }
+    }
+  }
+
+  @Override
+  public TrackedFile plan(TrackedFile file, StoredVersion current) {
+    return file;
+  }
+
+  @Override
+  public void submit(JobId id, List<TrackedFile> files) {
+    var _ =
+        parts
+            .guard()
+            .jobs(owner, id)
+            .submit(request(files.stream().map(TrackedFile::key).toList()));
+  }
+
+  private JobRequest request(List<ObjectKey> keys) {
+    Program program = pattern.program();
+    return new JobRequest(
+        program.with(program.settings().withEach(true)),
+        keys.stream().map(scope::current).toList(),
+        keys.stream().map(scope::path).toList(),
+        Optional.of(scope.output().bucket()),
+        Optional.of(new ObjectKey(scope.output().path())),
+        pattern.options(),
+        JobRequest.Reuse.ALLOWED,
+        List.of());
+  }
+
+  @Override
+  public Map<ObjectKey, String> failures(JobInfo job, List<TrackedFile> files) {
+    if (job.state() != JobState.FAILED) {
+      return Map.of();
+    }
+    List<ObjectRef> inputs =
+        parts.catalog().query(new CatalogQuery.GetJob(job.id())).spec().inputs();
+    // An empty input shares the task of another. Then a task's number does not name its input.
+    if (inputs.size() > 1
+        && RuleParts.lookUp(
+                inputs, ref -> parts.versions().find(ref).map(StoredVersion::sizeBytes).orElse(0L))
+            .contains(0L)) {
+      return Map.of();
+    }
+    Map<ObjectKey, String> failures = new HashMap<>();
+    failedTasks(job)
+        .forEach((task, reason) -> {
+          if (task < inputs.size()) {
+            failures.put(inputs.get(task).key(), reason);
+          }
+        });
+    return failures;
+  }
+
+  /// The job has whole messages for its first failures, and its history has short ones for more.
+  private Map<Integer, String> failedTasks(JobInfo job) {
+    Jobs jobs = parts.guard().jobs(owner);
+    Map<Integer, String> reasons = new HashMap<>();
+    for (var attempt : JobHistory.whole(from -> jobs.pieces(job.id(), from)).attempts()) {
+      switch (attempt.outcome()) {
+        case FAILED, LIMIT -> reasons.put(attempt.task().task(), attempt.detail());
+        default -> reasons.remove(attempt.task().task());
+      }
+    }
+    job.failures().stream()
+        .filter(failure -> failure.kind() != FailureKind.LOST)
+        .forEach(failure -> reasons.put(failure.task().task(), failure.message()));
+    return reasons;
+  }
+}

@@ -1,0 +1,35 @@
+package dev.millrace.service.rules;
+
+import dev.millrace.model.JobId;
+import dev.millrace.model.JobInfo;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.StoredVersion;
+import java.util.List;
+import java.util.Map;
+
+/// What a rule does with its files, as its owner. Thread-safe.
+sealed interface RuleAction permits AnalysisAction, EachAction {
+  /// How many files one job takes.
+  int mostFiles();
+
+  /// How many jobs of one rule may be under way.
+  int mostJobs();
+
+  /// Whether a file of this name is an input.
+  boolean takes(ObjectKey key);
+
+  /// Whether inputs can have companions.
+  boolean hasSets();
+
+  /// Fails when no job would be accepted, whatever its files.
+  void check();
+
+  /// Finds the companions and the output of a queued file. It stays queued if it needs a job.
+  TrackedFile plan(TrackedFile file, StoredVersion current);
+
+  /// Starts a job over the current versions of files, unless the job exists.
+  void submit(JobId id, List<TrackedFile> files);
+
+  /// The files of an ended job that are at fault, each with the reason.
+  Map<ObjectKey, String> failures(JobInfo job, List<TrackedFile> files);
+}

@@ -1,0 +1,204 @@
+package dev.millrace.service.rules;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.operation.RecordJson;
+import dev.millrace.model.JobId;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.catalog.Page;
+import dev.millrace.model.catalog.RecordChange;
+import dev.millrace.service.records.Kind;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The records of one rule's files. A commit fails with PRECONDITION_FAILED when another ledger has
+/// committed since this one was opened. So any number of processes may work on a rule at once, and
+/// none acts on an outdated view. Several threads may read, and one may commit.
+final class RuleLedger {
+  /// Says that a file has a companion.
+  record Dependent(ObjectKey key) {}
+
+  /// Under `RULE/KEY`.
+  static final Kind<TrackedFile> FILES =
+      new Kind<>("rule-file", TrackedFile.class, Kind.Access.NONE);
+
+  /// A copy of each file that is not done, under `RULE/STATE/KEY` or `RULE/JOB/KEY`.
+  static final Kind<TrackedFile> BY_STATE =
+      new Kind<>("rule-file-by-state", TrackedFile.class, Kind.Access.NONE);
+
+  /// Under `RULE/DIGEST OF THE COMPANION'S KEY/KEY`.
+  static final Kind<Dependent> BY_COMPANION =
+      new Kind<>("rule-file-by-companion", Dependent.class, Kind.Access.NONE);
+
+  /// A file with so many companions fits into one command, also when all are replaced.
+  private static final int MOST_COMPANIONS = 450;
+
+  /// The change of one file's record. A side is absent where there is no record.
+  record Transition(Optional<TrackedFile> before, Optional<TrackedFile> after) {
+    Transition(TrackedFile before, TrackedFile after) {
+      this(Optional.of(before), Optional.of(after));
+    }
+  }
+
+  private final Records records;
+  private final String id;
+  private final String writer;
+  private Row<RuleProgress> row;
+
+  RuleLedger(Records records, StoredRule rule, IdSource ids) {
+    this.records = records;
+    this.id = rule.id();
+    this.writer = ids.timeOrdered().toString();
+    this.row = records.get(RuleProgress.KIND, id).orElseThrow(RuleLedger::overtaken);
+  }
+
+  /// Whether a file's set is small enough to be stored.
+  static boolean fits(TrackedFile file) {
+    return file.companions().isEmpty()
+        || (file.companions().size() <= MOST_COMPANIONS
+            && RecordJson.bytes(file).length <= RecordChange.VALUE_BYTES / 2);
+  }
+
+  static String statePrefix(String rule, TrackedFile.State state) {
+    return rule + "/" + state + "/";
+  }
+
+  RuleProgress progress() {
+    return row.value();
+  }
+
+  Optional<TrackedFile> file(ObjectKey key) {
+    return records.get(FILES, id + "/" + key).map(Row::value);
+  }
+
+  /// The files after a key, in the order of a listing.
+  Stream<TrackedFile> filesAfter(String key) {
+    return Page.<Row<TrackedFile>>stream(last ->
+            records.list(
+                FILES,
+                id + "/",
+                Optional.of(last.map(Row::key).orElse(id + "/" + key)),
+                Limits.PAGE_ENTRIES))
+        .map(Row::value);
+  }
+
+  /// @param state QUEUED, INCOMPLETE or FAILED
+  Stream<TrackedFile> files(TrackedFile.State state) {
+    return progress().count(state) == 0
+        ? Stream.empty()
+        : records.stream(BY_STATE, statePrefix(id, state)).map(Row::value);
+  }
+
+  List<TrackedFile> files(JobId job) {
+    return records.stream(BY_STATE, id + "/" + job + "/").map(Row::value).toList();
+  }
+
+  Optional<TrackedFile> firstQueued() {
+    return progress().count(TrackedFile.State.QUEUED) == 0
+        ? Optional.empty()
+        : records
+            .list(BY_STATE, statePrefix(id, TrackedFile.State.QUEUED), Optional.empty(), 1)
+            .entries()
+            .stream()
+            .map(Row::value)
+            .findFirst();
+  }
+
+  /// The files that have this one as a companion.
+  Stream<ObjectKey> dependents(ObjectKey companion) {
+    return records.stream(BY_COMPANION, companionPrefix(companion)).map(it -> it.value().key());
+  }
+
+  /// Commits in as many commands as it takes. Each file changes atomically with the counts.
+  void apply(List<Transition> transitions) {
+    List<RecordChange> changes = new ArrayList<>();
+    RuleProgress next = progress();
+    long bytes = 0;
+    for (Transition one : transitions) {
+      if (one.before().equals(one.after())) {
+        continue;
+      }
+      List<RecordChange> own = changes(one);
+      if (changes.size() + own.size() >= RecordChange.COMMAND_CHANGES
+          || bytes > RecordChange.COMMAND_BYTES / 2) {
+        commit(next, changes);
+        changes.clear();
+        bytes = 0;
+      }
+      changes.addAll(own);
+      bytes += RecordChange.valueBytes(own);
+      next = one.before().isPresent() ? next.plus(one.before().get().state(), -1) : next;
+      next = one.after().isPresent() ? next.plus(one.after().get().state(), 1) : next;
+    }
+    if (!changes.isEmpty()) {
+      commit(next, changes);
+    }
+  }
+
+  /// The catalog makes changes in order, so a record that is deleted and put stays.
+  private List<RecordChange> changes(Transition transition) {
+    List<RecordChange> changes = new ArrayList<>();
+    transition
+        .before()
+        .ifPresent(file -> {
+          if (transition.after().isEmpty()) {
+            changes.add(FILES.delete(id + "/" + file.key()));
+          }
+          changes.add(BY_STATE.delete(stateKey(file)));
+          file.companions()
+              .forEach(
+                  other -> changes.add(BY_COMPANION.delete(companionPrefix(other) + file.key())));
+        });
+    transition
+        .after()
+        .ifPresent(file -> {
+          changes.add(FILES.put(id + "/" + file.key(), file));
+          if (file.state() != TrackedFile.State.DONE) {
+            changes.add(BY_STATE.put(stateKey(file), file));
+          }
+          file.companions()
+              .forEach(other ->
+                  changes.add(
+                      BY_COMPANION.put(
+                          companionPrefix(other) + file.key(), new Dependent(file.key()))));
+        });
+    return changes;
+  }
+
+  void commit(RuleProgress next) {
+    commit(next, List.of());
+  }
+
+  void commit(RuleProgress next, List<RecordChange> together) {
+    records.change(
+        Stream.concat(
+                together.stream(),
+                Stream.of(RuleProgress.KIND.replace(row, next.writtenBy(writer))))
+            .toList());
+    row =
+        records
+            .get(RuleProgress.KIND, id)
+            .filter(it -> it.value().writer().equals(writer))
+            .orElseThrow(RuleLedger::overtaken);
+  }
+
+  private String stateKey(TrackedFile file) {
+    return id + "/" + (file.inJob() ? file.job().orElseThrow() : file.state()) + "/" + file.key();
+  }
+
+  private String companionPrefix(ObjectKey companion) {
+    return id + "/" + Sha256.of(companion.utf8()) + "/";
+  }
+
+  private static MillraceException overtaken() {
+    return new MillraceException(
+        ErrorCode.PRECONDITION_FAILED, "rule: it has changed meanwhile: try again");
+  }
+}

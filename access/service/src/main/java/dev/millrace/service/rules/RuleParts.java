@@ -1,0 +1,125 @@
+package dev.millrace.service.rules;
+
+import dev.millrace.analysis.template.BuiltIn;
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.IdSource;
+import dev.millrace.base.MillraceException;
+import dev.millrace.base.Text;
+import dev.millrace.client.Millrace;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.RuleOperations.RuleDefinition;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.catalog.CatalogQuery;
+import dev.millrace.net.Catalog;
+import dev.millrace.service.analyses.AnalysisRecords;
+import dev.millrace.service.feed.Feed;
+import dev.millrace.service.guard.Guard;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Versions;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/// What rules are built on.
+///
+/// @param engine without a check of rights
+/// @param accounts gives the present caller for the id of an account, unless it is disabled or gone
+/// @param erasing whether an erasure is under way
+public record RuleParts(
+    Catalog catalog,
+    Millrace engine,
+    Guard guard,
+    AnalysisRecords analyses,
+    Function<String, Optional<Caller>> accounts,
+    BooleanSupplier erasing,
+    IdSource ids) {
+  /// Queries that are sent at the same time share a round of the masters.
+  private static final int LOOKUPS = 32;
+
+  static <T, R> List<R> lookUp(Collection<T> things, Function<T, R> query) {
+    return things.stream().gather(Gatherers.mapConcurrent(LOOKUPS, query)).toList();
+  }
+
+  Records records() {
+    return new Records(catalog);
+  }
+
+  Versions versions() {
+    return new Versions(catalog);
+  }
+
+  Feed feed(StoredRule rule) {
+    return new Feed(catalog, rule.definition().bucket());
+  }
+
+  RuleLedger ledger(StoredRule rule) {
+    return new RuleLedger(records(), rule, ids);
+  }
+
+  RuleAction action(StoredRule rule, Caller owner) {
+    return rule.job()
+        .<RuleAction>map(job -> new EachAction(this, rule.scope(), owner, job))
+        .orElseGet(() ->
+            new AnalysisAction(
+                this,
+                rule.scope(),
+                owner,
+                BuiltIn.orJson(rule.definition().template().orElseThrow())));
+  }
+
+  List<Long> bucketIds(RuleDefinition rule) {
+    return Stream.of(rule.bucket(), rule.outputBucket())
+        .map(name -> catalog.query(new CatalogQuery.GetBucket(name)).id())
+        .toList();
+  }
+
+  /// The caller as which a rule acts at this moment.
+  ///
+  /// @throws MillraceException of the kind USER when the rule must not work
+  Caller owner(StoredRule rule) {
+    Caller owner =
+        accounts
+            .apply(rule.owner().id())
+            .orElseThrow(() ->
+                denied(
+                    "owner "
+                        + rule.owner().name()
+                        + ": the account is disabled or removed: enable it, or remove the rule and add it as someone else"));
+    if (!bucketIds(rule.definition()).equals(rule.bucketIds())) {
+      throw denied(
+          "bucket: it was deleted and made again: run 'millrace rules resume "
+              + rule.name()
+              + "' if the rule is meant for the new one");
+    }
+    requireRights(owner, rule.scope());
+    return owner;
+  }
+
+  void requireRights(Caller owner, RuleScope scope) {
+    require(owner, Right.READ, scope.input());
+    require(owner, Right.READ, scope.output());
+    require(owner, Right.WRITE, scope.output());
+  }
+
+  private void require(Caller owner, Right right, KeyScope folder) {
+    if (!guard.may(owner, right, folder.bucket(), folder.path())) {
+      throw denied(
+          Text.printable(folder.toString())
+              + ": "
+              + owner.name()
+              + " lacks the right to "
+              + right.name().toLowerCase(Locale.ROOT)
+              + " there: ask an administrator");
+    }
+  }
+
+  private static MillraceException denied(String message) {
+    return new MillraceException(ErrorCode.ACCESS_DENIED, message);
+  }
+}

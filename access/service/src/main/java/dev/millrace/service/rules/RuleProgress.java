@@ -1,0 +1,79 @@
+package dev.millrace.service.rules;
+
+import dev.millrace.model.JobId;
+import dev.millrace.service.records.Kind;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/// How far a rule has come. It lies under the rule's id, and each commit of [RuleLedger] replaces
+/// it.
+///
+/// @param writer tells the ledger that has written it from all others
+/// @param counts of the files, by the name of their state
+/// @param outcomes grows whenever a file gets or loses its outcome
+/// @param jobs that have files. Each is stored here before it is submitted
+/// @param scanAfter the key after which a listing of the folder goes on; absent when none is due
+/// @param problem why the rule could not work at its last step
+record RuleProgress(
+    String writer,
+    Map<String, Long> counts,
+    long outcomes,
+    List<Batch> jobs,
+    Optional<String> scanAfter,
+    Optional<String> problem) {
+  static final Kind<RuleProgress> KIND =
+      new Kind<>("rule-progress", RuleProgress.class, Kind.Access.NONE);
+
+  static final RuleProgress NEW =
+      new RuleProgress("", Map.of(), 0, List.of(), Optional.of(""), Optional.empty());
+
+  /// The problem of a rule that waits for a node.
+  static final String OUTAGE =
+      "a node does not answer, and the rule tries again: see 'millrace health'";
+
+  record Batch(JobId job, boolean submitted) {}
+
+  long count(TrackedFile.State state) {
+    return counts.getOrDefault(state.name(), 0L);
+  }
+
+  boolean busy() {
+    return scanAfter.isPresent() || !jobs.isEmpty() || count(TrackedFile.State.QUEUED) > 0;
+  }
+
+  RuleProgress plus(TrackedFile.State state, int files) {
+    Map<String, Long> next = new TreeMap<>(counts);
+    next.merge(state.name(), (long) files, Long::sum);
+    boolean outcome = state == TrackedFile.State.DONE || state == TrackedFile.State.FAILED;
+    return new RuleProgress(writer, next, outcomes + (outcome ? 1 : 0), jobs, scanAfter, problem);
+  }
+
+  RuleProgress with(Batch batch) {
+    List<Batch> next = Stream.concat(without(batch.job()).jobs.stream(), Stream.of(batch)).toList();
+    return new RuleProgress(writer, counts, outcomes, next, scanAfter, problem);
+  }
+
+  RuleProgress without(JobId job) {
+    List<Batch> next = jobs.stream().filter(batch -> !batch.job().equals(job)).toList();
+    return new RuleProgress(writer, counts, outcomes, next, scanAfter, problem);
+  }
+
+  RuleProgress rescanning() {
+    return withScan(Optional.of(""));
+  }
+
+  RuleProgress withScan(Optional<String> after) {
+    return new RuleProgress(writer, counts, outcomes, jobs, after, problem);
+  }
+
+  RuleProgress withProblem(Optional<String> other) {
+    return new RuleProgress(writer, counts, outcomes, jobs, scanAfter, other);
+  }
+
+  RuleProgress writtenBy(String other) {
+    return new RuleProgress(other, counts, outcomes, jobs, scanAfter, problem);
+  }
+}

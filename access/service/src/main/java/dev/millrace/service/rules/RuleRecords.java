@@ -1,0 +1,112 @@
+package dev.millrace.service.rules;
+
+import dev.millrace.base.IdSource;
+import dev.millrace.base.Limits;
+import dev.millrace.base.Text;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.Sha256;
+import dev.millrace.model.VersionId;
+import dev.millrace.model.catalog.SourceRecords;
+import dev.millrace.service.records.Kind;
+import dev.millrace.service.records.Records;
+import dev.millrace.service.records.Row;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// What alerts, retention and erasures need of the stored rules. Thread-safe.
+public record RuleRecords(Records records) {
+  /// So many failed files of a rule get an alert of their own.
+  private static final int NAMED_FAILURES = 5;
+
+  public static List<Kind<?>> kinds() {
+    return List.of(
+        StoredRule.KIND,
+        RuleProgress.KIND,
+        RuleLedger.FILES,
+        RuleLedger.BY_STATE,
+        RuleLedger.BY_COMPANION,
+        RuleAdmin.ADDITION,
+        CohortWriter.KIND);
+  }
+
+  /// The alerts that hold, by their keys. They give no file's reason, which may quote its content.
+  public Map<String, String> alerts() {
+    Map<String, String> alerts = new TreeMap<>();
+    rules()
+        .forEach(rule ->
+            records
+                .get(RuleProgress.KIND, rule.id())
+                .ifPresent(row -> addAlerts(rule, row.value(), alerts)));
+    return alerts;
+  }
+
+  private void addAlerts(StoredRule rule, RuleProgress progress, Map<String, String> alerts) {
+    String key = "rule/" + rule.name();
+    String see = ": see 'millrace rules show " + rule.name() + "'";
+    progress
+        .problem()
+        .or(() -> records.get(CohortWriter.KIND, rule.id()).flatMap(row -> row.value().failure()))
+        .filter(_ -> !rule.paused())
+        .ifPresent(problem ->
+            alerts.put(
+                key, "rule " + rule.name() + ": " + Text.printable(problem, Limits.KEY_BYTES)));
+    String prefix = RuleLedger.statePrefix(rule.id(), TrackedFile.State.FAILED);
+    for (Row<TrackedFile> row :
+        records.list(RuleLedger.BY_STATE, prefix, Optional.empty(), NAMED_FAILURES).entries()) {
+      ObjectKey file = row.value().key();
+      alerts.put(
+          key + "/" + Sha256.of(file.utf8()),
+          "rule "
+              + rule.name()
+              + " has failed for "
+              + Text.printable(rule.definition().bucket() + "/" + file, Limits.KEY_BYTES)
+              + see);
+    }
+    if (progress.count(TrackedFile.State.FAILED) > NAMED_FAILURES) {
+      alerts.put(
+          key + "/more",
+          "rule " + rule.name() + " has failed for more than " + NAMED_FAILURES + " files" + see);
+    }
+  }
+
+  /// The files that are shipped with the commands of rules. They must not expire.
+  public Stream<VersionId> shippedFiles() {
+    return rules()
+        .flatMap(rule -> rule.job().stream())
+        .flatMap(job -> SourceRecords.furtherFiles(job.program()).stream())
+        .flatMap(ref -> ref.version().stream());
+  }
+
+  /// Deletes what rules know about erased files.
+  public void forget(BucketName bucket, Predicate<ObjectKey> erased, IdSource ids) {
+    for (StoredRule rule : rules().filter(it -> it.definition().bucket().equals(bucket)).toList()) {
+      var _ =
+          Records.retrying(() -> {
+            var ledger = new RuleLedger(records, rule, ids);
+            RuleProgress progress = ledger.progress();
+            // This stops a step that is under way. The position of a listing is a name, too.
+            ledger.commit(progress.scanAfter().isPresent() ? progress.rescanning() : progress);
+            ledger.apply(
+                ledger
+                    .filesAfter("")
+                    .filter(file ->
+                        erased.test(file.key()) || file.companions().stream().anyMatch(erased))
+                    .map(file ->
+                        new RuleLedger.Transition(
+                            Optional.of(file),
+                            Optional.of(file.changed()).filter(_ -> !erased.test(file.key()))))
+                    .toList());
+            return rule;
+          });
+    }
+  }
+
+  private Stream<StoredRule> rules() {
+    return records.stream(StoredRule.KIND, "").map(Row::value);
+  }
+}

@@ -1,0 +1,79 @@
+package dev.millrace.service.rules;
+
+import dev.millrace.client.operation.RuleOperations.RuleDefinition;
+import dev.millrace.model.BucketName;
+import dev.millrace.model.KeyFilter;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.KeySelection;
+import dev.millrace.model.ObjectKey;
+import dev.millrace.model.ObjectRef;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Which files a rule reads, and where it writes. Pure.
+record RuleScope(BucketName bucket, KeySelection selection, KeyScope output) {
+  /// The names under which editors, browsers and copying tools write a file that is not finished.
+  private static final Pattern TEMPORARY =
+      Pattern.compile(
+          "(?is)(?:\\.|~\\$).*|#.*#|.*(?:~|\\.(?:tmp|temp|part|partial|filepart|crdownload|download|swp|_COPYING_))"
+              + "|_temporary|Thumbs\\.db|desktop\\.ini");
+
+  static RuleScope of(RuleDefinition rule) {
+    return new RuleScope(
+        rule.bucket(),
+        KeySelection.matching(
+            rule.path(), KeySelection.Reach.OBJECT, KeyFilter.of(rule.include(), rule.exclude())),
+        new KeyScope(rule.outputBucket(), rule.outputFolder()));
+  }
+
+  /// The folder that has all inputs.
+  KeyScope input() {
+    return new KeyScope(
+        bucket, selection.prefix().substring(0, selection.prefix().lastIndexOf('/') + 1));
+  }
+
+  /// The path of a key below [#input].
+  String path(ObjectKey key) {
+    return selection.path(key.value());
+  }
+
+  ObjectRef current(ObjectKey key) {
+    return ObjectRef.current(bucket, key);
+  }
+
+  boolean selects(ObjectKey key) {
+    return !key.value().endsWith("/")
+        && selection.selects(key.value())
+        && Stream.of(path(key).split("/", -1)).noneMatch(TEMPORARY.asMatchPredicate());
+  }
+
+  /// Whether a file in a folder could be an input.
+  boolean mayRead(KeyScope folder) {
+    return folder.covers(input())
+        || (bucket.equals(folder.bucket())
+            && folder.path().startsWith(selection.prefix())
+            && !selection.withinFolder());
+  }
+
+  /// The names of rules by which the outputs of `added` come back to it, with its own at both ends.
+  static Optional<List<String>> circle(RuleDefinition added, List<RuleDefinition> others) {
+    return pathTo(added, added, others, new HashSet<>());
+  }
+
+  private static Optional<List<String>> pathTo(
+      RuleDefinition goal, RuleDefinition from, List<RuleDefinition> others, Set<String> seen) {
+    KeyScope written = of(from).output();
+    if (of(goal).mayRead(written)) {
+      return Optional.of(List.of(from.name(), goal.name()));
+    }
+    return others.stream()
+        .filter(next -> of(next).mayRead(written) && seen.add(next.name()))
+        .flatMap(next -> pathTo(goal, next, others, seen).stream())
+        .findFirst()
+        .map(rest -> Stream.concat(Stream.of(from.name()), rest.stream()).toList());
+  }
+}

@@ -1,0 +1,108 @@
+package dev.millrace.service.rules;
+
+import dev.millrace.base.ErrorCode;
+import dev.millrace.base.Limits;
+import dev.millrace.base.MillraceException;
+import dev.millrace.client.access.Caller;
+import dev.millrace.client.access.Right;
+import dev.millrace.client.operation.RuleOperations.RuleDetails;
+import dev.millrace.client.operation.RuleOperations.RuleInput;
+import dev.millrace.client.operation.RuleOperations.RuleState;
+import dev.millrace.client.operation.RuleOperations.RuleStatus;
+import dev.millrace.model.KeyScope;
+import dev.millrace.model.Program;
+import dev.millrace.model.catalog.FeedEntry;
+import dev.millrace.net.StorePause;
+import dev.millrace.service.feed.Feed;
+import dev.millrace.service.records.Row;
+import dev.millrace.service.rules.TrackedFile.State;
+import java.util.List;
+import java.util.Optional;
+
+/// Describes rules for people. Thread-safe.
+record RuleViews(RuleParts parts) {
+  RuleStatus status(StoredRule rule) {
+    // In this order, a change is either unread or in the progress.
+    Feed feed = parts.feed(rule);
+    Feed.Batch unread =
+        feed.read(feed.cursor(rule.subscriber()).map(Row::value).orElse(0L), Limits.PAGE_ENTRIES);
+    RuleProgress progress = parts.ledger(rule).progress();
+    var cohort = new CohortWriter(parts, rule);
+    RuleScope scope = rule.scope();
+    Optional<String> problem = progress.problem();
+    long arrived = 0;
+    try {
+      RuleAction action = parts.action(rule, parts.owner(rule));
+      arrived =
+          unread.entries().stream().map(FeedEntry::key).filter(action::takes).distinct().count();
+    } catch (MillraceException e) {
+      if (e.code().kind() != ErrorCode.Kind.USER) {
+        throw e;
+      }
+      problem = Optional.of(String.valueOf(e.getMessage()));
+    }
+    if (StorePause.isOn(parts.catalog())) {
+      problem =
+          Optional.of(
+              "store: it was restored from a backup, and is paused: run 'millrace backup resume'");
+    }
+    boolean working =
+        progress.busy()
+            || cohort.isDue(progress)
+            || unread.missed() > 0
+            || unread.end() < feed.head()
+            || unread.entries().stream()
+                .anyMatch(entry -> entry.key().value().startsWith(scope.input().path()));
+    return new RuleStatus(
+        rule.name(),
+        rule.owner().name(),
+        "mr://" + scope.bucket() + "/" + scope.selection(),
+        "mr://" + scope.output(),
+        rule.job().map(job -> describe(job.program())).orElse("analyse"),
+        state(rule, problem, working),
+        arrived + progress.count(State.QUEUED) + progress.count(State.INCOMPLETE),
+        progress.count(State.RUNNING) + progress.count(State.OUTDATED),
+        progress.count(State.DONE),
+        progress.count(State.FAILED),
+        problem.or(() -> cohort.written().failure()));
+  }
+
+  private static RuleState state(StoredRule rule, Optional<String> problem, boolean working) {
+    if (rule.paused()) {
+      return RuleState.PAUSED;
+    }
+    if (problem.isPresent()) {
+      return problem.get().equals(RuleProgress.OUTAGE) ? RuleState.WORKING : RuleState.BLOCKED;
+    }
+    return working ? RuleState.WORKING : RuleState.IDLE;
+  }
+
+  private static String describe(Program program) {
+    return switch (program) {
+      case Program.Instruction named ->
+          (named.name() + " " + String.join(" ", named.arguments())).strip();
+      case Program.Executable command -> command.command();
+    };
+  }
+
+  /// An owner who has lost the right to read the folder gets no names.
+  RuleDetails details(Caller caller, StoredRule rule) {
+    RuleLedger ledger = parts.ledger(rule);
+    KeyScope input = rule.scope().input();
+    boolean named = parts.guard().may(caller, Right.READ, input.bucket(), input.path());
+    return new RuleDetails(
+        status(rule),
+        rule.definition(),
+        named ? inputs(ledger, State.FAILED) : List.of(),
+        named ? inputs(ledger, State.INCOMPLETE) : List.of(),
+        ledger.progress().jobs().stream().map(RuleProgress.Batch::job).toList());
+  }
+
+  private static List<RuleInput> inputs(RuleLedger ledger, State state) {
+    return ledger
+        .files(state)
+        .limit(Limits.PAGE_ENTRIES)
+        .map(file -> new RuleInput(file.key(), file.reason(), file.job()))
+        .toList();
+  }
+}

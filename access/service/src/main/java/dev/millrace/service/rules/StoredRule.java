@@ -1,0 +1,42 @@
+package dev.millrace.service.rules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.millrace.client.Jobs.JobRequest;
+import dev.millrace.client.api.JobJson;
+import dev.millrace.client.api.JsonObject;
+import dev.millrace.client.operation.RuleOperations.RuleDefinition;
+import dev.millrace.model.JobOwner;
+import dev.millrace.service.records.Kind;
+import java.util.List;
+import java.util.Optional;
+
+/// A rule in the catalog, under its name. It grants nothing: each job needs the owner's rights.
+///
+/// @param id begins the keys of its other records, and is never reused
+/// @param bucketIds of input and output, so that a new bucket of the same name is noticed
+record StoredRule(
+    String id, JobOwner owner, RuleDefinition definition, List<Long> bucketIds, boolean paused) {
+  static final Kind<StoredRule> KIND = new Kind<>("rule", StoredRule.class, Kind.Access.NONE);
+
+  String name() {
+    return definition.name();
+  }
+
+  String subscriber() {
+    return "rule-" + id;
+  }
+
+  RuleScope scope() {
+    return RuleScope.of(definition);
+  }
+
+  /// The request that has its program and options; absent for an analysis.
+  Optional<JobRequest> job() {
+    return definition.job().map(json -> JobJson.request(JsonObject.parse(json.getBytes(UTF_8))));
+  }
+
+  StoredRule with(List<Long> otherBucketIds, boolean nowPaused) {
+    return new StoredRule(id, owner, definition, otherBucketIds, nowPaused);
+  }
+}
